@@ -63,6 +63,11 @@ const DIALOGS: readonly DialogCase[] = [
     scene: 'lone-owner',
     buttons: ['Choose a second owner'],
   },
+  {
+    name: 'anew',
+    title: /^Start anew/,
+    buttons: ['Members and files', 'Start anew with these people'],
+  },
   { name: 'invite', title: /^Invite to/, buttons: ['Invite'] },
   { name: 'new-pool', title: 'New pool', buttons: ['All pools', 'New pool'] },
   {
@@ -226,6 +231,12 @@ async function testScreens(
     const faults: string[] = [];
     for (const dialog of DIALOGS) faults.push(...(await openDialog(visit, dialog, takeScreenshot)));
     assert.deepEqual(faults, []);
+  });
+  await test.step(`a new link is shown although its welcome has stopped, ${appearance.name}`, async () => {
+    await visit.show('stale-link');
+    await visit.page.getByRole('button', { name: 'Make a new link' }).click();
+    await visit.page.getByRole('textbox', { name: 'Invite link' }).waitFor();
+    await takeScreenshot('dialog-stale-link');
   });
   await test.step(`connection checks, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await checkConnection(visit, takeScreenshot), []);

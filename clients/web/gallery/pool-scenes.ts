@@ -16,10 +16,10 @@ export function poolScenes(home: ClientView, pool: PoolView): Record<string, Cli
     devices: member.devices.filter(({ path }) => path !== 'connecting'),
   }));
   const rules = { writers: 'owners', history: 'all', confirmations: 2, keptDays: 90 } as const;
-  const invites = [{ id: 'i0', usesLeft: 60, expiryMs: Date.UTC(2026, 10, 30, 9, 0) }];
+  const invites = [{ id: 'i1', usesLeft: 60, expiryMs: Date.UTC(2026, 10, 30, 9, 0) }];
   return {
     marked: { ...home, pools: [{ ...pool, members, marked, rules, unheard: ['d4'] }] },
-    'stale-link': { ...home, pools: [{ ...pool, invites, staleInviteIds: ['i0'] }] },
+    'stale-link': { ...home, pools: [{ ...pool, invites, staleInviteIds: ['i1'] }] },
   };
 }
 

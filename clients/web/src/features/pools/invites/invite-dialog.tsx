@@ -54,7 +54,9 @@ export function InviteDialog(props: {
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
   const history = props.pool.rules?.history ?? 'all';
-  const isStale = props.pool.staleInviteIds?.includes(props.made?.id ?? '');
+  // A link that is made here is shown in any case: one member's wrong clock can stop the welcome of every new one.
+  const [staleId] = useState(props.pool.staleInviteIds?.find((id) => id === props.made?.id));
+  const isStale = staleId !== undefined && staleId === props.made?.id;
   const isCurrent = (props.made?.history ?? 'all') === history && !isStale;
   const open = props.pool.invites.find(({ id }) => isCurrent && id === props.made?.id);
   const invite = open && props.made && { ...props.made, usesLeft: open.usesLeft };
