@@ -189,7 +189,7 @@ journey(
       await ben.page.getByRole('button', { name: /^Cam Asks you into a new pool$/ }).tap();
       await ben.page
         .getByRole('main')
-        .getByText(/Cam.? has started “Cove”.* is its owner/)
+        .getByText(/Cam.? has started “Cove”, is its owner/)
         .waitFor();
       await check(ben, 'asked');
       await ben.press('Join the new pool');

@@ -4,7 +4,7 @@ import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
-import { AnewDialog } from './anew-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { CreatePoolDialog, JoinDialog, NoPools, PoolFromChatDialog } from './create-pool.tsx';
 import { InviteDialog } from './invites/invite-dialog.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
@@ -13,10 +13,14 @@ import { IgnoredPeople } from './members/ignored-people.tsx';
 import { LeaveDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
-import { SecondOwnerDialog } from './members/second-owner-dialog.tsx';
 import { useSecondOwnerNote, useStaleLinkNote } from './owner-notes.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 import { SettingsDialog } from './rules/settings-dialog.tsx';
+
+const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
+const SecondOwnerDialog = dialogOnUse(
+  async () => (await import('./members/second-owner-dialog.tsx')).SecondOwnerDialog,
+);
 
 export const pools: Feature = {
   dialogs: {
