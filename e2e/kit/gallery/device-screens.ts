@@ -74,6 +74,7 @@ export async function deviceFaults(
   await page.getByRole('alert').waitFor();
   await checkScreen('paper-key-sign-in');
   await visit.show('invited');
+  await page.getByRole('textbox', { name: 'Your name' }).fill('Mia');
   await page.getByRole('button', { name: 'Join with a new account' }).press('Enter');
   const withPaper = page.getByRole('button', { name: 'Join with a paper key' });
   await withPaper.waitFor();
