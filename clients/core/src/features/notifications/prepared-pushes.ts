@@ -57,13 +57,13 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
   const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
   const named = encodePushWithRecords({ message, says, records: [] });
   const make = (target: Target) =>
-    sealedPush(room, target, (target.keepsRecords && named) || encodePushPayload(message)).catch(
+    sealedPush(room, target, (target.readsSubject && named) || encodePushPayload(message)).catch(
       logOf(room.host.platform, 'notifications').warning(
         'A member has published an invalid key for pushes.',
       ),
     );
   const basis: readonly Bytes[] = [
-    utf8(JSON.stringify([message, targets.map((it) => it.keepsRecords)])),
+    utf8(JSON.stringify([message, targets.map((it) => it.readsSubject)])),
     ...targets.flatMap(({ record, wishes }) => [
       record.target?.address ?? new Uint8Array(0),
       wishes.rules,
