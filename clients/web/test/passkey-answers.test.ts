@@ -12,6 +12,8 @@ const ID = Uint8Array.of(7, 7, 7, 7);
 const COSE = [0xa2, 0x01, 0x02, 0x03, 0x26];
 const CLIENT_DATA = Uint8Array.of(1, 2, 3);
 
+t.beforeEach(() => void Object.assign(globalThis, { PublicKeyCredential: {} }));
+
 /** Authenticator data of a registration: 55 bytes, the credential's id, its key. */
 function attestation(): Uint8Array {
   const head = new Uint8Array(55);
@@ -101,6 +103,13 @@ t.test('a refusal to use the passkeys of a former host name is told apart', asyn
     browserPasskeys.authenticate({ rpId, challenge: new Uint8Array(32) });
   t.equal(await signIn('old.example'), 'otherHost');
   t.equal(await signIn('new.example'), 'unavailable');
+});
+
+t.test('a browser without WebAuthn is not asked', async (t) => {
+  Reflect.deleteProperty(globalThis, 'PublicKeyCredential');
+  Object.assign(navigator, { credentials: { create: async () => registration } });
+  const prompt = { rpId: 'example.org', challenge: ID, userHandle: ID, userName: 'Ada' };
+  t.equal(await browserPasskeys.register(prompt), 'unavailable');
 });
 
 t.test('a system that refuses PRF is asked for a passkey without it', async (t) => {
