@@ -18,6 +18,7 @@ import {
   peekUserStatement,
   type Ref,
   type ServerFrame,
+  SOCKET_PROOF_LIFE_MAX_MS,
   type StoredLink,
   socketProofBytes,
   toHex,
@@ -353,16 +354,20 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     if (entry === undefined || !isDeviceActive(entry, nowMs)) return refusal('AUTH_DEVICE_UNKNOWN');
     const { realm } = this.#cluster;
     const { nonce, node } = this;
-    const { device, expiry, sig: signature } = frame;
+    const { device, expiry } = frame;
     const proof = { realm, node: node.id, origin: FAKE_ORIGIN, nonce, device, expiry };
     const message = socketProofBytes(proof);
-    const point = entry.keys.sign;
-    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point, message, signature }]))
-      return refusal('AUTH_PROOF');
+    if (!this.#proves(entry.keys.sign, message, frame)) return refusal('AUTH_PROOF');
     if (this.#cluster.suspended.has(toHex(frame.user[1]))) return refusal('AUTH_SUSPENDED');
     this.user = frame.user;
     this.device = device;
     return { type: 'ok' };
+  }
+
+  #proves(point: Bytes, message: Bytes, { expiry, sig }: { expiry: number; sig: Bytes }): boolean {
+    const lifeMs = expiry - this.#cluster.time.nowMs();
+    if (lifeMs <= 0 || lifeMs > SOCKET_PROOF_LIFE_MAX_MS) return false;
+    return this.#cluster.crypto.verifyChecks([{ kind: 'p256', point, message, signature: sig }]);
   }
 
   #enrol(frame: Extract<ClientFrame, { type: 'enrol' }>): Answer {
@@ -411,7 +416,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
 
   #prove(frame: Extract<ClientFrame, { type: 'prove' }>): Answer {
     const { realm } = this.#cluster;
-    const { key, expiry, pool, sig: signature } = frame;
+    const { key, expiry, pool } = frame;
     const proof = {
       realm,
       node: this.node.id,
@@ -421,8 +426,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       expiry,
     };
     const message = inviteProofBytes(proof);
-    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point: key, message, signature }]))
-      return refusal('AUTH_PROOF');
+    if (!this.#proves(key, message, frame)) return refusal('AUTH_PROOF');
     const invites = this.#cluster.pools.get(toHex(pool[1]))?.states.at(-1)?.invites ?? [];
     const invite = invites.find((entry) => equalBytes(entry.key, key));
     if (invite === undefined) return refusal('CHAIN_UNKNOWN');
@@ -432,11 +436,10 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   }
 
   #recover(frame: Extract<ClientFrame, { type: 'recover' }>): Answer {
-    const { key, expiry, sig: signature } = frame;
+    const { key, expiry } = frame;
     const proof = { realm: this.#cluster.realm, node: this.node.id, origin: FAKE_ORIGIN };
     const message = paperProofBytes({ ...proof, nonce: this.nonce, paper: key, expiry });
-    if (!this.#cluster.crypto.verifyChecks([{ kind: 'p256', point: key, message, signature }]))
-      return refusal('AUTH_PROOF');
+    if (!this.#proves(key, message, frame)) return refusal('AUTH_PROOF');
     const chain = this.#cluster.userByPaperKey(paperKeyHash(key));
     if (chain === undefined) return refusal('AUTH_PAPER_KEY');
     this.#enrolled = chain.ref;

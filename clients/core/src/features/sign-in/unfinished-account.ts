@@ -61,7 +61,7 @@ export async function finishAccount(
   if (hello === undefined) return failedBy('offline');
   const { keys, sockets } = engine.platform;
   const device = { ...account, sign: (message: Bytes) => keys.sign(account.keys, message) };
-  const options = { origin: sockets.origin, restoreLinks: undefined };
+  const options = { origin: sockets.origin, nowMs: () => hello.time, restoreLinks: undefined };
   const known = await authenticateDevice(connection, hello, device, options);
   if (known === 'closed' || !known.ok) return failedBy(known === 'closed' ? 'offline' : known);
   const { chains, session } = engine;

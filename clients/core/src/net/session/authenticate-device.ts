@@ -24,6 +24,8 @@ export interface SessionDevice {
 
 interface AuthenticationOptions {
   readonly origin: string;
+  /** The servers' time. That of the hello is too old on a socket that has waited for a person. */
+  readonly nowMs: () => number;
   /**
    * Sends the servers the links that they lost. Undefined if the caller only wants to find out whether the
    * servers know the device.
@@ -35,18 +37,20 @@ export async function authenticateDevice(
   connection: NodeConnection,
   hello: ServerHello,
   { user, device, sign }: SessionDevice,
-  { origin, restoreLinks }: AuthenticationOptions,
+  { origin, nowMs, restoreLinks }: AuthenticationOptions,
 ): Promise<RequestOutcome> {
-  const { realm, node, nonce, time } = hello;
-  const expiry = time + SOCKET_PROOF_LIFE_MAX_MS / 2;
-  const proof = { realm, node, origin, nonce, device, expiry };
-  const sig = await sign(signInput('ws', encodeCbor(proof)));
-  const request = { type: 'auth', user, device, expiry, sig } as const;
-  const answer = await connection.request(request, AUTH_TIMEOUT_MS);
+  const { realm, node, nonce } = hello;
+  const prove = async () => {
+    const expiry = nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
+    const proof = { realm, node, origin, nonce, device, expiry };
+    const sig = await sign(signInput('ws', encodeCbor(proof)));
+    return connection.request({ type: 'auth', user, device, expiry, sig }, AUTH_TIMEOUT_MS);
+  };
+  const answer = await prove();
   if (restoreLinks === undefined || answer === 'closed' || !isLostByServers(answer, hello))
     return answer;
   await restoreLinks(askOver(connection));
-  return connection.request(request, AUTH_TIMEOUT_MS);
+  return prove();
 }
 
 /** Asks over a socket that need not be authenticated, and over no other. */

@@ -295,6 +295,7 @@ export class Session {
   ): Promise<boolean> {
     const answer = await authenticateDevice(connection, hello, device, {
       origin: this.#platform.sockets.origin,
+      nowMs: () => this.nowMs(),
       restoreLinks: notifies ? (ask) => this.#host.onDeviceUnknown(ask) : undefined,
     });
     if (connection !== this.#connection || connection.ended) return false;
