@@ -95,6 +95,33 @@ t.test('[CLI-45] a person joins with a paper key, and has no passkey', async (t)
   await stop(a, b);
 });
 
+t.test('whoever takes over a minute to copy the code gets in without an error', async (t) => {
+  const { world, a, invite } = await invited();
+  const b = withoutPasskeys(world).open(invite);
+  const paper = await newPaper(b);
+  await world.time.pass(90_000);
+  await b.succeeds(b.rockpool.createPaperAccount(paper, 'Ben'));
+  const errors = b.view.notices.filter(({ tone }) => tone === 'bad');
+  t.same(errors, []);
+  await b.until('it has joined', () => b.view.pools[0]?.name === 'Harbour');
+  await stop(a, b);
+});
+
+t.test('no code is shown for a link whose key is damaged', async (t) => {
+  const { world, a, invite } = await invited();
+  const place = withoutPasskeys(world);
+  const platform = place.platform.bind(place);
+  place.platform = (...args) => {
+    const made = platform(...args);
+    const signWithInviteKey = () => Promise.reject(new Error('Invalid keyData'));
+    return { ...made, crypto: { ...made.crypto, signWithInviteKey } };
+  };
+  const b = place.open(invite);
+  await b.until('it is online', () => b.view.server.status === 'online');
+  t.equal(await b.failureOf(b.rockpool.createPaperKey()), 'INVITE_ENDED');
+  await stop(a, b);
+});
+
 t.test("[CLI-46] no device or node keeps the paper key or the placeholder's key", async (t) => {
   const { world, a, b, place, paper, pairs } = await joined();
   await stop(a, b);

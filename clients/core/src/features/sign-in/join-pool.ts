@@ -16,6 +16,7 @@ import {
   signInput,
   toHex,
 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import { textIn } from '../../base/text/wording.ts';
@@ -49,7 +50,10 @@ export async function proveInvite(
   const expiry = engine.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { realm, node, nonce } = hello;
   const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
-  const sig = await crypto.signWithInviteKey(priv, pub, inviteProofBytes(proof));
+  const sig = await crypto
+    .signWithInviteKey(priv, pub, inviteProofBytes(proof))
+    .catch(logOf(engine.platform, 'sign-in').warning('The key of an invite link is damaged.'));
+  if (sig === undefined) return refuse('CHAIN_UNKNOWN', 'the key of the invite is damaged');
   const shown = await connection.request({ type: 'prove', pool, key: pub, expiry, sig });
   if (shown === 'closed') return 'offline';
   if (!shown.ok) return shown;
