@@ -194,7 +194,7 @@ async function withoutPasskeys(test: ClusterTest, ada: Person): Promise<void> {
     await readCode(first);
     await type(first, code);
     await looksRight(first, 'confirm-with-paper');
-    await first.press('Confirm the change');
+    await first.page.getByRole('textbox', { name: 'Paper key' }).press('Enter');
     await finder.page.getByText('This device was signed out of your account.').waitFor();
     await expect(first.button('It was not me')).toHaveCount(0);
   });

@@ -2,6 +2,8 @@ import { useId } from 'react';
 import { t } from './welcome/other-texts.ts';
 import './paper-key-field.css';
 
+const CODE_CHARACTERS = 28;
+
 export function PaperKeyField(props: {
   readonly typed: string;
   readonly onChange: (typed: string) => void;
@@ -19,6 +21,13 @@ export function PaperKeyField(props: {
         autoCapitalize="characters"
         autoComplete="off"
         spellCheck={false}
+        onKeyDown={(event) => {
+          // The code is shown in two lines, so Enter in its middle is a line break.
+          if (event.key !== 'Enter' || props.typed.replace(/[\s-]/g, '').length < CODE_CHARACTERS)
+            return;
+          event.preventDefault();
+          event.currentTarget.form?.requestSubmit();
+        }}
         onChange={({ target }) => props.onChange(target.value)}
       />
       <p id={`${id}-hint`} className="soft small">

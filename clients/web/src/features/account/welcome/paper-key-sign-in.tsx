@@ -13,20 +13,11 @@ import { SignInFailure } from './sign-in-failure.tsx';
 export function PaperKeySignIn() {
   const { rockpool } = useServices();
   const { busy, error, run, forgetError } = useAction();
-  const { server, capabilities } = useView();
-  const isOnline = server.status === 'online';
-  const canMakePasskey = capabilities.thisDevice || capabilities.phone || capabilities.securityKey;
-  // Creating a passkey can fail although the browser supports it, if the person has nowhere to store one.
-  const [hasFailed, setHasFailed] = useState(false);
-  const mayDoWithout = !canMakePasskey || hasFailed;
+  const isOnline = useView().server.status === 'online';
   const isBusy = busy || !isOnline;
   const [typed, setTyped] = useState('');
-  const use = async (makesPasskey: boolean) => {
-    const used = await run(() => rockpool.recoverAccount(inLatin(typed), makesPasskey));
-    const code = used.ok ? undefined : used.error.code;
-    // At the limit of devices the passkey has been made, and a second one is not needed.
-    if (code?.startsWith('PASSKEY_') || code === 'DEVICE_LIMIT') setHasFailed(true);
-  };
+  const use = (makesPasskey: boolean) =>
+    run(() => rockpool.recoverAccount(inLatin(typed), makesPasskey));
   return (
     <Step>
       <form
@@ -34,7 +25,7 @@ export function PaperKeySignIn() {
         noValidate
         onSubmit={(event) => {
           event.preventDefault();
-          void use(true);
+          if (!isBusy) void use(true);
         }}
       >
         <p>{t('paper.lead')}</p>
@@ -50,13 +41,12 @@ export function PaperKeySignIn() {
           <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>
             {t('paper.withPasskey')}
           </Button>
-          {mayDoWithout && (
-            <Button busy={isBusy} onClick={() => use(false)}>
-              {t('paper.withoutPasskey')}
-            </Button>
-          )}
+          {/* No browser says whether the person has anywhere to store a passkey. */}
+          <Button busy={isBusy} onClick={() => use(false)}>
+            {t('paper.withoutPasskey')}
+          </Button>
         </div>
-        {mayDoWithout && <p className="small">{t('paper.withoutPasskeyHint')}</p>}
+        <p className="small">{t('paper.withoutPasskeyHint')}</p>
       </form>
     </Step>
   );
