@@ -63,13 +63,14 @@ t.test('parts that failed to load are tried again, and the report names them', a
 
   await ada.openSetting('Account');
   await ada.page.getByText('This part of the page could not be loaded.').waitFor();
-  // The page also loads its parts ahead, so the part must stay out of reach until the press.
+  // The page also loads its parts ahead, so the part must stay out of reach until the press. Such a request is held
+  // and not aborted, because the press would share its failure.
   await ada.page.evaluate(() =>
     addEventListener('pointerdown', () => document.body.setAttribute('data-pressed', ''), true),
   );
   await ada.page.route('**/devices-dialog-*', async (route) => {
-    const wasPressed = await ada.page.evaluate(() => document.body.hasAttribute('data-pressed'));
-    await (wasPressed ? route.continue() : route.abort());
+    await ada.page.locator('body[data-pressed]').waitFor({ state: 'attached' });
+    await route.continue();
   });
   await ada.press('Try again');
   await ada.button('Close my account').waitFor();
