@@ -1,10 +1,11 @@
 // A desktop on which `rockpool open` starts a real Chromium: on a screen of Xvfb if there is one, otherwise headless.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 import { ownFlags, preferredBrowser } from '../browser/browser.ts';
+import { untilUnused } from '../browser/profile-users.ts';
 import { isOnPath } from '../is-on-path.ts';
 import { Person } from '../person.ts';
 import { becomes } from '../waiting.ts';
@@ -95,6 +96,10 @@ export class Desktop {
     const closed = new Promise((resolve) => browser.once('disconnected', resolve));
     (await browser.newBrowserCDPSession()).send('Browser.close').catch(() => {});
     await closed;
+    const profile = join(this.#directory, 'profile');
+    await untilUnused(profile);
+    // The next start writes its own port.
+    await rm(join(profile, 'DevToolsActivePort'), { force: true });
   }
 
   async end(): Promise<void> {

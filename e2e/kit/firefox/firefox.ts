@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { access, constants, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { untilUnused } from '../browser/profile-users.ts';
 import type { Participant } from '../journey.ts';
 import { eventually } from '../waiting.ts';
 import { Marionette } from './marionette.ts';
@@ -146,6 +147,7 @@ export class Firefox implements Participant {
       this.#child.kill('SIGKILL');
       await ended;
     }
+    await untilUnused(this.#profile);
     await rm(this.#profile, { recursive: true, force: true });
   }
 

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freeTcpPort } from '@rockpool/server';
+import { untilUnused } from '../browser/profile-users.ts';
 import { isOnPath } from '../is-on-path.ts';
 import type { Participant } from '../journey.ts';
 import { becomes, eventually } from '../waiting.ts';
@@ -127,7 +128,8 @@ export class WebKit implements Participant {
       process.kill(-child.pid, 'SIGTERM');
       await ended;
     }
-    await rm(this.#home, { recursive: true, force: true, maxRetries: 5 });
+    await untilUnused(this.#home);
+    await rm(this.#home, { recursive: true, force: true });
   }
 
   async #find(value: string): Promise<string> {
