@@ -15,7 +15,6 @@ import {
   pressLong,
   whisper,
 } from '../kit/messages/message-actions.ts';
-import { readAll } from '../kit/messages/read-all.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
 import { becomes, expect } from '../kit/waiting.ts';
@@ -158,8 +157,6 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
 
 async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
   await test.step('a whisper stays one over a reload, and reaches one member', async () => {
-    // The list of pools shows an unread message in place of the newest.
-    await Promise.all([ada, ben].map(readAll));
     await ben.messageField.fill('a secret');
     await ben.add('Whisper to a member');
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).click();

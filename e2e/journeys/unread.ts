@@ -13,7 +13,7 @@ const MISSED = 24;
 const READING_MS = 1_000;
 
 journey(
-  'people who come at different times are led to what they have not had on the screen',
+  'people who come at different times are led to what is new, and may skip it',
   tags({ tier: 'ci', features: ['messages'] }),
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
@@ -51,25 +51,24 @@ journey(
       await onlyRowsInSightAreRead(ben);
       await shoot(ben, 'missed');
     });
-    await test.step('Ada keeps her place, and is pointed to his late message', async () => {
-      await ada.button('1 earlier message is unread').waitFor();
+    await test.step('Ada keeps her place, and her list leads to his late message', async () => {
+      const row = ada.page.locator('.pool-rail-item[aria-current]');
+      await row.getByText('1 unread').waitFor();
       await isInSight(ada, `Stage ${MISSED}.`);
-      await ada.page.getByRole('navigation').getByText(LATE).waitFor();
+      await expect(row).toContainText(`Stage ${MISSED}.`);
       await shoot(ada, 'late');
-      await ada.press('1 earlier message is unread');
+      await row.click();
       await lineIsAt(ada, LATE);
-      await ada.page.getByRole('navigation').getByText('unread').waitFor({ state: 'detached' });
+      await row.getByText('unread').waitFor({ state: 'detached' });
     });
-    await test.step('what Ben jumps over stays unread, until he says otherwise', async () => {
-      const skipped = ben.page.getByRole('button', { name: /^\d+ earlier messages are unread$/ });
+    await test.step('what Ben jumps over is read, and the pool then opens at its end', async () => {
       await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).click();
       await isInSight(ben, `Stage ${MISSED}.`);
-      await skipped.waitFor();
-      await shoot(ben, 'skipped');
-      await ben.page.waitForFunction(() => /^\(\d+\)/.test(document.title));
-      await ben.press('Mark all as read');
-      await skipped.waitFor({ state: 'detached' });
       await ben.page.waitForFunction(() => !/^\(/.test(document.title));
+      await ben.press('All pools');
+      await ben.page.locator('.pool-rail-item', { hasText: `Stage ${MISSED}.` }).click();
+      await isInSight(ben, `Stage ${MISSED}.`);
+      await shoot(ben, 'skipped');
     });
     await test.step('a message that arrives in sight is read, and moves no line', async () => {
       await ada.say('See you');

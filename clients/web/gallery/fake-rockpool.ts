@@ -84,6 +84,7 @@ const ignoredActions = {
   showOlder: () => {},
   setActivePool: () => {},
   markShown: () => {},
+  skipUnread: () => {},
   setTyping: () => {},
 };
 

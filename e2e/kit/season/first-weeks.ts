@@ -262,9 +262,6 @@ export async function useManyDevices(club: Club): Promise<void> {
   await dee.answer(said('Ada', 'Who has the key?'), 'Dee reads on the phone', async (it) => {
     await it.reads('Who has the key?');
     await expect(it.page.locator('.conversation-head')).not.toContainText('Updating');
-    // The notifications have led her past some messages, which stay unread until she says otherwise.
-    const markAll = it.button('Mark all as read');
-    if (await markAll.isVisible()) await markAll.click();
     await it.messageField.pressSequentially('I think that', { delay: KEYSTROKE_MS });
   });
   await club.atComputer(LAPTOP, 'the laptop agrees, and gets 50 conversations', async (it) => {

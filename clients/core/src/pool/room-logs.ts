@@ -64,12 +64,14 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
   const { host, entries, unread } = room;
   const log = logOf(host.platform, 'pool');
   const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
+  const isHistory = ({ header }: HeldRecord) =>
+    room.keeping.isHistoryFor(toHex(room.self.device), header);
   // A record that loses its body is removed and stored again, which is no arrival.
   const removed = new WeakSet<HeldRecord['header']>();
   return {
     onEarly: (record) => {
       room.known.addEarly(record);
-      unread.add(entries.addEarly(record));
+      unread.add(entries.addEarly(record), isHistory(record));
     },
     onEarlyRemoved: (record) => {
       entries.remove(record);
@@ -79,7 +81,7 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       for (const reader of readers) reader.add(record, true);
       const isArrival = !removed.has(record.header) && !room.logs.ownKeys.includes(record.logKey);
       if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
-      unread.add(entries.add(record, wasEarly));
+      unread.add(entries.add(record, wasEarly), isHistory(record));
       if (record.header.kind === 'moved') unread.judgeVacated();
       if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
       if (record.wire.body === undefined || ['retract', 'moved'].includes(record.header.kind))

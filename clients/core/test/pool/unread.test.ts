@@ -143,6 +143,71 @@ t.test('"seen by" does not pass a message that was not shown', async (t) => {
   await stopAll(a, b);
 });
 
+t.test('skipping reads what had arrived, also beyond the view, and nothing later', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const { client: phone } = await furtherDevice(placeA);
+  for (let number = 0; number < 40; number++) await say(b, `chatter ${number}`);
+  await a.stop();
+  placeA.entriesShown = 10;
+  const ada = await reopen(placeA);
+  await world.time.pass(5_000);
+  const { unread, unreadRuns = {}, texts } = { ...ada.pool, texts: ada.texts };
+  t.same([unread, texts.includes('chatter 0')], [40, false]);
+  await say(b, 'who comes tonight?');
+  ada.rockpool.skipUnread(ada.pool.id, unreadRuns);
+  await world.time.pass(5_000);
+  for (const it of [ada, phone])
+    t.same([it.pool.unread, unreadTexts(it)], [1, ['who comes tonight?']]);
+  await stopAll(ada, phone, b);
+});
+
+t.test('an important message is not skipped, and not reported as seen', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await b.succeeds(b.rockpool.shareSeen(true));
+  const [, important] = [await say(a, 'one'), await say(a, 'no choir'), await say(a, 'three')];
+  await act(a, (rockpool, pool) => rockpool.markEntry(pool, important, 'important', true));
+  b.rockpool.skipUnread(b.pool.id, b.pool.unreadRuns ?? {});
+  await world.time.pass(30_000);
+  t.same([unreadTexts(b), messageAt(a, important).seenBy], [['no choir'], undefined]);
+  await show(b, [important]);
+  await world.time.pass(30_000);
+  t.same([b.pool.unread, messageAt(a, important).seenBy], [0, [userOf(b)]]);
+  await stopAll(a, b);
+});
+
+t.test('skipping a pool passes no first message of a chat that came through it', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const group = c.pool.id;
+  const poolAt = (id: string) => c.view.pools.find((it) => it.id === id);
+  await say(a, 'chatter');
+  const { poolId } = await b.succeeds(b.rockpool.startChat(group, userOf(c)));
+  await b.succeeds(b.rockpool.sendText(poolId, 'only for you'));
+  await world.time.pass(5_000);
+  c.rockpool.skipUnread(group, poolAt(group)?.unreadRuns ?? {});
+  await world.time.pass(1_000);
+  t.same([poolAt(group)?.unread, poolAt(poolId)?.unread], [0, 1]);
+  c.rockpool.skipUnread(poolId, poolAt(poolId)?.unreadRuns ?? {});
+  await world.time.pass(1_000);
+  t.equal(poolAt(poolId)?.unread, 0);
+  await stopAll(a, b, c);
+});
+
+t.test('history from before joining is read, and no important part of it is seen', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const important = await say(a, 'from January');
+  await act(a, (rockpool, pool) => rockpool.markEntry(pool, important, 'important', true));
+  const c = await join(a, world.device());
+  await c.succeeds(c.rockpool.shareSeen(true));
+  const greeting = await say(a, 'welcome');
+  t.same([c.texts, c.pool.unread, unreadTexts(c)], [['from January', 'welcome'], 1, ['welcome']]);
+  await show(c, [greeting]);
+  await world.time.pass(30_000);
+  t.same([messageAt(a, important).seenBy, messageAt(a, greeting).seenBy], [undefined, [userOf(c)]]);
+  await act(c, (rockpool, pool) => rockpool.markSeen(pool, important));
+  t.same(messageAt(a, important).seenBy, [userOf(c)]);
+  await stopAll(a, b, c);
+});
+
 t.test('the counts of released versions become the messages that they stand for', async (t) => {
   const { a, b, c, placeA } = await threeInAPool();
   await say(b, 'read');

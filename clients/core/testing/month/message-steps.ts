@@ -90,6 +90,8 @@ export const MESSAGE_STEPS = {
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
     if (isWhole) device.rockpool.setActivePool(undefined);
+    else if (which === 'all' && device.version === 'today')
+      device.rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
     else
       device.rockpool.markShown(
         pool.id,

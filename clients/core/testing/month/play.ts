@@ -33,6 +33,7 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
     const version = VERSIONS.find((it) => it === named);
     if (version === undefined) throw new Error(`the versions are: ${VERSIONS.join(', ')}`);
     world.version = version;
+    world.hasReleases ||= version !== 'today';
   },
   in: (scene, named) => {
     const name = POOLS.find((it) => it === named);

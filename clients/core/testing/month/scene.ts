@@ -12,7 +12,7 @@ import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
 import { checkStays } from './model/stays.ts';
 import { seeLimit, seeMail } from './model/time-limits.ts';
-import { checkUnread } from './model/unread.ts';
+import { checkHistoryRead, checkUnread } from './model/unread.ts';
 import { Violation } from './model/violation.ts';
 import { Pool } from './pool.ts';
 import { readScreen } from './read-screen.ts';
@@ -182,6 +182,7 @@ export class Scene {
         checkStaysDeleted(pool.facts, name, screen);
         if (this.devices.get(name)?.version === '0.2.0') continue;
         checkUnread(pool.facts, name, screen);
+        if (!this.world.hasReleases) checkHistoryRead(pool.facts, name, screen);
         const counted = pool.name === 'chat' ? pool.released.withKnownCopies(name, screen) : screen;
         checkDelivered(pool.facts, name, counted);
         checkDraftEnds(pool.facts, name, screen);

@@ -15,6 +15,8 @@ export class World {
   readonly peers: FakePeerNetwork;
   /** What new devices run. */
   version: Version = 'today';
+  /** Whether any device of this run has begun with a released version. */
+  hasReleases = false;
   /** Runs before any device starts. */
   beforeStart = async (): Promise<void> => {};
   readonly #seed: number;

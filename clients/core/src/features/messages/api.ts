@@ -5,6 +5,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
 
 const ERRORS = {
   MESSAGE_NOT_OWN: {
@@ -43,6 +44,8 @@ declare module '../../view/pool.ts' {
   }
 }
 
+type UnreadRuns = NonNullable<PoolView['unreadRuns']>;
+
 export const failed = failuresOf(ERRORS);
 
 /**
@@ -75,5 +78,10 @@ export const messages = {
     showOlder: atOnce<(poolId: Id) => void>(),
     /** The person has these entries on the screen, or wants all to count as read. */
     markShown: atOnce<(poolId: Id, entryIds: readonly Id[] | 'all') => void>(),
+    /**
+     * The person has reached the end of a conversation, or written in it. Marks as read what was unread in the view that they had,
+     * except important messages, whose authors may be told who has seen them.
+     */
+    skipUnread: atOnce<(poolId: Id, unreadRuns: UnreadRuns) => void>(),
   },
 } as const;

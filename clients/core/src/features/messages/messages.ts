@@ -9,9 +9,11 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
+import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
 import type { messages } from './api.ts';
 import { failed, KEPT_AWAKE_MS } from './api.ts';
 import { unsentIn, unsentMessages } from './unsent.ts';
@@ -34,6 +36,10 @@ export function start(engine: FeatureContext): PartOf<typeof messages> {
       markShown: (poolId, entryIds) => {
         const mark = () => markShown(rooms.get(poolId), entryIds);
         log.spawn(engine.sleep.whileOpen([poolId], mark), 'Messages were not marked as read.');
+      },
+      skipUnread: (poolId, unreadRuns) => {
+        const skip = () => skipUnread(engine, rooms.get(poolId), { unreadRuns });
+        log.spawn(engine.sleep.whileOpen([poolId], skip), 'Messages were not marked as read.');
       },
       keepAwake: (poolId) => {
         if (pools.get(poolId)?.summary) engine.sleep.outdate(poolId);
@@ -66,6 +72,27 @@ function markShown(room: Room | undefined, entryIds: readonly Id[] | 'all'): voi
   if (entryIds === 'all') room?.unread.markAll();
   else room?.unread.markShown(entryIds);
   for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
+}
+
+function skipUnread(
+  engine: FeatureContext,
+  room: Room | undefined,
+  arrived: Pick<PoolView, 'unreadRuns'>,
+): void {
+  if (room === undefined) return;
+  const { pools, ownPool } = engine.view();
+  // A whisper may belong to a private chat, so only the view tells in which conversation it is.
+  const { entries = [], earlier } = [ownPool, ...pools].find((it) => it?.id === room.id) ?? {};
+  const listed = [...(earlier?.entries ?? []), ...entries].map(({ id }) => id);
+  const important = room.entries.marks
+    .kept()
+    .filter(({ importance, seenBy }) => importance && !seenBy?.includes(room.userId));
+  const spared = new Set(important.map(({ id }) => id));
+  const ids = [...new Set([...listed, ...room.unread.idsInFirstLogs()])];
+  markShown(
+    room,
+    ids.filter((id) => isUnread(arrived, id) && !spared.has(id)),
+  );
 }
 
 function hasUnsent(room: Room): boolean | undefined {

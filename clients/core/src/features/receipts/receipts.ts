@@ -69,8 +69,12 @@ class Receipts implements PoolPartOf<typeof receipts> {
     const isImportant = marks.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
     const { authors, keeping } = this.#room;
-    const hasText = (user: string) =>
-      !keeping.isHiddenFrom(authors.deviceOf(user) ?? '', origin.written);
+    // History counts as read without having been on a screen.
+    const hasText = (user: string) => {
+      const device = authors.deviceOf(user) ?? '';
+      const mayBeUnseen = isImportant && keeping.isHistoryFor(device, origin.written);
+      return !mayBeUnseen && !keeping.isHiddenFrom(device, origin.written);
+    };
     // The length of a log does not say which text of a message somebody has seen.
     const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...recordPlace(entry.id));
     const ofThisText = lastEdit ? notes.slice(notes.indexOf(lastEdit) + 1) : notes;
@@ -97,14 +101,16 @@ class Receipts implements PoolPartOf<typeof receipts> {
 
   /** [CON-3] Each `seen` goes to every device, so in a large pool it is written for important messages only. */
   #isTold(logKey: string): boolean {
-    const { authors, members, ignored, entries, userId, logs } = this.#room;
+    const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#room;
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
     if (members.all().size <= SEEN_MEMBERS_MAX) return true;
     return entries.marks.kept().some((entry) => {
       const { id, importance, seenBy = [] } = entry;
       const isEdited = entry.kind === 'text' && entry.versions !== undefined;
-      return importance && !isEdited && recordPlace(id)[0] === logKey && !seenBy.includes(userId);
+      if (!importance || isEdited || recordPlace(id)[0] !== logKey) return false;
+      const written = entries.marks.writtenOf(id);
+      return !seenBy.includes(userId) && !(written && keeping.isHistoryFor(deviceId, written));
     });
   }
 

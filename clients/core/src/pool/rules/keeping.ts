@@ -149,6 +149,13 @@ export class Keeping {
     );
   }
 
+  /** Whether it was written while the device's person was no member. The first messages of a chat are meant for them. */
+  isHistoryFor(device: string, written: Written): boolean {
+    const { authors } = this.#host;
+    const isAbsent = authors.absencesOf(device).some((it) => isDuring(it, written));
+    return isAbsent && authors.chatPeople === undefined;
+  }
+
   /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
   isPrivate({ poolSeq, ms }: Written): boolean {
     const { authors, firstLogsCite } = this.#host;

@@ -99,14 +99,16 @@ export class UnreadMessages {
     for (const id of countedEntries(former, news)) this.#add(id);
   }
 
-  /** A record has arrived, or a whisper was opened. */
-  add(entry: Entry | undefined): void {
+  /** A record has arrived, or a whisper was opened. `isHistory`: it was written before the person joined. */
+  add(entry: Entry | undefined, isHistory = false): void {
     if (entry === undefined || entry.kind === 'retracted') return;
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
     if (!this.#host.isNews(entry)) return;
-    this.#add(entry.id);
-    if (!this.#onScreen) this.#saveNews.request();
+    // It is marked, so that the person's devices with a released version count it as read too.
+    if (isHistory) this.#read(logKey, [seq, seq + 1]);
+    else this.#add(entry.id);
+    if (!isHistory && !this.#onScreen) this.#saveNews.request();
   }
 
   /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */
@@ -180,6 +182,16 @@ export class UnreadMessages {
     for (const [logKey, seq] of entryIds.map(recordPlace)) {
       if (has(this.#byLog.get(logKey) ?? [], seq)) this.#read(logKey, [seq, seq + 1]);
     }
+  }
+
+  /** The ids of the unread messages, without the whispers. */
+  idsInFirstLogs(): string[] {
+    const logs = this.#host.logs();
+    return [...this.#byLog].flatMap(([logKey, runs]) =>
+      (logs.isSecond(logKey) ? [] : runs).flatMap(([from, to]) =>
+        Array.from({ length: to - from }, (_, at) => entryId(logKey, from + at)),
+      ),
+    );
   }
 
   /** In "My devices", what a device has written is news on the others until it is shown there, or the pool is opened here again. */

@@ -57,8 +57,10 @@ export interface Message {
   readonly shownOn: Map<string, string>;
   /** The devices that may have said under 0.2.0 that they have it, when they had only its header. */
   readonly claimedBy: Set<string>;
-  /** The people who have had it on a screen. */
+  /** The people who have had it on a screen, have skipped it, or have joined after it. */
   readonly readBy: Set<string>;
+  /** The last of these. */
+  readonly historyFor: Set<string>;
 }
 
 export interface DeviceFacts {
@@ -180,6 +182,7 @@ export class Facts {
       shownOn: new Map(),
       claimedBy: new Set(),
       readBy: new Set([author]),
+      historyFor: new Set(),
     };
     this.messages.set(label, message);
     this.texts.set(label, { message, act: written });
@@ -189,6 +192,16 @@ export class Facts {
     const act = this.act(device);
     this.message(label).acts.push(act);
     return act;
+  }
+
+  /** What was written while the person was no member is history for them. Must be called before `join`. */
+  passHistory(person: string): void {
+    const fromMs = this.removals.find(({ of, isOver }) => of === person && !isOver)?.timeMs;
+    for (const { written, readers, readBy, historyFor } of this.messages.values()) {
+      if (readers !== undefined || written.timeMs < (fromMs ?? 0)) continue;
+      readBy.add(person);
+      if (fromMs === undefined) historyFor.add(person);
+    }
   }
 
   join(device: string): void {

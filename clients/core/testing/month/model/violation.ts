@@ -5,7 +5,7 @@ export const PROPERTIES = {
   removed: 'What is written by somebody who knows of a removal never reaches the removed.',
   private: 'Nothing shows in another pool, or reaches somebody for whom it was not written.',
   delivered: '"Delivered" implies that the recipient can read it.',
-  unread: 'Each message is unread until it was shown, and then stays read.',
+  unread: 'Each message is unread until it was shown or skipped, and then stays read.',
   same: 'Devices that have met show the same.',
   restart: 'A running view equals the view after a restart.',
   gone: 'Deleted and expired texts are in no store, list or export.',

@@ -4,11 +4,10 @@
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import type { Virtualizer } from '@tanstack/react-virtual';
-import { ArrowDown, ArrowUp, CheckCheck } from 'lucide-react';
+import { ArrowDown } from 'lucide-react';
 import { type PointerEvent, useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
-import { useServices } from '../../platform/services.ts';
-import { Button, IconButton } from '../../ui/button.tsx';
+import { Button } from '../../ui/button.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
@@ -86,7 +85,7 @@ export function EntryList(props: {
         )}
         <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
         <Notices notices={actions.notices.filter(isStillTrue)} />
-        <UnreadButtons {...{ pool, scroll, reading }} />
+        {!scroll.atEnd && <DownButton {...{ pool, scroll, reading }} />}
       </div>
       {drawAll(listParts, { pool, messages, tell: actions.tell })}
     </MessageContext>
@@ -193,60 +192,33 @@ function listedEntries({ earlier, entries }: PoolView): readonly Entry[] {
   return withAlbums(earlier === undefined ? entries : [...earlier.entries, ...entries]);
 }
 
-/** The buttons over the list that lead to unread messages above the screen, and to those below it or the end. */
-function UnreadButtons(props: {
+/** Leads to the line "New messages" if that is below the screen, and otherwise to the end. */
+function DownButton(props: {
   readonly pool: PoolView;
   readonly scroll: EntryScroll;
   readonly reading: Reading;
 }) {
   const { pool, scroll } = props;
-  const { line, above, below, next } = props.reading;
-  const { rockpool } = useServices();
-  const pressing = (act: () => void) => () => {
-    scroll.stopSeeking();
-    act();
-    // The button disappears.
-    scroll.scroller.current?.focus({ preventScroll: true });
-  };
+  const { line, below } = props.reading;
   const goDown = () => {
+    scroll.stopSeeking();
     const lineAt = pool.entries.findLastIndex((entry) => hasPart(entry, line));
     const isLineBelow = below > 0 && lineAt > (scroll.virtualizer.range?.endIndex ?? 0);
     if (isLineBelow) scroll.seekUnread(line);
-    else if (next !== undefined) scroll.seekUnread(next);
     else scroll.virtualizer.scrollToEnd();
+    // The button disappears.
+    scroll.scroller.current?.focus({ preventScroll: true });
   };
   return (
-    <>
-      <span className="entry-list-earlier" aria-live="polite">
-        {above > 0 && (
-          <>
-            <Button
-              look="primary"
-              icon={<ArrowUp aria-hidden="true" />}
-              onClick={pressing(() => scroll.seekUnread())}
-            >
-              {t('earlierUnread', { count: above })}
-            </Button>
-            <IconButton
-              label={t('markAllRead')}
-              icon={<CheckCheck />}
-              onClick={pressing(() => rockpool.markShown(pool.id, 'all'))}
-            />
-          </>
-        )}
-      </span>
-      {!scroll.atEnd && (
-        <span className="entry-list-new">
-          <Button
-            look={below > 0 ? 'primary' : 'plain'}
-            icon={<ArrowDown aria-hidden="true" />}
-            onClick={pressing(goDown)}
-          >
-            {below > 0 ? t('newMessages', { count: below }) : t('toEnd')}
-          </Button>
-        </span>
-      )}
-    </>
+    <span className="entry-list-new">
+      <Button
+        look={below > 0 ? 'primary' : 'plain'}
+        icon={<ArrowDown aria-hidden="true" />}
+        onClick={goDown}
+      >
+        {below > 0 ? t('newMessages', { count: below }) : t('toEnd')}
+      </Button>
+    </span>
   );
 }
 

@@ -76,10 +76,12 @@ export function useAddressedEntry(
   useEffect(() => {
     const last = before.current;
     before.current = place;
-    // On a narrow screen, the conversation stays behind the list of pools.
-    const isReopened = last?.pane === 'pools' && place.poolId === poolId && unread > 0;
     // A dialog or a pane opens and closes without moving the list.
     const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
+    const isBare = (it?: Place) => it?.poolId === poolId && !isCovered(it) && !it.entryId;
+    // On a narrow screen, the conversation stays behind the list of pools. On a wide one, its row can be pressed again.
+    const isChosen = last?.pane === 'pools' || (last !== place && isBare(last) && isBare(place));
+    const isReopened = isChosen && place.poolId === poolId && unread > 0;
     const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);
     const stays = last && last.entryId === place.entryId && (!isAgain || isCovered(last));
     if (stays && !isReopened) return;

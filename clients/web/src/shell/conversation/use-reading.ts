@@ -1,4 +1,4 @@
-// Tells the engine which unread messages the person has on the screen, and keeps the list from running past the others.
+// Tells the engine which unread messages the person has on the screen or has skipped, and keeps the list from running past the others.
 
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
@@ -10,15 +10,14 @@ import type { EntryScroll } from './use-entry-scroll.ts';
 const CATCHING_UP_MS = 3_000;
 /** An older message was missed, even if it arrives while the person watches. */
 const JUST_WRITTEN_MS = 10_000;
+/** A notification leads to the newest message at once. Those before it may follow from the mailbox for this long. */
+const FOLLOWING_MS = 10_000;
 
 export interface Reading {
   /** The message at which the line "New messages" stands. It stays until the person writes, or others arrive unseen. */
   readonly line: Id | undefined;
-  /** The numbers of unread messages outside the screen. */
-  readonly above: number;
+  /** The number of unread messages below the screen. */
   readonly below: number;
-  /** The first unread message below the screen, unless it simply continues what is on it. */
-  readonly next?: Id | undefined;
 }
 
 /** `pool.entries` must be the entries of the list. */
@@ -46,11 +45,13 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const isMissed = useCatchingUp(pool, scroll, unread);
   const hadUnseen = useRef(false);
   const watch = useWatching(entries, unreadIds);
+  const takeArrival = useArrival(pool, scroll);
 
   /** Returns whether to look again, because a message has not been on the screen long enough. */
   const look = useEffectEvent((): boolean => {
     const list = scroll.scroller.current;
     if (scroll.isSeeking()) hadUnseen.current = true;
+    const hasArrived = takeArrival(isSeen && !!list?.clientHeight);
     if (scroll.isSeeking() || !list?.clientHeight || pool.unread === 0) {
       hadUnseen.current &&= scroll.isSeeking() || pool.unread > 0;
       screen.forget();
@@ -70,6 +71,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     const shown = isSeen ? unreadIds.slice(first, last + 1).flat() : [];
     const read = screen.lasting(shown);
     if (read.length > 0) rockpool.markShown(pool.id, read);
+    if (hasArrived && unreadRuns) rockpool.skipUnread(pool.id, unreadRuns);
     // A list that follows its end is about to show the messages below, so they do not count as unseen.
     const unseen = others.find((at) => !isSeen || at < first || (at > last && !atEnd));
     if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
@@ -88,15 +90,31 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     };
   });
 
-  if (sought !== undefined || screen.rows === undefined) return { line, above: 0, below: 0 };
+  if (sought !== undefined || screen.rows === undefined) return { line, below: 0 };
   const { first, last } = screen.rows;
   const isGapBelow = (entries[first]?.timeMs ?? 0) < (pool.earlier?.newerMs ?? 0);
-  const below = unread.filter((at) => at > last);
-  return {
-    line,
-    above: unread.filter((at) => at < first).length + (isGapBelow ? 0 : unlisted),
-    below: below.length + (isGapBelow ? unlisted : 0),
-    next: below[0] === last + 1 ? undefined : entries[below[0] ?? -1]?.id,
+  return { line, below: unread.filter((at) => at > last).length + (isGapBelow ? unlisted : 0) };
+}
+
+/**
+ * Returns a function that says, once, that the person has come to the end or written there. A message that arrives later above
+ * newer ones stays unread until the next time.
+ */
+function useArrival({ entries }: PoolView, scroll: EntryScroll) {
+  const { atEnd, sought } = scroll;
+  const ownNewest = useOwnNewest(entries);
+  const last = useRef({ ownNewest, isDue: true, linkedAtMs: -Infinity });
+  return (isWatching: boolean): boolean => {
+    const state = last.current;
+    if (typeof sought === 'object' && sought.align === 'center')
+      state.linkedAtMs = performance.now();
+    const isAway = !atEnd || scroll.isSeeking();
+    state.isDue ||= isAway || (ownNewest !== undefined && ownNewest !== state.ownNewest);
+    state.ownNewest = ownNewest ?? state.ownNewest;
+    if (isAway || !isWatching) return false;
+    const { isDue } = state;
+    state.isDue = false;
+    return isDue || performance.now() < state.linkedAtMs + FOLLOWING_MS;
   };
 }
 

@@ -1,4 +1,4 @@
-import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
+import { type Entry, type Id, type PoolView } from '@rockpool/client-core';
 import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
 import { type MouseEvent, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
@@ -223,14 +223,12 @@ export function PoolItem(props: {
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
   const unread = useLasting(unreadRows(pool), props.active);
-  // A message that has come late is not the last one.
-  const previewed = unread > 0 ? pool.entries.findLast(({ id }) => isUnread(pool, id)) : undefined;
   const live = useSlots()
     .railLines.map((lineOf) => lineOf(pool))
     .find(Boolean);
   const mark = live ?? (draft === '' ? undefined : t('draft'));
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
-  const line = live ? '' : draft || entryInWords(previewed ?? newest, pool, isOwn);
+  const line = live ? '' : draft || entryInWords(newest, pool, isOwn);
   return (
     <button
       type="button"
@@ -246,7 +244,7 @@ export function PoolItem(props: {
           </span>
           {newest !== undefined && (
             <span className="pool-rail-time soft small">
-              {shortTimeInWords((previewed ?? newest).timeMs, Date.now())}
+              {shortTimeInWords(newest.timeMs, Date.now())}
             </span>
           )}
         </span>
