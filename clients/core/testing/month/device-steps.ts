@@ -37,7 +37,6 @@ export const ARRIVAL_STEPS = {
       : await signUp(scene, name, fragment);
     if (!hasJoined) return false;
     if (pool.name === 'chat') facts.hiddenTimes.push({ person, fromMs: 0, toMs: facts.nowMs() });
-    else facts.passHistory(person);
     facts.join(name);
     return true;
   },

@@ -181,9 +181,10 @@ export class Scene {
         checkStays(pool.facts, name, screen);
         checkStaysDeleted(pool.facts, name, screen);
         if (this.devices.get(name)?.version === '0.2.0') continue;
-        checkUnread(pool.facts, name, screen);
-        if (!this.world.hasReleases) checkHistoryRead(pool.facts, name, screen);
-        const counted = pool.name === 'chat' ? pool.released.withKnownCopies(name, screen) : screen;
+        const isChat = pool.name === 'chat';
+        checkUnread(pool.facts, name, screen, isChat);
+        if (!isChat && !this.world.hasReleases) checkHistoryRead(pool.facts, name, screen);
+        const counted = isChat ? pool.released.withKnownCopies(name, screen) : screen;
         checkDelivered(pool.facts, name, counted);
         checkDraftEnds(pool.facts, name, screen);
       }

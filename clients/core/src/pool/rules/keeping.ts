@@ -149,11 +149,12 @@ export class Keeping {
     );
   }
 
-  /** Whether it was written while the device's person was no member. The first messages of a chat are meant for them. */
+  /** Whether it was written while the device's person was no member. The first messages of a chat are meant for its partner. */
   isHistoryFor(device: string, written: Written): boolean {
     const { authors } = this.#host;
-    const isAbsent = authors.absencesOf(device).some((it) => isDuring(it, written));
-    return isAbsent && authors.chatPeople === undefined;
+    if (!authors.absencesOf(device).some((it) => isDuring(it, written))) return false;
+    const pair = authors.openedChat?.people ?? authors.chatPeople ?? [];
+    return !pair.includes(authors.userOf(device) ?? '');
   }
 
   /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */

@@ -57,10 +57,8 @@ export interface Message {
   readonly shownOn: Map<string, string>;
   /** The devices that may have said under 0.2.0 that they have it, when they had only its header. */
   readonly claimedBy: Set<string>;
-  /** The people who have had it on a screen, have skipped it, or have joined after it. */
+  /** The people who have had it on a screen, or have skipped it. */
   readonly readBy: Set<string>;
-  /** The last of these. */
-  readonly historyFor: Set<string>;
 }
 
 export interface DeviceFacts {
@@ -103,6 +101,8 @@ export class Facts {
   readonly texts = new Map<string, { readonly message: Message; readonly act: Act }>();
   readonly removals: Removal[] = [];
   readonly members = new Set<string>();
+  /** The times before each join. What is dated then is history for that person. */
+  readonly absences: { person: string; fromMs: number; toMs: number }[] = [];
   /** The times outside the pool of those who joined while newcomers may have got no history. */
   readonly hiddenTimes: { person: string; fromMs: number; toMs: number }[] = [];
   /** Changes of the rules and the picture. */
@@ -182,7 +182,6 @@ export class Facts {
       shownOn: new Map(),
       claimedBy: new Set(),
       readBy: new Set([author]),
-      historyFor: new Set(),
     };
     this.messages.set(label, message);
     this.texts.set(label, { message, act: written });
@@ -194,21 +193,12 @@ export class Facts {
     return act;
   }
 
-  /** What was written while the person was no member is history for them. Must be called before `join`. */
-  passHistory(person: string): void {
-    const fromMs = this.removals.find(({ of, isOver }) => of === person && !isOver)?.timeMs;
-    for (const { written, readers, readBy, historyFor } of this.messages.values()) {
-      if (readers !== undefined || written.timeMs < (fromMs ?? 0)) continue;
-      readBy.add(person);
-      if (fromMs === undefined) historyFor.add(person);
-    }
-  }
-
   join(device: string): void {
     const person = personOf(device);
     const earlier = this.removals.filter(({ of }) => of === person);
     const mayHide = this.settings.some(({ hidesHistory }) => hidesHistory);
     const fromMs = earlier.find(({ isOver }) => !isOver)?.timeMs ?? 0;
+    this.absences.push({ person, fromMs, toMs: this.nowMs() });
     if (mayHide) this.hiddenTimes.push({ person, fromMs, toMs: this.nowMs() });
     for (const removal of earlier) {
       removal.isOver = true;
