@@ -218,13 +218,12 @@ function photo(kind: string) {
 
 async function send(person: Person, file: typeof PHOTO, button: string): Promise<void> {
   const { name, mimeType, buffer } = file;
+  // The search for readable content needs the photo's own bytes, which the input of "Attach files" keeps.
   await person.page
     .locator('.composer input[type=file]')
     .first()
     .setInputFiles({ name, mimeType, buffer });
   await person.button(`Remove ${name}`).waitFor();
-  // The search for readable content needs the photo's own bytes.
-  await person.page.getByRole('radio', { name: 'Original' }).check();
   await person.press(button);
   await hasMark(person, name, 'left');
 }

@@ -88,7 +88,7 @@ journey(
     });
     const video = await makeVideo(join(directory, 'ridge.mov'), 'aac');
     const sendSmaller = async (path: string) => {
-      await ada.page.locator('.composer-row input[type=file]').first().setInputFiles(path);
+      await ada.page.locator('.composer-row input[accept*=video]').setInputFiles(path);
       await ada.page.getByRole('radio', { name: 'Smaller' }).check();
       await ada.press('Send');
     };

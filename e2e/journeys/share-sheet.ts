@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
 import { journey, tags } from '../kit/journey.ts';
@@ -6,6 +7,9 @@ import { act } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { becomes, expect } from '../kit/waiting.ts';
+
+/** What WebKit says if it cannot read a file for the sheet. */
+const READ_FAILURE = ['Abort due to error while reading files.', 'AbortError'];
 
 // The headless shell has no microphone.
 journey.use({ usesHeadlessShell: false });
@@ -44,14 +48,18 @@ journey(
       await page.evaluate(() => Object.assign(navigator, { standalone: false }));
       await ada.press('Save all');
       await becomes(shared, 'IMG_1.jpg image/jpeg 2048,IMG_2.jpg image/jpeg 2048');
-      await page.evaluate(() => {
-        navigator.share = () => Promise.reject(new DOMException('', 'NotAllowedError'));
-      });
-      const download = page.waitForEvent('download');
-      await ada.press('Save IMG_2.jpg');
-      assert.equal((await download).suggestedFilename(), 'IMG_2.jpg');
+      for (const refusal of [['', 'NotAllowedError'], READ_FAILURE]) {
+        await page.evaluate((it) => {
+          navigator.share = () => Promise.reject(new DOMException(...it));
+        }, refusal);
+        const download = page.waitForEvent('download');
+        await ada.press('Save IMG_2.jpg');
+        assert.equal((await download).suggestedFilename(), 'IMG_2.jpg');
+      }
       await ada.press('Close');
     });
+    await test.step('screenshots, stickers and attached files are not spoiled', () =>
+      keepPictures(ada));
     await test.step('the choice of originals is remembered', async () => {
       await attachPhotos(ada, { first: 3, count: 1, sidePixels: 100 });
       await size('Original').check();
@@ -82,6 +90,51 @@ journey(
     await test.step('Chromium shares a large album in tens', () => shareInTens(ada, shared));
   },
 );
+
+async function keepPictures(ada: Person): Promise<void> {
+  const { page } = ada;
+  const paint = async (...args: Parameters<typeof paintNoise>[0]) =>
+    Buffer.from(await page.evaluate(paintNoise, args), 'base64');
+  const savedAs = async (name: string) => {
+    await ada.list('Being sent').waitFor({ state: 'detached' });
+    return readFile(await ada.save(name));
+  };
+  const sticker = await paint(512, 512, 'image/png');
+  await ada.drop('sticker.png', 'image/png', sticker);
+  assert.ok(sticker.equals(await savedAs('sticker.png')));
+  const shown = ada.list('Messages').getByRole('img', { name: 'sticker.png' });
+  await becomes(() => shown.evaluate(alphaOfCorner), 0);
+  await ada.drop('list.jpg', 'image/jpeg', await paint(1080, 4000, 'image/jpeg'));
+  await ada.list('Being sent').waitFor({ state: 'detached' });
+  await ada.press('View list.jpg');
+  const list = page.getByRole('dialog').getByRole('img', { name: 'list.jpg' });
+  await expect(list).toHaveJSProperty('naturalWidth', 1080);
+  await ada.press('Close');
+  const buffer = await paint(2400, 1800, 'image/jpeg');
+  const chooser = page.waitForEvent('filechooser');
+  await ada.add('Attach files');
+  await (await chooser).setFiles({ name: 'scan.jpg', mimeType: 'image/jpeg', buffer });
+  await ada.press('Send');
+  assert.ok(buffer.equals(await savedAs('scan.jpg')));
+}
+
+/** Runs in the page. The picture has a patch of noise in a transparent frame, so that a JPEG of it is smaller. */
+function paintNoise([width, height, type]: [number, number, string]): string {
+  const canvas = Object.assign(document.createElement('canvas'), { width, height });
+  const noise = Uint8ClampedArray.from({ length: 4 * 300 ** 2 }, (_, at) =>
+    at % 4 === 3 ? 255 : Math.random() * 90,
+  );
+  canvas.getContext('2d')?.putImageData(new ImageData(noise, 300), 100, 100);
+  return canvas.toDataURL(type, 1).replace(/.*,/, '');
+}
+
+/** Runs in the page. */
+function alphaOfCorner(image: HTMLImageElement): number | undefined {
+  const context = new OffscreenCanvas(1, 1).getContext('2d');
+  if (!image.complete || image.naturalWidth === 0) return undefined;
+  context?.drawImage(image, 0, 0);
+  return context?.getImageData(0, 0, 1, 1).data[3];
+}
 
 async function shareInTens(ada: Person, shared: () => Promise<string | null>): Promise<void> {
   await ada.page.keyboard.press('Escape');

@@ -1,5 +1,5 @@
-// Tests WebKit, the engine of Safari: the whole page with stand-ins for passkeys and WebRTC, and an agent's window for files,
-// which this port cannot store. Chromium imitates the oldest browsers that work, an older one, and one that cannot write files.
+// Tests WebKit, the engine of Safari: the whole page at a phone's size, with stand-ins for passkeys, WebRTC and stored files, and an
+// agent's window. Chromium imitates the oldest browsers that work, an older one, and one that cannot write files.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,6 +22,7 @@ import { ENTER_KEY, WebKit } from '../kit/webkit/webkit.ts';
 
 const WEB_CLIENT = join(import.meta.dirname, '..', '..', 'clients', 'web');
 const POOL = 'Tide tables';
+const PHONE_PIXELS_MAX = 440;
 const FIELD = "//textarea[@aria-label='Message']";
 const FILE_FIELD = "//*[contains(@class, 'composer')]//input[@type='file']";
 
@@ -94,6 +95,8 @@ async function run(test: Test): Promise<void> {
     await webkit.type("//input[@id = //label[.='Your name']/@for]", 'Ben');
     await webkit.press('Join with a new account');
     await webkit.sees(FIELD);
+    const width = await webkit.evaluate(() => innerWidth);
+    assert.ok(width <= PHONE_PIXELS_MAX, `the window is ${width} pixels wide`);
   });
   await converse(scene);
   await test.step('keys and history outlast a reload', async () => {
@@ -103,6 +106,7 @@ async function run(test: Test): Promise<void> {
     await webkit.type(FIELD, `back again${ENTER_KEY}`);
     await ada.reads('back again');
   });
+  await exchangePhotos(scene, test.cluster.directory, ['gull.png', 'tern.png']);
   await cannotStoreFiles(scene);
   await useWindow(scene);
   await isTooOld(test);
@@ -158,27 +162,39 @@ async function cannotStoreFiles({ test, ada }: Scene): Promise<void> {
   });
 }
 
-async function useWindow({ test, ada, webkit, shoot }: Scene): Promise<void> {
+async function useWindow(scene: Scene): Promise<void> {
+  const { test, ada, webkit } = scene;
   // An agent shows the clone's own build, which the node above does not make.
   await buildWebClient(join(WEB_CLIENT, '..', '..'), () => {});
   const desk = await AgentDevice.create();
   const close = () => desk.leave();
   test.defer(close);
-  await test.step('in the window of an agent, WebKit shows a photo and sends one', async () => {
+  await test.step('WebKit shows the window of an agent', async () => {
     await desk.joinAccount(ada, 2);
     const { out, code, errors } = await desk.agent.run(['open', '--print']);
     assert.equal(code, 0, errors);
     await webkit.visit(out.trim());
     await webkit.reads('back again');
-    await ada.drop('seal.png', 'image/png', smallPicture());
-    const isDrawn = () => document.querySelector<HTMLImageElement>('.entry img')?.naturalWidth;
-    await expect.poll(() => webkit.evaluate(isDrawn)).toBeTruthy();
-    const path = join(desk.directory, 'crab.png');
-    await writeFile(path, Buffer.concat([smallPicture(), Buffer.of(0)]));
-    await webkit.type(FILE_FIELD, path);
+  });
+  await exchangePhotos(scene, desk.directory, ['seal.png', 'crab.png']);
+}
+
+async function exchangePhotos(
+  { test, ada, webkit, shoot }: Scene,
+  directory: string,
+  [received, sent]: readonly [string, string],
+): Promise<void> {
+  await test.step(`WebKit shows ${received} and sends ${sent}`, async () => {
+    const named = (name: string) => Buffer.concat([smallPicture(), Buffer.from(name)]);
+    await ada.drop(received, 'image/png', named(received));
+    const widthOf = (name: string) =>
+      document.querySelector<HTMLImageElement>(`.entry img[alt="${name}"]`)?.naturalWidth;
+    await expect.poll(() => webkit.evaluate(widthOf, received)).toBeTruthy();
+    await writeFile(join(directory, sent), named(sent));
+    await webkit.type(FILE_FIELD, join(directory, sent));
     await webkit.press('Send');
-    await ada.previews('crab.png');
-    await shoot('window');
+    await ada.previews(sent);
+    await shoot(sent.replace('.png', ''));
   });
 }
 

@@ -114,13 +114,46 @@ export function installStandIns(): void {
   const create = async ({ publicKey: { challenge, user } }: Options) =>
     (await ask('', 'register', base64(challenge), base64(user.id))).value;
   Object.defineProperty(navigator, 'credentials', { value: { create } });
-  // WebDriver's windows are private ones, which have no file system. This empty one lets the page start.
-  const directory: object = { getDirectoryHandle: async () => directory, keys: () => [] };
-  Object.assign(StorageManager.prototype, { getDirectory: async () => directory });
   const PublicKeyCredential = { isUserVerifyingPlatformAuthenticatorAvailable: async () => true };
   Object.assign(window, { exchange, PublicKeyCredential, RTCPeerConnection: Connection });
 
   addEventListener('error', ({ message }) => tell('', 'complain', message));
   addEventListener('unhandledrejection', ({ reason }) => tell('', 'complain', String(reason)));
   addEventListener('securitypolicyviolation', (it) => tell('', 'complain', it.violatedDirective));
+}
+
+/** Runs in the page. WebDriver's windows are private ones, which have no file system, so this keeps files in memory. */
+export function installFileStandIn(): void {
+  if ('RTCPeerConnection' in window) return;
+  type Asked = { id: number; op: string; name: string; offset: number; length: number };
+  const files = new Map<string, Uint8Array<ArrayBuffer>>();
+  const directory: object = {
+    getDirectoryHandle: async () => directory,
+    getFileHandle: async (name: string) => ({
+      getFile: async () => new File([files.get(name) ?? ''], name),
+    }),
+    keys: () => files.keys(),
+  };
+  Object.assign(StorageManager.prototype, { getDirectory: async () => directory });
+  const answer = ({ id, op, name, offset, length, data }: Asked & { data: Uint8Array }) => {
+    const file = files.get(name) ?? new Uint8Array();
+    if (op === 'remove') files.delete(name);
+    if (op === 'read') return { id, ok: true, data: file.slice(offset, offset + length) };
+    if (op !== 'write') return { id, ok: true, size: files.get(name)?.length };
+    const grown = new Uint8Array(Math.max(file.length, offset + data.length));
+    grown.set(file);
+    grown.set(data, offset);
+    files.set(name, grown);
+    return { id, ok: true };
+  };
+  const blobWorker = {
+    onmessage: (_: { data: object }) => {},
+    postMessage: (asked: Parameters<typeof answer>[0]) =>
+      blobWorker.onmessage({ data: answer(asked) }),
+    terminate: () => {},
+  };
+  window.Worker = new Proxy(Worker, {
+    construct: (Real, [url, options]) =>
+      String(url).includes('blob-worker') ? blobWorker : new Real(url, options),
+  });
 }

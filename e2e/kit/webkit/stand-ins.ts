@@ -6,7 +6,13 @@ import type { Channel, ChannelEvents, PeerConnection } from '@rockpool/client-co
 import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { nativePeers } from '@rockpool/desktop/testing';
 import type { Plugin } from 'vite';
-import { type Exchange, installStandIns, type Reply, type Request } from './stand-ins-page.ts';
+import {
+  type Exchange,
+  installFileStandIn,
+  installStandIns,
+  type Reply,
+  type Request,
+} from './stand-ins-page.ts';
 import type { WebKit } from './webkit.ts';
 
 const EXCHANGE_MS = 20;
@@ -17,7 +23,8 @@ export function withStandIns(): Plugin {
   return {
     name: 'stand-ins',
     buildStart() {
-      this.emitFile({ type: 'asset', fileName: SCRIPT, source: `(${installStandIns})();` });
+      const source = `(${installFileStandIn})(); (${installStandIns})();`;
+      this.emitFile({ type: 'asset', fileName: SCRIPT, source });
     },
     transformIndexHtml: () => [{ tag: 'script', attrs: { src: `/${SCRIPT}` } }],
   };

@@ -6,14 +6,16 @@ export function canShare(data: ShareData): boolean {
   return navigator.canShare?.(data) === true;
 }
 
-/** False if the sheet did not open. Browsers refuse some kinds of files, too many, and a tap that is some seconds old. */
-export async function share(data: ShareData): Promise<boolean> {
+/** Browsers refuse some kinds of files, too many, and a tap that is some seconds old. */
+export async function share(data: ShareData): Promise<'shared' | 'closed' | 'failed'> {
   try {
     await navigator.share(data);
-    return true;
+    return 'shared';
   } catch (cause) {
-    const wasClosed = cause instanceof DOMException && cause.name === 'AbortError';
-    if (!wasClosed) log.warn('The share sheet did not open.', cause);
-    return wasClosed;
+    // WebKit has the same name for files that it could not read (ShareDataReader.cpp), and Chromium for its internal errors.
+    const isAbort = cause instanceof DOMException && cause.name === 'AbortError';
+    if (isAbort && !/error|fail/i.test(cause.message)) return 'closed';
+    log.warn('The share sheet did not open.', cause);
+    return 'failed';
   }
 }

@@ -9,6 +9,7 @@ import type {
   MediaChunk,
   Rockpool,
 } from '@rockpool/client-core';
+import { overrideSilentSwitch } from '../../platform/adapters/audio-session.ts';
 import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
@@ -76,6 +77,7 @@ export class Listening {
   readonly poolId: Id;
   readonly broadcast: BroadcastView;
   readonly #rockpool: Rockpool;
+  readonly #obeySilentSwitch = overrideSilentSwitch();
   readonly #context: AudioContext;
   readonly #volume: GainNode;
   readonly #playout: Playout;
@@ -216,6 +218,7 @@ export class Listening {
     this.#endSession();
     for (const player of Object.values(this.#players)) player?.close();
     void this.#context.close();
+    this.#obeySilentSwitch();
     this.state.change(last);
   }
 

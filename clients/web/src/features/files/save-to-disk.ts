@@ -8,7 +8,7 @@ import { log, logged } from '../../platform/log.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { saveByAgent } from '../window/agent-work.ts';
-import { savesBySheet, shareFiles } from './share-files.ts';
+import { named, savesBySheet, shareFiles, toSheet } from './share-files.ts';
 import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
@@ -38,7 +38,8 @@ export async function saveToDisk(
   }
   const opened = await rockpool.openFile(poolId, entry.id);
   if (!opened.ok) return opened;
-  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), entry.transfer);
+  const options = { ...entry.transfer, bySheet: false };
+  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), options);
   if (!saved.ok) return saved;
   if (saved.value !== undefined) void rockpool.noteSaved(poolId, entry.id, saved.value);
   return { ok: true, value: undefined };
@@ -48,7 +49,7 @@ export async function saveToDisk(
 export async function saveContent(
   content: Content & { readonly name: string },
   toDownload: () => Promise<Blob | URL | undefined>,
-  { isOriginal }: Pick<FileEntry['transfer'], 'isOriginal'> = {},
+  { isOriginal, bySheet }: { readonly isOriginal?: boolean; readonly bySheet?: boolean } = {},
 ): Promise<ActionResult<string | undefined>> {
   // The save dialog empties the file that is chosen, which may be the original that is to be read.
   const target = isOriginal ? undefined : await pickTarget(content.name);
@@ -58,7 +59,7 @@ export async function saveContent(
     else {
       const file = await toDownload();
       if (!file) return unreadable;
-      download(file, content.name);
+      if (!(await handOut(file, content.name, bySheet))) return { ok: true, value: undefined };
     }
     return { ok: true, value: target?.name ?? content.name };
   } catch (cause) {
@@ -95,7 +96,19 @@ export async function writeTarget(
   }
 }
 
-export function download(file: Blob | URL, name: string): void {
+/** Saves without a save dialog: by the share sheet if that takes the file, or else as a download. False if the person cancelled it. */
+export async function handOut(
+  file: Blob | URL,
+  name: string,
+  bySheet = savesBySheet(),
+): Promise<boolean> {
+  const isForSheet = bySheet && file instanceof Blob;
+  const end = isForSheet ? await toSheet([named(file, { name, mediaType: file.type })]) : 'failed';
+  if (end === 'failed') download(file, name);
+  return end !== 'closed';
+}
+
+function download(file: Blob | URL, name: string): void {
   const link = document.createElement('a');
   if (file instanceof URL) link.href = file.href;
   else {

@@ -1,5 +1,6 @@
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { isIos } from '../../platform/adapters/is-phone.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { shownType } from '../../shell/pictures/preview-kind.ts';
 import { canShare, share } from '../../ui/share-sheet.ts';
@@ -7,14 +8,16 @@ import { canShare, share } from '../../ui/share-sheet.ts';
 /** Chromium refuses more than this, although `canShare` has agreed. */
 const SHEET_FILES_MAX = 10;
 const SHEET_BYTES_MAX = 50 * 1024 * 1024;
+/** WebKit reads all shared files into memory and copies them, so more than this may end the page. */
+const IN_MEMORY_BYTES_MAX = 200_000_000;
 
 /** As many of the first files as one sheet takes, and at least one. */
 export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry[] {
-  if (!('userAgentData' in navigator)) return entries;
+  const isChromium = 'userAgentData' in navigator;
   let bytes = 0;
-  return entries.slice(0, SHEET_FILES_MAX).filter(({ size }, at) => {
+  return entries.slice(0, isChromium ? SHEET_FILES_MAX : undefined).filter(({ size }, at) => {
     bytes += size;
-    return at === 0 || bytes <= SHEET_BYTES_MAX;
+    return at === 0 || bytes <= (isChromium ? SHEET_BYTES_MAX : IN_MEMORY_BYTES_MAX);
   });
 }
 
@@ -27,7 +30,13 @@ export function canShareFiles(entries: readonly FileEntry[]): boolean {
 
 /** On iPhones and iPads, only the share sheet leads into Photos, and an installed app gets stuck in a download. */
 export function savesBySheet(): boolean {
-  return 'standalone' in navigator && navigator.maxTouchPoints > 0;
+  return isIos();
+}
+
+/** Every file goes to the share sheet through this function. */
+export async function toSheet(files: File[]): ReturnType<typeof share> {
+  const bytes = files.reduce((sum, { size }) => sum + size, 0);
+  return bytes <= IN_MEMORY_BYTES_MAX && canShare({ files }) ? share({ files }) : 'failed';
 }
 
 /** False if the share sheet did not open. Saving then works, or says what is wrong. */
@@ -45,10 +54,11 @@ export async function shareFiles(
     if (!content) return false;
     files.push(named(content, entry));
   }
-  return share({ files });
+  return (await toSheet(files)) !== 'failed';
 }
 
-function named(content: Blob, entry: FileEntry): File {
-  const type = entry.mediaType.includes('/octet-stream') ? shownType(entry) : undefined;
+/** The sheet offers apps by the type. */
+export function named(content: Blob, entry: Pick<FileEntry, 'name' | 'mediaType'>): File {
+  const type = /^$|\/octet-stream/.test(entry.mediaType) ? shownType(entry) : undefined;
   return new File([content], entry.name, { type: type ?? entry.mediaType.replace(/;.*/, '') });
 }

@@ -1,13 +1,16 @@
 // The page's side of Background Sync, which is in src/platform/service-worker/background-sync.ts.
 
-import type { Platform, Rockpool } from '@rockpool/client-core';
+import { type Platform, type Rockpool, unsentIn } from '@rockpool/client-core';
 import { logged } from '../log.ts';
 import { UNSENT, type UnsentAnswer } from '../service-worker/build.ts';
 import { showUnsent } from '../service-worker/notifications.ts';
+import { isIos } from './is-phone.ts';
 import { closeNotifications, notifyingWorker } from './notifications.ts';
 
 /** Long enough to hand a text over, and short enough that a hidden page still runs. */
 const REMINDER_DELAY_MS = 1_500;
+/** WebKit cannot close a young notification (its bug 309940), so a text that is on its way gets this many further delays. */
+const IOS_DELAYS_MAX = 4;
 
 interface SyncingRegistration extends ServiceWorkerRegistration {
   readonly sync?: { register(tag: string): Promise<void> };
@@ -46,10 +49,17 @@ export function answerWorker(rockpool: Rockpool): () => void {
 export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   const isDue = () => pageVisibility.isHidden() && (isPreparing || rockpool.hasUnsent() === true);
   const pause = () => new Promise((resolve) => setTimeout(resolve, REMINDER_DELAY_MS));
+  const isTextOnItsWay = () => {
+    const { server, pools } = rockpool.view();
+    const hasFiles = isPreparing || unsentIn(pools).files.length > 0;
+    return isDue() && !hasFiles && navigator.onLine && server.status === 'online';
+  };
   let [isFollowing, hasEnded] = [false, false];
   const follow = async () => {
     const reminds = isLocked || !(await registerSync());
     if (navigator.onLine && rockpool.view().server.status !== 'offline') await pause();
+    for (let left = isIos() ? IOS_DELAYS_MAX : 0; left > 0 && isTextOnItsWay(); left--)
+      await pause();
     const worker = reminds && isDue() ? await notifyingWorker() : undefined;
     if (worker) await showUnsent(worker);
     while (isDue() && !hasEnded) await pause();

@@ -14,6 +14,7 @@ import { hasAllFeatures, mayWrite } from '../rights.ts';
 import { useSlots } from '../slots.ts';
 import { mayWhisper, WhisperPopup } from './composer-notes.tsx';
 import type { Draft } from './draft.ts';
+import { keepsSize } from './photo-size.ts';
 import { t } from './texts.ts';
 import type { Transferred } from './transferred-files.ts';
 import { useFolderPicker } from './use-folder.ts';
@@ -41,10 +42,14 @@ export function AddMenu(props: {
     if (askAgent === undefined) return canPickHandles() ? pickFiles() : undefined;
     return chooseThroughAgent(askAgent, t('attach'));
   };
+  const onFiles: OnChosen = (chosen) => {
+    for (const file of chosen.files) keepsSize.add(file);
+    onChosen?.(chosen);
+  };
   const chooseFiles = async () => {
     const picked = await pick();
     if (picked === undefined) files.current?.click();
-    else onChosen?.({ files: picked, folders: [] });
+    else onFiles({ files: picked, folders: [] });
   };
   const choices = [
     onChosen && { text: t('photos'), Icon: Image, choose: () => photos.current?.click() },
@@ -62,7 +67,7 @@ export function AddMenu(props: {
     <>
       {onChosen && (
         <>
-          <FileInput ref={files} multiple onChosen={onChosen} />
+          <FileInput ref={files} multiple onChosen={onFiles} />
           <FileInput ref={photos} multiple accept="image/*,video/*" onChosen={onChosen} />
         </>
       )}

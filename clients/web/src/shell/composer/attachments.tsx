@@ -6,11 +6,11 @@ import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
 import { LocationChoice } from '../location/location-notes.tsx';
-import { described, previewKind } from '../pictures/preview-kind.ts';
+import { described, isPhoto, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { isShrinkableVideo, thumbnailOf } from './offer-attachment.ts';
-import { choosePhotoSize, usePhotoSize } from './photo-size.ts';
+import { choosePhotoSize, keepsSize, usePhotoSize } from './photo-size.ts';
 import { t } from './texts.ts';
 import { useFolderWords } from './use-folder.ts';
 import './attachments.css';
@@ -51,7 +51,7 @@ export function Attachments({
       </ul>
       <div className="attachments-choices">
         {files.some(
-          (file) => previewKind(described(file)) === 'image' || isShrinkableVideo(file),
+          (file) => (isPhoto(file) && !keepsSize.has(file)) || isShrinkableVideo(file),
         ) && <PhotoSize />}
         {(loose || files.length >= GROUPED_FILES_MIN) && (
           <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>

@@ -5,6 +5,7 @@ import { isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { keepsLocation } from '../location/photo-location.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
+import { keepsSize } from './photo-size.ts';
 
 /** A copy is held in memory for a moment. Larger files are only named, as are those beyond the limit of their message. */
 const KEPT_FILE_BYTES_MAX = 32 * 1024 * 1024;
@@ -41,6 +42,7 @@ interface Note extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
   readonly type?: string;
   readonly isVoice?: boolean;
   readonly keepsLocation?: boolean;
+  readonly keepsSize?: boolean;
 }
 
 export interface LeftFile extends KeptFile {
@@ -174,6 +176,7 @@ export class KeptFiles {
       const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
       const file = new File(content ? [content] : [], name, { type: type ?? '' });
       if (note.isVoice) recordedVoices.add(file);
+      if (note.keepsSize) keepsSize.add(file);
       if (note.keepsLocation) keepsLocation.add(file);
       const lost = type === undefined ? 'folder' : 'file';
       left.push({
@@ -209,6 +212,7 @@ export class KeptFiles {
         type: file.type,
         isVoice: recordedVoices.has(file),
         keepsLocation: keepsLocation.has(file),
+        keepsSize: keepsSize.has(file),
       }),
     };
     await this.#engine.keepOutgoing(poolId, key, new TextEncoder().encode(JSON.stringify(note)));

@@ -11,6 +11,7 @@ import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-locati
 import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
 import { described, isPicture, previewKind, recordedVoices } from '../pictures/preview-kind.ts';
 import { ChosenFolder } from './chosen-folder.ts';
+import { keepsSize } from './photo-size.ts';
 
 export type Attachment = File | ChosenFolder;
 
@@ -37,7 +38,7 @@ export async function prepared(chosen: Attachment, isSmaller = false): Prepared 
   if (!(chosen instanceof File) || !(isPicture(described(chosen)) || recordedVoices.has(chosen)))
     return { file: chosen };
   // A smaller photo has no location.
-  const shrinks = isSmaller && !keepsLocation.has(chosen);
+  const shrinks = isSmaller && !keepsLocation.has(chosen) && !keepsSize.has(chosen);
   const earlier = preparations.get(chosen);
   if (earlier?.shrinks === shrinks && (await earlier.ready).preview && (await isUnchanged(chosen)))
     return earlier.ready;
@@ -59,7 +60,7 @@ export async function prepared(chosen: Attachment, isSmaller = false): Prepared 
 /** The page does not have the content of a file that an agent reads in place. */
 export function isShrinkableVideo(file: Attachment): file is File {
   const isVideo = file instanceof File && previewKind(described(file)) === 'video';
-  return isVideo && 'VideoEncoder' in globalThis && !chosenOf(file);
+  return isVideo && 'VideoEncoder' in globalThis && !chosenOf(file) && !keepsSize.has(file);
 }
 
 export interface Offering {

@@ -6,6 +6,9 @@ const KEY = 'rockpool-photo-size';
 
 type PhotoSize = 'original' | 'smaller';
 
+/** The files that were chosen under "Attach files", which is how people send originals. */
+export const keepsSize = new WeakSet<object>();
+
 /** It counts even if it could not be stored. */
 const chosenHere = new Held<PhotoSize | undefined>(undefined);
 

@@ -2,7 +2,7 @@
 
 import type { FilePreview } from '@rockpool/client-core';
 import { PREVIEW_IMAGE_BYTES_MAX } from '@rockpool/protocol/conversation';
-import { described, previewKind, recordedVoices, shownType } from './preview-kind.ts';
+import { described, isPhoto, recordedVoices, shownType } from './preview-kind.ts';
 import { drawn, encoded, stillOf } from './still.ts';
 import { waveformOf } from './waveform.ts';
 
@@ -15,6 +15,8 @@ const PREVIEW_ATTEMPTS = [
   [128, 0.35],
 ] as const;
 const SMALLER_SIDE_PIXELS = 2048;
+/** The width of a phone's screen, so that a long screenshot stays readable. */
+const SHORTER_SIDE_PIXELS_MIN = 1080;
 const SMALLER_QUALITY = 0.8;
 /** This is enough to measure loudness, and keeps a long recording small in memory. */
 const SAMPLES_PER_SECOND = 8_000;
@@ -42,11 +44,11 @@ async function previewOfVoice(file: File): Promise<FilePreview> {
   };
 }
 
-/** Resolves with the same file if it is no photo, may be animated, cannot be read, or would not get smaller. */
+/** Resolves with the same file if it is no photo, cannot be read, or would not get smaller. */
 export async function smallerPhoto(file: File): Promise<File> {
   const content = typed(file);
-  if (previewKind(described(file)) !== 'image' || content.type === 'image/gif') return file;
-  const still = await stillOf(content, SMALLER_SIDE_PIXELS);
+  if (!isPhoto(file)) return file;
+  const still = await stillOf(content, SMALLER_SIDE_PIXELS, SHORTER_SIDE_PIXELS_MIN);
   if (typeof still === 'string') return file;
   const options = { type: 'image/jpeg', quality: SMALLER_QUALITY };
   const jpeg = await still.canvas.convertToBlob(options);

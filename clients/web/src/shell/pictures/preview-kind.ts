@@ -54,6 +54,12 @@ export function isPicture(file: Described): boolean {
   return kind === 'image' || kind === 'video';
 }
 
+/** It has a format of cameras. The others have screenshots and stickers, whose edges, motion and transparency JPEG would spoil. */
+export function isPhoto(file: File): boolean {
+  const type = shownType(described(file));
+  return isPicture(described(file)) && (type === 'image/jpeg' || type === 'image/heic');
+}
+
 /** A chosen file as the functions above take it. */
 export function described({ name, size, type }: File): Described {
   return { name, size, mediaType: type };

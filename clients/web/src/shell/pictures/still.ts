@@ -17,16 +17,27 @@ export interface Still {
   readonly durationMs?: number;
 }
 
-/** The type of `content` must be the one under which it is shown. */
-export function stillOf(content: Blob, sidePixelsMax: number): Promise<Still | ImageFault> {
-  return (content.type.startsWith('video/') ? ofVideo : ofPhoto)(content, sidePixelsMax);
+/** The type of `content` must be the one under which it is shown. A narrow photo gets longer than the maximum, to keep `shorterMin`. */
+export function stillOf(
+  content: Blob,
+  sidePixelsMax: number,
+  shorterMin = 0,
+): Promise<Still | ImageFault> {
+  const isVideo = content.type.startsWith('video/');
+  return isVideo ? ofVideo(content, sidePixelsMax) : ofPhoto(content, sidePixelsMax, shorterMin);
 }
 
-async function ofPhoto(content: Blob, sidePixelsMax: number): Promise<Still | ImageFault> {
+async function ofPhoto(
+  content: Blob,
+  longerMax: number,
+  shorterMin: number,
+): Promise<Still | ImageFault> {
   const image = await displayable(content);
   if (typeof image === 'string') return image;
   const size = await imageSize(image);
   if (size === undefined) return 'unreadable';
+  const aspect = Math.max(size.width / size.height, size.height / size.width);
+  const sidePixelsMax = Math.max(longerMax, shorterMin * aspect);
   // With these options the browser scales outside the main thread.
   const options = { resizeWidth: fitted(size, sidePixelsMax)[0], resizeQuality: 'high' } as const;
   // The header of a damaged image can be intact.

@@ -1,4 +1,4 @@
-import { type Entry, type Id, type PoolView } from '@rockpool/client-core';
+import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
 import { type MouseEvent, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };

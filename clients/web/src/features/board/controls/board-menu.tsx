@@ -4,7 +4,7 @@ import { flushSync } from 'react-dom';
 import { log } from '../../../platform/log.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Popup } from '../../../ui/popup.tsx';
-import { download } from '../../files/save-to-disk.ts';
+import { handOut } from '../../files/save-to-disk.ts';
 import type { Editor } from '../edit/editor.ts';
 import { toPng, toSvg } from '../paint/export.ts';
 import type { Stage } from '../stage.ts';
@@ -25,8 +25,8 @@ export function BoardMenu(props: {
     try {
       const shapes = [...model.sorted];
       const file = await (format === 'png' ? toPng(shapes, images) : toSvg(shapes, model.get));
-      download(file, `whiteboard-${new Date().toISOString().slice(0, 10)}.${format}`);
-      editor.say(t('said.saved'));
+      const name = `whiteboard-${new Date().toISOString().slice(0, 10)}.${format}`;
+      if (await handOut(file, name)) editor.say(t('said.saved'));
     } catch (cause) {
       log.warn('The board was not exported.', cause);
       editor.set({ problem: 'export' });

@@ -86,8 +86,14 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
   const still = await stillOf(content, isSharp ? SHARP_SIDE_PIXELS : PREVIEW_SIDE_PIXELS);
   if (typeof still === 'string') return { fault: still };
   const { canvas, ...facts } = still;
-  const mayMove = isSharp && content.type === 'image/gif';
-  return { ...facts, url: URL.createObjectURL(mayMove ? content : await encoded(canvas, QUALITY)) };
+  // A drawing would lose the motion and the transparency of a sticker.
+  const isSmall = Math.max(facts.width, facts.height) <= SHARP_SIDE_PIXELS;
+  const mayBeSticker = isSmall && /\/(png|webp|avif)$/.test(content.type);
+  const isItself = isSharp && (mayBeSticker || content.type === 'image/gif');
+  return {
+    ...facts,
+    url: URL.createObjectURL(isItself ? content : await encoded(canvas, QUALITY)),
+  };
 }
 
 /** Returns the thumbnail that is kept, because two places may have loaded the same one. */

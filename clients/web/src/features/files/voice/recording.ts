@@ -3,6 +3,7 @@
 import type { ActionError } from '@rockpool/client-core';
 import { toCleanLine } from '@rockpool/protocol';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
+import { getUserMedia } from '../../../platform/adapters/audio-session.ts';
 import { texts } from '../../../platform/language/texts.ts';
 import { release } from '../../../shell/live/capture/ask.ts';
 import { recordedVoices } from '../../../shell/pictures/preview-kind.ts';
@@ -46,7 +47,7 @@ export async function startRecording(): Promise<Recording | ActionError> {
   if (format === undefined || navigator.mediaDevices === undefined) return UNSUPPORTED;
   let stream: MediaStream | undefined;
   try {
-    stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+    stream = await getUserMedia({ audio: true });
     return record(stream, format);
   } catch (cause) {
     if (stream !== undefined) release(stream);

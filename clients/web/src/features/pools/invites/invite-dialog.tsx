@@ -161,7 +161,7 @@ function ShownLink(props: {
           look="primary"
           disabled={!props.isChosen}
           icon={<Share2 aria-hidden="true" />}
-          onClick={async () => (await share({ url: link })) || copy()}
+          onClick={async () => (await share({ url: link })) === 'failed' && copy()}
         >
           {t('share')}
         </Button>

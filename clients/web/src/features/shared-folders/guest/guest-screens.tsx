@@ -9,21 +9,18 @@ import type {
 } from '@rockpool/client-core';
 import { Download, Pencil, Trash2 } from 'lucide-react';
 import { type FormEvent, useEffect, useState } from 'react';
-import { logged } from '../../../platform/log.ts';
 import { useServices } from '../../../platform/services.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { TextField } from '../../../ui/field.tsx';
 import { ProgressBar } from '../../../ui/progress-bar.tsx';
-import { canShare, share } from '../../../ui/share-sheet.ts';
 import { useShownImage } from '../../../ui/shown-images.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { bytesInWords } from '../../../ui/words.ts';
 import { Content } from '../../files/preview/viewer-dialog.tsx';
 import { saveContent, slicesOf } from '../../files/save-to-disk.ts';
-import { savesBySheet } from '../../files/share-files.ts';
 import { Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { facts, nameOf, whenInWords } from '../words.ts';
@@ -106,14 +103,7 @@ function useSaving(file: FileSource | undefined) {
       setBytes(offset + slice.length);
       return slice;
     };
-    const whole = () => wholeOf({ ...source, read });
-    const forSheet = savesBySheet()
-      ? await whole().catch(logged('A file was not read.'))
-      : undefined;
-    const files = forSheet ? [forSheet] : [];
-    if (forSheet && canShare({ files }) && (await share({ files })))
-      return { ok: true, value: undefined } as const;
-    return saveContent({ ...source, read }, async () => forSheet || whole());
+    return saveContent({ ...source, read }, () => wholeOf({ ...source, read }));
   };
   return {
     busy,

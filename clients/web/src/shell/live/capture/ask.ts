@@ -1,6 +1,7 @@
 // Asks the browser for the microphone, the camera or the screen, and says in words why it refuses.
 
 import type { ActionError } from '@rockpool/client-core';
+import { getUserMedia } from '../../../platform/adapters/audio-session.ts';
 import { ownError } from '../../../ui/own-error.ts';
 import type { Sensor } from './devices.ts';
 import { t } from './texts.ts';
@@ -45,7 +46,7 @@ export async function askForSensor(
   for (const wish of wishes) {
     try {
       const wanted = sensor === 'camera' ? { video: { ...CAMERA, ...wish } } : { audio: wish };
-      return { stream: await navigator.mediaDevices.getUserMedia(wanted) };
+      return { stream: await getUserMedia(wanted) };
     } catch (cause) {
       const { name } = cause as Error;
       if (name === 'NotFoundError' || name === 'OverconstrainedError') continue;

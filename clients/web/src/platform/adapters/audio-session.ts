@@ -1,0 +1,23 @@
+// Safari's audio session (https://w3c.github.io/audio-session/). Only the type "playback" lets Web Audio sound while an
+// iPhone's silent switch is on, but that type refuses the microphone, and ends one that is open.
+
+const microphones = new Set<MediaStreamTrack>();
+
+function setType(type: 'auto' | 'playback'): void {
+  const { audioSession } = navigator as { audioSession?: { type: string } };
+  if (audioSession !== undefined) audioSession.type = type;
+}
+
+/** Returns a function that ends it. An open microphone overrides the switch too. */
+export function overrideSilentSwitch(): () => void {
+  if (![...microphones].some(({ readyState }) => readyState === 'live')) setType('playback');
+  return () => setType('auto');
+}
+
+export async function getUserMedia(wanted: MediaStreamConstraints): Promise<MediaStream> {
+  if (wanted.audio) setType('auto');
+  const stream = await navigator.mediaDevices.getUserMedia(wanted);
+  for (const track of microphones) if (track.readyState === 'ended') microphones.delete(track);
+  for (const track of stream.getAudioTracks()) microphones.add(track);
+  return stream;
+}
