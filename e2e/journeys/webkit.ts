@@ -22,7 +22,8 @@ import { ENTER_KEY, WebKit } from '../kit/webkit/webkit.ts';
 
 const WEB_CLIENT = join(import.meta.dirname, '..', '..', 'clients', 'web');
 const POOL = 'Tide tables';
-const PHONE_PIXELS_MAX = 440;
+/** The browser's toolbar needs 447 pixels, which is about as wide as the largest iPhone. */
+const PHONE_PIXELS_MAX = 450;
 const FIELD = "//textarea[@aria-label='Message']";
 const FILE_FIELD = "//*[contains(@class, 'composer')]//input[@type='file']";
 

@@ -19,7 +19,7 @@ const BROWSER = '/usr/lib/*/webkit2gtk-4.1/MiniBrowser';
 const FEATURES = '+AccessHandle,+FileSystem,+StorageAPI,+StorageAPIEstimate';
 const WAIT_MS = 30_000;
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf';
-const PHONE_WINDOW = '390x844';
+const PHONE_WINDOW = { width: 390, height: 844 };
 export const ENTER_KEY = '\uE007';
 
 export class WebKit implements Participant {
@@ -70,10 +70,11 @@ export class WebKit implements Participant {
     this.#url = `http://127.0.0.1:${port}`;
     await eventually(() => this.#send('/status'));
     const [binary] = globSync(BROWSER);
-    const args = ['--automation', `--features=${FEATURES}`, `--geometry=${PHONE_WINDOW}`];
+    const args = ['--automation', `--features=${FEATURES}`];
     const capabilities = { alwaysMatch: { 'webkitgtk:browserOptions': { binary, args } } };
     const { sessionId } = await this.#send<{ sessionId: string }>('/session', { capabilities });
     this.#url += `/session/${sessionId}`;
+    await this.#send('/window/rect', PHONE_WINDOW);
   }
 
   async visit(url: string): Promise<void> {
