@@ -20,7 +20,7 @@ function pretendBrowser(formats: readonly string[], refusal?: string) {
   const getUserMedia = async () => {
     if (refusal !== undefined) throw new DOMException('refused', refusal);
     microphone.isOn = true;
-    return { getTracks: () => [microphone] };
+    return { getTracks: () => [microphone], getAudioTracks: () => [microphone] };
   };
   class MediaRecorder {
     static isTypeSupported = (type: string) => formats.includes(type);
