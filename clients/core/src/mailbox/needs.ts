@@ -18,8 +18,11 @@ export class Needs {
   readonly #statuses: Statuses;
   /** By device (hex): when it was last connected to this one. It is infinite during a connection. */
   readonly #metMs = new Map<string, number>();
-  /** By log: the seq of its first record that is younger than an item's life. */
-  readonly #recentFrom = new Map<string, number>();
+  /** By log: its first record that is younger than an item's life. It has no time while there is none. */
+  readonly #firstRecent = new Map<
+    string,
+    { readonly seq: number; readonly ms: number | undefined }
+  >();
   /** By log: the seq from which this device is to upload it again, having dropped its items. */
   readonly #refills = new Map<string, number>();
 
@@ -113,16 +116,17 @@ export class Needs {
   async #recent(logKey: string): Promise<number> {
     const { logs, host } = this.#room;
     const sinceMs = host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
-    const isOld = async (seq: number) =>
-      ((await logs.reader.readAt([[logKey, seq]]))[0]?.header.ms ?? sinceMs) < sinceMs;
-    let [low, high] = [this.#recentFrom.get(logKey) ?? 0, logs.confirmedLength(logKey)];
-    if (!(await isOld(low))) return low;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (await isOld(middle)) low = middle + 1;
-      else high = middle;
+    const known = this.#firstRecent.get(logKey);
+    if (known?.ms !== undefined && known.ms >= sinceMs) return known.seq;
+    let [low, high] = [known?.seq ?? 0, logs.confirmedLength(logKey)];
+    let ms: number | undefined;
+    // Usually the first one that is tried is still recent.
+    for (let seq = low; low < high; seq = Math.floor((low + high) / 2)) {
+      const writtenMs = (await logs.reader.readAt([[logKey, seq]]))[0]?.header.ms;
+      if ((writtenMs ?? sinceMs) < sinceMs) low = seq + 1;
+      else [high, ms] = [seq, writtenMs];
     }
-    this.#recentFrom.set(logKey, low);
+    this.#firstRecent.set(logKey, { seq: low, ms });
     return low;
   }
 }
