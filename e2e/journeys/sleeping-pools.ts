@@ -6,6 +6,8 @@ import type { Person } from '../kit/person.ts';
 import { inviteGroup } from '../kit/pools/membership.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
+const DRAWN_PER_KEY_MAX = 40;
+
 const row = ({ page }: Person, name: string) =>
   page.locator('.pool-rail-list li', { hasText: name });
 
@@ -45,12 +47,43 @@ async function imitateEarlierRelease(): Promise<void> {
   await new Promise((resolve) => transaction.addEventListener('complete', resolve));
 }
 
+/** Runs in the page. Counts the components that React draws, through the hook of its developer tools. */
+function countDrawings(): void {
+  interface Fiber {
+    readonly tag: number;
+    readonly flags: number;
+    readonly child: Fiber | null;
+    readonly sibling: Fiber | null;
+    readonly alternate: Fiber | null;
+  }
+  const [componentTags, performedWork] = [[0, 1, 11, 15], 1];
+  const count = (first: Fiber | null) => {
+    let sum = 0;
+    for (let fiber = first; fiber; fiber = fiber.sibling) {
+      if (componentTags.includes(fiber.tag) && fiber.flags & performedWork) sum++;
+      if (fiber.child !== fiber.alternate?.child) sum += count(fiber.child);
+    }
+    return sum;
+  };
+  let drawn = 0;
+  const onCommitFiberRoot = (_: unknown, root: { current: Fiber }) => {
+    drawn += count(root.current);
+  };
+  // React draws a key before its event has ended, so nothing that the engine publishes meanwhile is counted.
+  addEventListener('input', () => (drawn = 0), true);
+  addEventListener('input', () => document.body.setAttribute('data-drawn', `${drawn}`));
+  Object.assign(window, {
+    __REACT_DEVTOOLS_GLOBAL_HOOK__: { supportsFiber: true, inject: () => 1, onCommitFiberRoot },
+  });
+}
+
 journey(
   'a sleeping pool is listed, gets its messages, is searched, and opens whole',
   tags({ tier: 'ci', features: ['pool-list'] }),
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await allowAdvancing(ada.page);
+    await ada.page.addInitScript(countDrawings);
     let address = '';
 
     await test.step('Ada leaves a pool alone, and it falls asleep', async () => {
@@ -100,6 +133,16 @@ journey(
       await ada.reads('The key is under the mat');
       await expect(row(ada, 'Harbour').locator('.pool-rail-unread')).toHaveCount(0);
       await keepShot(ada, 'sleeping-pools-opened');
+    });
+    await test.step('a key draws only the composer', async () => {
+      const counts: number[] = [];
+      for (const letter of 'Thanks') {
+        await ada.messageField.press(letter);
+        counts.push(Number(await ada.page.locator('body').getAttribute('data-drawn')));
+      }
+      // React may draw a view that was due together with a key, but no key can take less than its own share.
+      const least = Math.min(...counts);
+      assert.ok(least > 0 && least <= DRAWN_PER_KEY_MAX, `components per key: ${counts}`);
     });
   },
 );

@@ -29,6 +29,7 @@ import type { Outbox } from './outbox.ts';
 import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
+import { useTyped } from './use-drafts.ts';
 import { type Sending, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
 import { useWhisperGuard } from './whisper-guard.tsx';
@@ -50,7 +51,8 @@ interface FieldProps {
 }
 
 export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
-  const { pool, draft, outbox } = props;
+  const { pool, outbox } = props;
+  const draft = useTyped(props.draft);
   const sending = useSending(pool, draft, outbox);
   const outgoing = outbox.items.filter(({ poolId }) => poolId === pool.id);
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
@@ -81,7 +83,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
         <Attachments draft={draft} />
       )}
       {hasField ? (
-        <Box {...props} sending={sending} />
+        <Box {...props} draft={draft} sending={sending} />
       ) : (
         <OnlyOwnersWrite pool={pool} draft={draft}>
           <AddMenu pool={pool} draft={draft} onChosen={undefined} />

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useReducer, useState } from 'react';
 import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { browserClock } from '../../platform/adapters/clock.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Held, useHeld } from '../../ui/held.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { usePageVisible } from '../../ui/use-screen.ts';
 import { poolTraits } from '../traits.ts';
@@ -11,6 +12,14 @@ import { DraftSharing } from './draft-sharing.ts';
 
 /** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
 let draftsOfTab: Drafts | undefined;
+
+const changes = new Held(0);
+
+/** The draft as it is now. While the person types, only the caller is drawn again, so all others may hold an earlier text. */
+export function useTyped(draft: Draft): Draft {
+  useHeld(changes);
+  return draft.to(draft.whisperTo);
+}
 
 function poolOf(rockpool: Rockpool, poolId: Id): PoolView | undefined {
   const { pools, ownPool } = rockpool.view();
@@ -24,7 +33,7 @@ export function useDrafts(
 ): (poolId: Id) => Draft {
   const { rockpool } = useServices();
   const { userId = '', leftPoolIds } = useView().me ?? {};
-  const [, redraw] = useReducer((changes: number) => changes + 1, 0);
+  const [, redraw] = useReducer((count: number) => count + 1, 0);
   const [drafts] = useState(() => {
     draftsOfTab ??= new Drafts(pageStorage(), (poolId) => poolOf(rockpool, poolId)?.entries ?? []);
     return draftsOfTab;
@@ -80,6 +89,10 @@ export function useDrafts(
   }, []);
   useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
 
+  /** All that the page shows of the seen pool's draft outside of the composer. */
+  const outline = () =>
+    `${drafts.hasUnsavedContent} ${seenId && drafts.of(userId, seenId, redraw).whisperTo}`;
+  const drawn = outline();
   return (poolId) =>
     drafts.of(userId, poolId, (isSharedTextChanged) => {
       if (isSharedTextChanged) {
@@ -87,6 +100,7 @@ export function useDrafts(
         // A whisper has a draft of its own, whose changes never come here.
         rockpool.setTyping(poolId, drafts.of(userId, poolId, redraw).to(undefined).text !== '');
       }
-      redraw();
+      changes.set(changes.get() + 1);
+      if (poolId !== seenId || outline() !== drawn) redraw();
     });
 }

@@ -128,7 +128,11 @@ export function Conversation(props: {
         draft={draft}
         outbox={props.outbox}
       />
-      <DropTarget pool={pool} whisperTo={draft.whisperTo} onDrop={draft.attach} />
+      <DropTarget
+        pool={pool}
+        whisperTo={draft.whisperTo}
+        onDrop={(dropped) => draft.to(draft.whisperTo).attach(dropped)}
+      />
     </section>
   );
 }

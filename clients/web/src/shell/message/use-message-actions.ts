@@ -88,7 +88,7 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
 }
 
 function useRun(
-  { poolId, draft, tell }: Pick<ActionHost, 'poolId' | 'draft' | 'tell'>,
+  { poolId, draft: drawn, tell }: Pick<ActionHost, 'poolId' | 'draft' | 'tell'>,
   setPopup: (popup: OpenPopup | undefined) => void,
 ): MessageContextValue['run'] {
   const { rockpool, blobs } = useServices();
@@ -99,9 +99,12 @@ function useRun(
       tell('bad', `${fromEngine(result.error, 'message')} ${fromEngine(result.error, 'remedy')}`);
     return result.ok;
   };
+  // The list is not drawn again for a key.
+  const currentDraft = () => drawn.to(drawn.whisperTo);
   const compose: ActionHost['compose'] = (change) => {
+    const { edit } = currentDraft();
     // The change would discard the edit.
-    if (draft.edit?.text !== draft.edit?.original) tell('bad', t('editUnsaved'));
+    if (edit?.text !== edit?.original) tell('bad', t('editUnsaved'));
     else flushSync(change);
     focusFirstOf(MESSAGE_FIELD);
   };
@@ -118,6 +121,7 @@ function useRun(
     };
     const run =
       typeof action === 'string' ? messageActions.find(({ name }) => name === action)?.run : action;
+    const draft = currentDraft();
     run?.(entry, { rockpool, blobs, poolId, draft, tell, succeeds, open, compose, openDialog });
   };
 }
