@@ -50,7 +50,7 @@ export async function busyPerson({ groups = 1, chats = 1, hasMailbox = false, po
   return { world, place, groupIds, friends };
 }
 
-async function befriend(me: TestClient, group: Id, poolsSleep: boolean): Promise<Friend> {
+export async function befriend(me: TestClient, group: Id, poolsSleep: boolean): Promise<Friend> {
   const { link } = await me.succeeds(me.rockpool.invite(group));
   const place = Object.assign(me.world.device(), { poolsSleep });
   const friend = place.open(link.split('#')[1]);
@@ -70,7 +70,7 @@ async function befriend(me: TestClient, group: Id, poolsSleep: boolean): Promise
 
 /** Opens a device, and resolves at its first screen. */
 export async function openCounted(place: TestDevice) {
-  const counts = { reads: 0, requests: [] as string[], connections: 0 };
+  const counts = { reads: 0, requests: [] as string[], connections: 0, timers: 0 };
   const tab = {};
   const given = place.platform('', tab);
   const read = () => counts.reads++;
@@ -80,6 +80,14 @@ export async function openCounted(place: TestDevice) {
   };
   const engine = new Engine({
     ...given,
+    clock: {
+      ...given.clock,
+      after: (delayMs, run) =>
+        given.clock.after(delayMs, () => {
+          counts.timers++;
+          run();
+        }),
+    },
     store: watching(given.store, { get: read, list: read, lastOfEach: read }),
     peers: watching(given.peers, { create: () => counts.connections++ }),
     ...(given.http && {

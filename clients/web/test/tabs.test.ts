@@ -85,6 +85,23 @@ async function hostAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine
   return { host, guest, engine: host.engines[0] as FakeEngine };
 }
 
+t.test('only a tab without the engine runs a timer', async (t) => {
+  const [set, cleared] = [
+    t.capture(globalThis, 'setInterval', setInterval),
+    t.capture(globalThis, 'clearInterval', clearInterval),
+  ];
+  const running = () => {
+    const ended = new Set(cleared.calls.map(({ args }) => args[0]));
+    return set.calls.filter((it) => 'returned' in it && !ended.has(it.returned as never)).length;
+  };
+  const host = openTab(t);
+  await host.becomes('host');
+  t.equal(running(), 0);
+  await openTab(t, { takesOver: true }).becomes('host');
+  await host.becomes('guest');
+  t.equal(running(), 1, 'the tab that has lost the engine watches the new host');
+});
+
 t.test('a second tab uses the engine of the first', async (t) => {
   const { host, guest, engine } = await hostAndGuest(t);
   const { pools } = guest.rockpool.view();

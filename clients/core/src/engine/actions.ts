@@ -72,6 +72,7 @@ class ActionRunner {
       const part = this.#engine.features.running(feature);
       return part === undefined ? action.otherwise?.() : handlerOf(part, name)(...args);
     }
+    this.#engine.session.endRest();
     if (!fitsInput(action, action.on === 'pool' ? args.slice(1) : args))
       return Promise.resolve(failed('ACTION_INPUT'));
     if (action.on === 'pool') return this.#inPool(declared, args);

@@ -57,7 +57,7 @@ const STORE_NEWER = {
   remedy: textIn(failed('UPDATE_NEEDED').error, 'remedy'),
 };
 
-/** A person reads the first page for longer than this, and then needs the code for an account. */
+/** A person reads the first page for longer than this, and then needs the code for an account. With a link they need it at once. */
 const ACCOUNT_CODE_DELAY_MS = 1_000;
 /** An open page needs all its code when its servers have gone, or have only the files of a newer release. */
 const OTHER_CODE_DELAY_MS = 10_000;
@@ -297,7 +297,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       void ready.then(() => this.mesh.networkChanged());
     });
     const unwatchVisibility = this.platform.visibility?.watch(() => {
-      if (!this.platform.visibility?.isHidden()) this.session.resume();
+      this.session.onVisibilityChanged();
       for (const room of this.rooms.values()) room.onVisibilityChanged();
       if (this.platform.visibility?.isHidden()) this.signedIn?.mailbox.scheduler.hurry();
       this.signedIn?.sleep.saveSummaries();
@@ -307,7 +307,9 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#cancels.push(
       unwatch,
       () => unwatchVisibility?.(),
-      loadAfter(ACCOUNT_CODE_DELAY_MS, () => this.prepareSignIn()),
+      loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
+        this.prepareSignIn(),
+      ),
       loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse')),
     );
     for (const part of this.features.parts()) part.onStarted?.();

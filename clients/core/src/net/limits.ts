@@ -19,6 +19,12 @@ export const AUTH_TIMEOUT_MS = 50_000;
 /** The sum of these two is how long nobody can reach an idle device after the machine of its node has failed. */
 export const HEARTBEAT_MS = 5_000;
 export const HEARTBEAT_SILENCE_MS = 5_000;
+/**
+ * HEARTBEAT_MS for a page in which the person has done nothing for RESTING_AFTER_MS. Nodes ping every 15 seconds by themselves,
+ * which keeps proxies from closing the socket, but a page does not see those pings.
+ */
+export const RESTING_HEARTBEAT_MS = 25_000;
+export const RESTING_AFTER_MS = 60_000;
 /** HEARTBEAT_SILENCE_MS after a network change, when the old socket is probably dead. */
 export const NETWORK_CHANGE_SILENCE_MS = 2_000;
 export const RECONNECT_FIRST_MS = 120;

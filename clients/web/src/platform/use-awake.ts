@@ -18,7 +18,7 @@ export function useAwake(...poolIds: readonly (Id | undefined)[]): void {
       for (const id of ids.split(',')) rockpool.keepAwake(id);
     };
     keep();
-    const timer = setInterval(keep, KEPT_AWAKE_MS / 6);
+    const timer = setInterval(keep, KEPT_AWAKE_MS / 3);
     return () => clearInterval(timer);
   }, [rockpool, ids]);
 }

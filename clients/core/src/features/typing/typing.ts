@@ -14,12 +14,16 @@ type TypingRoom = Pick<Room, 'changed' | 'isOwn' | 'members' | 'authors' | 'user
 const BODY_BYTES_MAX = 16;
 const bodyShape = map({ v: oneOf(1) });
 
-export function start({ rooms }: FeatureContext, { values }: SignIn): PartOf<typeof typing> {
+export function start(
+  { rooms, session }: FeatureContext,
+  { values }: SignIn,
+): PartOf<typeof typing> {
   const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
   const topics = new WeakMap<TypingRoom, Typing>();
   return {
     actions: {
       setTyping: (poolId, isTyping) => {
+        session.endRest();
         const room = rooms.get(poolId);
         if (room !== undefined) topics.get(room)?.set(isTyping);
         if (isTyping) for (const part of room?.parts.values() ?? []) part.onTyping?.();

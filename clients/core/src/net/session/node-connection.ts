@@ -19,6 +19,7 @@ import {
   NETWORK_CHANGE_SILENCE_MS,
   REQUEST_TIMEOUT_MS,
   REQUESTS_PENDING_MAX,
+  RESTING_HEARTBEAT_MS,
   SIGNAL_REFUSAL_MS,
   SIGNAL_SILENCE_MS,
   SIGNALS_PENDING_MAX,
@@ -32,6 +33,8 @@ export interface NodeConnectionEvents {
   onHello(hello: ServerHello): void;
   onPush(frame: ServerFrame): void;
   onEnd(code: number): void;
+  /** Whether nobody would mind if a dead socket were noticed later. */
+  mayRest?(): boolean;
 }
 
 interface Pending {
@@ -51,6 +54,8 @@ export class NodeConnection {
   #next = 1;
   #framesReceived = 0;
   #heardMs = Number.POSITIVE_INFINITY;
+  /** The next ping is more than HEARTBEAT_MS after the last frame. */
+  #isResting = false;
   #ended = false;
   readonly #endListeners = new Set<() => void>();
   #cancelHeartbeat: () => void;
@@ -73,13 +78,25 @@ export class NodeConnection {
   /** A device that had been running would have closed the socket by now. One that something depends on is only probed. */
   get hasSlept(): boolean {
     if (this.#endListeners.size > 0) return false;
-    return this.#clock.nowMs() - this.#heardMs > HEARTBEAT_MS + HEARTBEAT_SILENCE_MS;
+    return this.#clock.nowMs() - this.#heardMs > this.#pauseMs + HEARTBEAT_SILENCE_MS;
+  }
+
+  get #pauseMs(): number {
+    return this.#isResting ? RESTING_HEARTBEAT_MS : HEARTBEAT_MS;
+  }
+
+  /** Sends the next ping when a socket that never rests would, which may be now. */
+  endRest(): void {
+    if (!this.#isResting || this.#ended) return;
+    this.#isResting = false;
+    this.#pingAfter(Math.max(0, this.#heardMs + HEARTBEAT_MS - this.#clock.nowMs()));
   }
 
   /** Calls `run` when the socket ends, or at once if it has ended. The returned function unsubscribes. */
   onEnded(run: () => void): () => void {
     if (this.#ended) run();
     else this.#endListeners.add(run);
+    this.endRest();
     return () => void this.#endListeners.delete(run);
   }
 
@@ -170,11 +187,17 @@ export class NodeConnection {
     else this.#events.onPush(frame);
   }
 
-  /** Sends a ping after HEARTBEAT_MS of silence, and closes the socket if no reply arrives. */
+  /** Sends a ping after a pause of silence, and closes the socket if no reply arrives. */
   #heartbeat(): void {
     this.#heardMs = this.#clock.nowMs();
+    this.#isResting = this.#endListeners.size === 0 && this.#events.mayRest?.() === true;
+    this.#pingAfter(this.#pauseMs);
+  }
+
+  #pingAfter(delayMs: number): void {
     this.#cancelHeartbeat();
-    this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_MS, () => {
+    this.#cancelHeartbeat = this.#clock.after(delayMs, () => {
+      this.#isResting = false;
       void this.request({ type: 'ping' }, HEARTBEAT_SILENCE_MS + 1000);
       this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_SILENCE_MS, () => this.close());
     });

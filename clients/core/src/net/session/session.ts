@@ -20,6 +20,7 @@ import {
   RECONNECT_FIRST_MS,
   REQUEST_TIMEOUT_MS,
   REQUEST_TRIES_MAX,
+  RESTING_AFTER_MS,
 } from '../limits.ts';
 import { say } from '../texts.ts';
 import { askOver, authenticateDevice, type SessionDevice } from './authenticate-device.ts';
@@ -77,6 +78,7 @@ export class Session {
   #suspectNode: string | undefined;
   #lastHello: ServerHello | undefined;
   #attempt = 0;
+  #usedMs = 0;
   #stopped = false;
   #isTroubleShown = false;
   /** Set while another cluster answers, or the servers do not accept this device. */
@@ -227,10 +229,25 @@ export class Session {
     await this.connection('auth');
   }
 
-  /** A page is on the screen again. If it was frozen, it must not take what it knew for current, or wait on a dead socket. */
-  resume(): void {
-    if (this.#connection?.hasSlept) this.#connection.close();
-    void this.networkChanged();
+  /** The person does something, and may send next. So a socket that has died during a rest must be noticed now. */
+  endRest(): void {
+    this.#usedMs = this.#platform.clock.nowMs();
+    this.#connection?.endRest();
+  }
+
+  /** Agents never rest, because others count on reaching them. */
+  get #mayRest(): boolean {
+    const { clock, poolsSleep } = this.#platform;
+    const isUnused = clock.nowMs() > this.#usedMs + RESTING_AFTER_MS;
+    return poolsSleep === true && this.#isAuthenticated && isUnused;
+  }
+
+  /** If a page that comes back was frozen, it must not take what it knew for current, or wait on a dead socket. */
+  onVisibilityChanged(): void {
+    const isBack = !this.#platform.visibility?.isHidden();
+    if (isBack && this.#connection?.hasSlept) this.#connection.close();
+    if (isBack) void this.networkChanged();
+    this.endRest();
   }
 
   backOff(tries: number): Promise<void> {
@@ -247,10 +264,12 @@ export class Session {
   #open(path: string): void {
     if (this.#stopped) return;
     const { sockets, clock } = this.#platform;
+    this.#usedMs = clock.nowMs();
     const connection: NodeConnection = new NodeConnection(sockets, clock, path, {
       onHello: (hello) => void this.#onHello(connection, hello),
       onPush: (frame) => this.#onPush(connection, frame),
       onEnd: (code) => this.#onEnd(connection, code),
+      mayRest: () => this.#mayRest,
     });
     // The socket may have ended while it was opened.
     if (!connection.ended) this.#connection = connection;

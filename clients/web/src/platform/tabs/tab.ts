@@ -60,7 +60,8 @@ export class Tab<Engine extends TabEngine> {
   readonly #options: TabOptions<Engine>;
   readonly #channel = new BroadcastChannel(TAB_CHANNEL);
   readonly #api: TabRockpool<HostTab | GuestTab>;
-  readonly #timer = setInterval(() => this.#watchHost(), ASK_MS);
+  /** Runs unless this tab is the host. */
+  #timer: ReturnType<typeof setInterval> | undefined;
   #state: TabState<Engine> = { kind: 'opening' };
   #backend: HostTab | GuestTab | undefined;
   #term: Term<Engine> | undefined;
@@ -79,6 +80,7 @@ export class Tab<Engine extends TabEngine> {
       failure: options.failure,
     });
     this.#channel.onmessage = ({ data }) => this.#receive(data);
+    this.#startWatching();
     if (options.takesOver) this.takeOver().catch(logged('This tab did not take the engine over.'));
     this.#waitInLine();
     this.#post({ type: 'ask' });
@@ -143,6 +145,7 @@ export class Tab<Engine extends TabEngine> {
     const [started, ended] = [Promise.withResolvers<Engine>(), Promise.withResolvers<void>()];
     // Avoid an unhandled rejection if the term ends early while nobody waits for it. Callers that wait still get the failure.
     started.promise.catch(() => {});
+    clearInterval(this.#timer);
     this.#term = { id: crypto.randomUUID(), state: 'starting', started, ended };
     this.#use(undefined);
     if (this.#state.kind === 'elsewhere') this.#setState({ kind: 'opening' });
@@ -162,6 +165,7 @@ export class Tab<Engine extends TabEngine> {
       if (term === undefined || term !== this.#term) return;
       this.#unansweredMax = Math.min(2 * this.#unansweredMax, UNANSWERED_MAX_AT_MOST);
       this.#endTerm();
+      this.#startWatching();
       this.#waitInLine();
       this.#post({ type: 'ask' });
     });
@@ -236,9 +240,12 @@ export class Tab<Engine extends TabEngine> {
     this.#use(isOpen ? new GuestTab({ term: host.term, locks, join, onChange }) : undefined);
   }
 
+  #startWatching(): void {
+    this.#timer = setInterval(() => this.#watchHost(), ASK_MS);
+  }
+
   /** Checks that the host still answers, because phones suspend hidden tabs, which then keep the lock. */
   #watchHost(): void {
-    if (this.#term !== undefined) return;
     if (!this.#options.isVisible()) {
       this.#unanswered = 0;
       return;
