@@ -108,6 +108,19 @@ t.test('a page that has been open for a moment exports without servers', async (
   await ada.page.getByText('Everything is saved.').waitFor();
 });
 
+t.test('a first visit shows something while its scripts are on their way', async (t) => {
+  const page = await browser.newPage();
+  await page.route('**/*.js', (route) => route.abort());
+  await replaceCluster();
+  await page.goto(await cluster.firstAdminLink());
+  const mark = await page.waitForFunction(() => {
+    const { content, visibility } = getComputedStyle(document.querySelector('#root')!, '::before');
+    return visibility === 'visible' && content;
+  });
+  t.equal(await mark.jsonValue(), '"Rockpool"');
+  await page.close();
+});
+
 t.test('Settings leads to the licences of all libraries in the page', async (t) => {
   await replaceCluster();
   const ada = await Person.arrive(browser, 'Ada');

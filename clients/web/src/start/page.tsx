@@ -174,7 +174,7 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
 
 const LONG_MS = 8_000;
 
-/** Shown while the app starts: nothing visible at first, and after LONG_MS a hint. */
+/** Shown while the app starts: the mark from `tokens.css` at first, and after LONG_MS a hint. */
 function Opening() {
   const [long, setLong] = useState(false);
 
@@ -185,7 +185,7 @@ function Opening() {
 
   if (!long) {
     return (
-      <p className="visually-hidden" role="status">
+      <p className="visually-hidden page-opening" role="status">
         {t('opening')}
       </p>
     );
