@@ -15,11 +15,11 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
-import type { EngineContext } from './context.ts';
 import { addedDeviceNotices } from './device-notices.ts';
-import { MEMBERS_READ_MAX } from './limits.ts';
+import { MEMBERS_READ_MAX, ROOMS_OPENING_MAX } from './limits.ts';
 import { LostLinks } from './lost-links.ts';
 import type { Retries, Tried } from './retries.ts';
+import type { SignedIn, SignedInHost } from './signed-in.ts';
 import { say } from './texts.ts';
 
 type Changed = Extract<ServerFrame, { type: 'changed' }>;
@@ -33,7 +33,7 @@ const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
   readonly lost: LostLinks;
-  readonly #engine: EngineContext;
+  readonly #engine: SignedInHost;
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
   #linksAnnounced: number | undefined;
@@ -46,7 +46,7 @@ export class ChainFollower {
     { readonly atMs: number; readonly done: Promise<unknown> }
   >();
 
-  constructor(engine: EngineContext, retries: Retries) {
+  constructor(engine: SignedInHost, retries: Retries) {
     this.#engine = engine;
     this.#retries = retries;
     this.lost = new LostLinks(engine, retries);
@@ -73,11 +73,16 @@ export class ChainFollower {
     if (!(pages instanceof Map)) return pages;
     this.#memberPages = pages;
     await this.#readOwnChain(pages);
+    const { pools } = answer.value;
+    const isMany = pools.filter((ref) => !this.#isKnown(ref)).length > ROOMS_OPENING_MAX;
+    const queue = isMany && platform.poolsSleep ? this.#engine.signedIn : undefined;
+    // Verifying many chains takes seconds on a phone, so a new device shows its saved list first.
+    const ordered = queue ? await queue.inListOrder(pools) : pools;
     await chains.readAuthors(
       [...pages.values()].flatMap((it) => (it.chain === 'pool' ? it.links : [])),
     );
-    const read = (ref: Ref) => session.online && this.#readPool(ref, pages);
-    await readEach([...answer.value.pools, ...others.filter((ref) => this.#isKnown(ref))], read);
+    const read = (ref: Ref) => session.online && this.#readPool(ref, pages, queue);
+    await readEach([...ordered, ...others.filter((ref) => this.#isKnown(ref))], read);
     if (!session.online) return 'offline';
     // [CLI-32] After a new sign-in, the pools that the person has left are stored, but neither listed nor open.
     const left = others.filter((ref) => !this.#isKnown(ref));
@@ -242,18 +247,19 @@ export class ChainFollower {
     return refreshed;
   }
 
-  #readPool(ref: Ref, pages?: FirstPages): Promise<void> {
-    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref, pages));
+  #readPool(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<void> {
+    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref, pages, queue));
   }
 
   #isKnown(pool: Ref): boolean {
     return this.#engine.pools.has(toHex(pool[1]));
   }
 
-  async #tryPool(ref: Ref, pages?: FirstPages): Promise<Tried> {
+  async #tryPool(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<Tried> {
     const { chains } = this.#engine;
     const refreshed = await chains.refreshPool(ref, undefined, take(pages, ref));
-    if (chains.pool(ref) !== undefined && !this.#isKnown(ref)) await this.#engine.openPool(ref);
+    const isNew = chains.pool(ref) !== undefined && !this.#isKnown(ref);
+    if (isNew && !queue?.openInTurn(ref)) await this.#engine.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
     return refreshed;
   }

@@ -44,7 +44,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
   const rooms = stage === 'signedIn' ? [...engine.pools.values()] : [];
   let pools: ClientView['pools'] = rooms
-    .filter((room) => room.isMember && !room.isOwn)
+    .filter((room) => room.isMember && !room.isOwn && !room.summary?.isUnopened)
     .map((room) => room.publishView());
   for (const part of stage === 'signedIn' ? input.parts : []) pools = part.pools?.(pools) ?? pools;
   const ownPool = rooms.find((room) => room.isOwn)?.publishView();

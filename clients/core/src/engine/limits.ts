@@ -43,6 +43,10 @@ export const ROOMS_OPENING_MAX = 4;
 /** No further pool opens for due work while this many rooms have opened within WOKEN_LATELY_MS. */
 export const WOKEN_LATELY_MAX = 32;
 export const WOKEN_LATELY_MS = 10_000;
+/** A room that is open for the first time gets this long for its first message, before further ones compete with it. */
+export const FIRST_FILL_MS = 3_000;
+export const ROOMS_FILLING_MAX = 8;
+export const FILLING_CHECK_MS = 100;
 
 export const VIEW_INTERVAL_MS = 16;
 /** A pool that was left is erased after this time, in which a device that starts may learn that the person has joined again. */

@@ -14,6 +14,7 @@ import { SleepingBoxes } from '../mailbox/mail/sleeping-boxes.ts';
 import { addBoxes } from '../mailbox/pool-boxes.ts';
 import { MailboxService } from '../mailbox/service.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
+import { ORDER_SECTION, orderKey } from '../pool/pool-values.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
 import { type KnownPool, SleepingPool } from '../pool/sleep/sleeping-pool.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
@@ -35,6 +36,7 @@ export interface SignedInHost extends EngineContext {
   refreshPool(ref: Ref): void;
   /** The pools in which this device is online have changed. */
   onPoolsChanged(): void;
+  publishNow(): void;
 }
 
 /** The swarm outlives a sign-in. */
@@ -110,6 +112,7 @@ export class SignedIn implements SignIn {
       open: (ref) => this.open(ref),
       putToSleep: (ref, summary) => this.#putToSleep(ref, summary),
     });
+    this.mailbox.scheduler.isFilling = () => this.sleep.isFilling;
   }
 
   async load(): Promise<void> {
@@ -122,6 +125,7 @@ export class SignedIn implements SignIn {
     this.#screen = { shown, scrolled };
     for (const room of this.#engine.rooms.values()) this.#showOnScreen(room);
     this.connected.setShown(shown);
+    this.mailbox.scheduler.shown = shown;
     for (const id of shown) this.sleep.onShown(id);
   }
 
@@ -169,6 +173,26 @@ export class SignedIn implements SignIn {
     if (pools.has(toHex(ref[1])) || chains.pool(ref) === undefined) return;
     if ((await platform.store.get(rowKeys.erasing(ref[1]))) === undefined) await this.open(ref);
     else logOf(platform, 'engine').spawn(this.open(ref), 'A pool that was left is erased later.');
+  }
+
+  /** Lets a pool that is new here open in its turn. False if it must open now. */
+  openInTurn(ref: Ref): boolean {
+    const { chains, pools } = this.#engine;
+    const [id, chain] = [toHex(ref[1]), chains.pool(ref)];
+    const { user, device } = this.#engine.account() ?? this.account;
+    const member = chain && findMember(newestState(chain), user);
+    if (!member || this.scope.isClosed || pools.has(id) || this.#opening.has(id)) return false;
+    this.sleep.addUnopened(ref, device, member.role);
+    this.#engine.onPoolsChanged();
+    return true;
+  }
+
+  /** Resolves with these pools in the order of the person's list, once that is shown. */
+  async inListOrder(refs: readonly Ref[]): Promise<readonly Ref[]> {
+    await this.personKeys.listFetched;
+    this.#engine.publishNow();
+    const msOf = ([, id]: Ref) => this.values.version(ORDER_SECTION, orderKey(toHex(id)));
+    return refs.toSorted((a, b) => msOf(b) - msOf(a));
   }
 
   #openAfter(ref: Ref, work: Promise<unknown>): Promise<PoolRoom> {

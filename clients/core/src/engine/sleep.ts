@@ -1,12 +1,13 @@
 // Closes the rooms that have nothing to do, and opens them again when they are shown, have news or have work due
 // (docs/internals/sleeping-pools.md).
 
-import { type Ref, toHex } from '@rockpool/protocol';
+import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import { Soon } from '../base/soon.ts';
+import { isTextOrFile } from '../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { SleepingPool } from '../pool/sleep/sleeping-pool.ts';
 import { summarize } from '../pool/sleep/summarize.ts';
-import { basisOf, type Summary } from '../pool/sleep/summary.ts';
+import { basisOf, type Summary, unopenedSummary } from '../pool/sleep/summary.ts';
 import type { Id } from '../view/entries.ts';
 import type { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext, PoolSleep } from './context.ts';
@@ -14,7 +15,10 @@ import { isFollowUpDue } from './follow-up.ts';
 import { isErasingDue } from './left-pools.ts';
 import {
   DUE_CHECK_MAX_MS,
+  FILLING_CHECK_MS,
+  FIRST_FILL_MS,
   QUIET_MS,
+  ROOMS_FILLING_MAX,
   ROOMS_OPENING_MAX,
   SLEEP_CHECK_MS,
   WOKEN_LATELY_MAX,
@@ -74,6 +78,18 @@ export class Sleep implements PoolSleep {
       if (account && summary?.basis.startsWith(toHex(account.device)))
         void this.#host.putToSleep(ref, summary);
     }
+  }
+
+  /** Lists a pool that is new on this device as due. Its summary is stored, so that the next start need not open it first. */
+  addUnopened(ref: Ref, device: Bytes, role: 'member' | 'owner'): void {
+    const id = toHex(ref[1]);
+    // With another role, the room would ask for its ticket again.
+    const memos = { mailbox: { cursor: undefined, role } };
+    const summary = { ...unopenedSummary(this.#engine.chains, ref, device, role), memos };
+    void this.#host.putToSleep(ref, summary);
+    this.#rows.save(id, summary);
+    if (this.#host.connected.isShown(id)) this.onShown(id);
+    this.#waking.request();
   }
 
   /** An earlier run may have stopped between storing a link and marking its pools. This decodes all chains, so it waits till now. */
@@ -233,14 +249,20 @@ export class Sleep implements PoolSleep {
     if (isStarting) return;
     const nowMs = session.nowMs();
     const waiting = this.#sleeping;
-    const newestMs = ({ summary }: SleepingPool) => summary.view.entries.at(-1)?.timeMs ?? 0;
+    const newestMs = ({ summary, values }: SleepingPool) =>
+      summary.view.entries.at(-1)?.timeMs ?? values.listedMs;
     const due = waiting.filter(
       (it) => it.summary.dueMs <= nowMs && nowMs >= (this.#triedMs.get(it) ?? 0) + DUE_CHECK_MAX_MS,
     );
     const lately = [...rooms.values()].filter(
       (it) => this.#nowMs() - (this.#opened.get(it)?.ms ?? 0) < WOKEN_LATELY_MS,
     );
-    const count = Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length) - this.#opening;
+    const filling = this.#filling();
+    // The pool for which the person waits has the connection to itself.
+    const isAwaited = filling.some(({ id }) => this.#host.connected.isShown(id));
+    const beside = isAwaited ? 0 : ROOMS_FILLING_MAX - filling.length;
+    const count =
+      Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#opening;
     for (const pool of due.sort((a, b) => newestMs(b) - newestMs(a)).slice(0, Math.max(0, count))) {
       this.#triedMs.set(pool, nowMs);
       this.#opening += 1;
@@ -250,10 +272,25 @@ export class Sleep implements PoolSleep {
       });
     }
     const delays = waiting.map((it) => it.summary.dueMs - nowMs).filter((ms) => ms > 0);
+    if (filling.length > 0) delays.push(FILLING_CHECK_MS);
     this.#cancelDue?.();
     // Timers stand still while a computer is suspended.
     const delayMs = Math.ceil(Math.min(DUE_CHECK_MAX_MS, ...delays));
     if (waiting.length > 0) this.#cancelDue = platform.clock.after(delayMs, this.#waking.request);
+  }
+
+  /** The rooms that have just opened for the first time, and wait for their first message. */
+  #filling(): readonly PoolRoom[] {
+    return [...this.#engine.rooms.values()].filter((room) => {
+      const { ms = 0, slept } = this.#opened.get(room) ?? {};
+      const isYoung = slept?.isUnopened && this.#nowMs() < ms + FIRST_FILL_MS;
+      return isYoung && !room.view().entries.some(isTextOrFile);
+    });
+  }
+
+  /** Whether pools that are new on this device have yet to get their turn, or their first message. */
+  get isFilling(): boolean {
+    return this.#sleeping.some(({ summary }) => summary.isUnopened) || this.#filling().length > 0;
   }
 
   #open(ref: Ref): Promise<unknown> {

@@ -23,6 +23,10 @@ export class Scheduler {
   readonly visitors = new Set<Visitor>();
   /** The rooms that are reading their backup, and do not have its newest records yet. */
   readonly lackingNewest = new WeakSet<Room>();
+  /** The pools (hex) on the screen wait for no other. */
+  shown: readonly string[] = [];
+  /** Whether further pools of an empty device are about to read their mail. */
+  isFilling = () => false;
   readonly #rooms: ReadonlyMap<string, Room>;
 
   constructor(rooms: ReadonlyMap<string, Room>) {
@@ -38,9 +42,18 @@ export class Scheduler {
     for (const { urgent } of visitors) for (const task of urgent) task.hurry();
   }
 
-  /** Resolves once all pools have read their mailbox, which has the newest messages and little else. */
-  afterMail(room: Room, isUrgent = () => false): Promise<void> {
-    return this.#wait(room, () => !isUrgent() && [...this.visitors].some((it) => it.isBehind?.()));
+  /** Resolves once all open pools have read their mailbox, which has the newest messages and little else. */
+  afterMail(room: Room): Promise<void> {
+    return this.#wait(room, () => this.#isAnyBehind);
+  }
+
+  /** Bookkeeping also waits for the pools that have not opened yet. */
+  beforeWriting(room: Room, isUrgent: () => boolean): Promise<void> {
+    return this.#wait(room, () => !isUrgent() && (this.#isAnyBehind || this.isFilling()));
+  }
+
+  get #isAnyBehind(): boolean {
+    return [...this.visitors].some((it) => it.isBehind?.());
   }
 
   afterNewestOfOthers(room: Room): Promise<void> {
@@ -50,7 +63,8 @@ export class Scheduler {
     );
   }
 
-  async #wait({ host, scope, personKeys }: Room, isHeld: () => boolean): Promise<void> {
+  async #wait({ id, host, scope, personKeys }: Room, isBusy: () => boolean): Promise<void> {
+    const isHeld = () => !this.shown.includes(id) && isBusy();
     const { clock } = host.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
     while (clock.nowMs() < untilMs && !scope.isClosed && this.#rooms.size >= MANY_ROOMS && isHeld())

@@ -6,6 +6,7 @@ import {
   decodeKnownFields,
   encodeCbor,
   equalBytes,
+  equalRefs,
   type Ref,
   type Shape,
   toBase64url,
@@ -64,6 +65,8 @@ export interface Watched {
   readonly isMember: boolean;
   /** The pool needs a look, whatever `wait` would say. */
   readonly needsLook: boolean;
+  /** It will need a look in its turn, so its ticket comes with those of other pools. */
+  readonly isUnopened?: boolean;
   readonly cursor: Bytes | undefined;
   look(): Promise<void>;
 }
@@ -391,9 +394,13 @@ export class MailboxService {
     const { platform, session } = this.engine;
     const [tickets, nowMs] = [this.#tickets, platform.clock.nowMs()];
     const ticketOf = (pool: Ref) => tickets.get(toHex(pool[1]));
-    const lacking = pools.filter(
-      (it) => nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS,
-    );
+    const isLacking = (it: Ref) =>
+      nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS;
+    const lacking = pools.filter(isLacking);
+    for (const { ref, isUnopened } of lacking.length > 0 ? this.#pools : []) {
+      const hasRoom = isUnopened && lacking.length < MAILBOX_TICKETS_MAX;
+      if (hasRoom && isLacking(ref) && !lacking.some((it) => equalRefs(it, ref))) lacking.push(ref);
+    }
     for (const due of groupsOf(lacking, MAILBOX_TICKETS_MAX)) {
       const answered = session.request({ type: 'tickets', pools: due }).then((answer) => {
         if (answer !== 'offline' && answer.ok && answer.value.type === 'tickets')

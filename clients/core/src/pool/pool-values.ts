@@ -21,6 +21,7 @@ import type { Ignored } from '../view/pool.ts';
 /** Hex digits of a random id that are enough to tell it from the others of one person. */
 export const SHORT_ID_DIGITS = 16;
 const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
+const placeShape = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
 const ignoredShape = oneOf('muted', 'blocked');
 const bitShape = oneOf(0, 1);
 /** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
@@ -30,6 +31,14 @@ const MARKS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
 const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
+
+/** [PER-15] */
+export const ORDER_SECTION = 'order';
+
+/** A key with the whole id would wake the pool on the person's other devices. */
+export function orderKey(pool: string): string {
+  return pool.slice(0, SHORT_ID_DIGITS);
+}
 
 /** The pools that the person's devices have listed. */
 export function listedPools(values: SharedValues): readonly Ref[] {
@@ -67,11 +76,23 @@ export class PoolValues {
     return this.shared.get('pool', this.#pool, listedShape)?.name || undefined;
   }
 
+  /** Sorts the pool among the others while it has no entries here. 0 if no device has saved a time. */
+  get listedMs(): number {
+    return this.shared.version(ORDER_SECTION, orderKey(this.#pool));
+  }
+
+  /** [OWN-12] */
+  get listPlace(): 'pinned' | 'archived' | undefined {
+    return this.shared.get('list', this.#pool, placeShape)?.place;
+  }
+
   /** Puts the pool on the person's list, or takes it off. */
   async list(isMember: boolean, name = this.listedName ?? ''): Promise<void> {
     const listed = this.shared.get('pool', this.#pool, listedShape);
     if (listed?.name === (isMember ? name : undefined)) return;
     await this.shared.set('pool', this.#pool, isMember ? { name } : undefined);
+    if (!isMember && this.listedMs > 0)
+      await this.shared.set(ORDER_SECTION, orderKey(this.#pool), undefined);
   }
 
   /** Whether the person's always-on devices take part in the pool. */

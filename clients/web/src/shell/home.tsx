@@ -92,15 +92,17 @@ function Panes() {
   useKeepUnsent(outbox.items, draftOf);
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
+  // A new device opens this pool before the others.
+  const wantedId = open === 'missing' ? place.poolId : seenId;
   useEffect(() => {
-    rockpool.setActivePool(seenId, [], seenId === undefined ? [] : [seenId]);
-  }, [rockpool, seenId]);
+    rockpool.setActivePool(wantedId, [], wantedId === undefined ? [] : [wantedId]);
+  }, [rockpool, wantedId]);
 
   return (
     <div className="home" data-pane={shown}>
       <PoolRail
         pools={listed}
-        activeId={active?.id}
+        activeId={active?.id ?? wantedId}
         draftOf={(id) => (id === active?.id && !isOnePane ? '' : draftOf(id).text)}
         onOpen={openPool}
         bars={isOnePane && shown === 'pools' && <PlaceOfBars />}
@@ -164,10 +166,12 @@ function useDetails(poolId: Id | undefined) {
 
 function MissingPool() {
   const { poolId } = usePlace();
-  const removal = useView().me?.removedFrom?.find((it) => it.poolId === poolId);
-  const [isAwaited, setAwaited] = useState(true);
+  const { me } = useView();
+  const removal = me?.removedFrom?.find((it) => it.poolId === poolId);
+  const [isEarly, setEarly] = useState(true);
+  const isAwaited = isEarly || me?.awaitedPools?.some(({ id }) => id === poolId);
   useEffect(() => {
-    const timer = setTimeout(setAwaited, POOL_AWAITED_MS, false);
+    const timer = setTimeout(setEarly, POOL_AWAITED_MS, false);
     return () => clearTimeout(timer);
   }, []);
   const title = t(isAwaited ? 'fetchingTitle' : 'missingTitle');

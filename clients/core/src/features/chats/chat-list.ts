@@ -1,5 +1,6 @@
 // The private chats of this device, put together from its pools.
 
+import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
@@ -27,12 +28,12 @@ export interface Chat<Pool = ChatPool> {
 export type OpenChat = Chat<ChatRoom>;
 
 export class ChatList {
-  readonly #engine: Pick<FeatureContext, 'pools' | 'sleep'>;
+  readonly #engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>;
   readonly #parts = new WeakMap<ListedPool, ChatPool | undefined>();
   /** By partner: the pool in which the person has last chosen them. */
   readonly chosenIn = new Map<Id, Id>();
 
-  constructor(engine: Pick<FeatureContext, 'pools' | 'sleep'>) {
+  constructor(engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>) {
     this.#engine = engine;
   }
 
@@ -73,8 +74,18 @@ export class ChatList {
 
   /** Whether the invite is for this person, who has not been in its pool since. */
   isUnanswered({ whisper, poolId }: Invite): boolean {
-    const pool = this.pool(poolId);
-    return !whisper.mine && !pool?.room.isMember && whisper.timeMs > (pool?.leftMs ?? 0);
+    const isMember = this.#engine.pools.get(poolId)?.isMember;
+    return !whisper.mine && !isMember && whisper.timeMs > (this.pool(poolId)?.leftMs ?? 0);
+  }
+
+  /** A pool is known as a chat only once it has opened, so this opens those that may be one with this person. */
+  async openPossibleChats(userId: Id): Promise<void> {
+    const { pools, chains, sleep } = this.#engine;
+    const possible = [...pools.values()].filter(({ ref, summary }) => {
+      const members = (summary?.isUnopened && chains.pool(ref)?.states.at(-1)?.members) || [];
+      return members.length === 2 && members.some(({ user }) => toHex(user[1]) === userId);
+    });
+    await Promise.all(possible.map(({ id }) => sleep.wake(id)));
   }
 
   /** The pool or chat in which a whisper reaches this person best. */

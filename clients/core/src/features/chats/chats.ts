@@ -133,6 +133,7 @@ async function startChat(
   userId: Id,
 ): Acted<{ readonly poolId: Id }> {
   await shared.allEntries();
+  await list.openPossibleChats(userId);
   list.chosenIn.set(userId, shared.id);
   const existing = list.with(userId);
   if (existing !== undefined) return succeeded({ poolId: existing.main.room.id });

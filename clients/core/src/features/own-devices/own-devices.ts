@@ -39,6 +39,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   readonly #sync: ValueSync;
   /** Listed pools (hex) that the nodes were asked for. */
   readonly #asked = new Set<string>();
+  #isListDue = false;
   #cancelSeen: (() => void) | undefined;
 
   constructor(engine: FeatureContext, { account, values, scope }: SignIn) {
@@ -52,7 +53,8 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       values,
       onReceivedAll: () => {
         this.#firstSync.onValuesReceived();
-        this.#log.spawn(this.#openListedPools(), 'A listed pool was not opened.');
+        this.#isListDue = true;
+        this.#openListedPoolsIfDue();
       },
       onStoreFailed: () =>
         engine.notify('bad', joined(textIn(failed('STORE_FULL').error, 'message'), FREE_SPACE)),
@@ -65,9 +67,10 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   me({ devices, wording, restore }: Me): Partial<Me> {
     const [firstSync, copyWarning] = [this.#firstSync.check(restore ?? {}), this.#copies.warning];
+    const hasUnopened = [...this.#engine.pools.values()].some((it) => it.summary?.isUnopened);
     return {
       ...(firstSync && { firstSync }),
-      ...(this.#firstSync.isReadingPools && { isReadingPools: true }),
+      ...((this.#firstSync.isReadingPools || hasUnopened) && { isReadingPools: true }),
       ...(copyWarning && {
         copyWarning: copyWarning.english,
         wording: { ...wording, copyWarning: copyWarning.wording },
@@ -127,6 +130,14 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   onPoolsRead(): void {
     this.#firstSync.onPoolsRead();
+    this.#openListedPoolsIfDue();
+  }
+
+  /** A new device first takes the pools that its node names, because those open in turn. */
+  #openListedPoolsIfDue(): void {
+    if (!this.#isListDue || this.#firstSync.isReadingPools) return;
+    this.#isListDue = false;
+    this.#log.spawn(this.#openListedPools(), 'A listed pool was not opened.');
   }
 
   /** From now on this device notes from time to time that it is online. */

@@ -51,8 +51,25 @@ export interface RestoreView {
   readonly isRestored?: true;
 }
 
+/**
+ * A row of the list that the person's devices have saved, while this device has yet to open or fill its pool.
+ * @internal
+ */
+export interface AwaitedPool {
+  readonly id: Id;
+  /** Of a private chat, these two are the partner's. */
+  readonly name: string;
+  readonly hue: number;
+  /** Sorts it like the time of a newest entry, but may be earlier. */
+  readonly orderMs: number;
+  readonly isChat?: true;
+  readonly listPlace?: 'pinned' | 'archived';
+}
+
 declare module '../../view/account.ts' {
   interface Me {
+    /** @internal Only with `Platform.poolsSleep`. Showing such a pool opens it before the others. */
+    readonly awaitedPools?: readonly AwaitedPool[];
     /** Omitted while it is off and these servers keep no backups, and on a borrowed computer. */
     readonly restore?: RestoreView;
   }

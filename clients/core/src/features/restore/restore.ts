@@ -5,6 +5,7 @@ import type { PartOf } from '../../engine/feature.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isJustMade, passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
+import { ORDER_SECTION } from '../../pool/pool-values.ts';
 import type { Room } from '../../pool/room.ts';
 import { isStanding } from '../../pool/standing-records.ts';
 import { restoreWithPaperKey, setRestorable, switchOwnPool } from './actions.ts';
@@ -27,12 +28,26 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
     load: async () => {
       await Promise.all([visits.rings.load(), visits.trials.load()]);
     },
-    pool: (room) => ({ ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) }),
+    pool: (room, summary) => {
+      if (summary?.isUnopened) visits.list.onFirstOpening(room);
+      return { ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) };
+    },
     me: () => {
       const chain = engine.chains.user(user);
-      return chain && (visits.isOn || visits.service.hasBackup)
-        ? { restore: viewOf(visits, chain) }
-        : {};
+      const awaitedPools = visits.list.awaited();
+      const isAwaiting = awaitedPools.length > 0;
+      const isFilling = isAwaiting && visits.isRestored && engine.session.online;
+      const isOffered = chain && (visits.isOn || visits.service.hasBackup);
+      return {
+        ...(isAwaiting && { awaitedPools }),
+        ...(isOffered && {
+          restore: { ...viewOf(visits, chain), ...(isFilling && { isFetching: true }) },
+        }),
+      };
+    },
+    onPoolsRead: () => {
+      visits.list.lacksPools = false;
+      engine.changed();
     },
     onNewDevice: (secrets) => {
       const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
@@ -55,7 +70,9 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
         visits.lookAgain();
     },
     onValuesChanged: (section, _, from) => {
-      if (section === UNSAVED_SECTION || !visits.isWorking) return;
+      visits.list.onValuesChanged();
+      // The order is changed only by a visit, which also saves it.
+      if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !visits.isWorking) return;
       if (visits.ownRoom?.isHidden) return void visits.task.run();
       visits.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);
     },

@@ -106,7 +106,9 @@ export class SavedPushes {
   }
 
   #shareOf(room: Room): number {
-    const membersOf = (pool: Pick<Room, 'view'>) => pool.view().members.length;
+    // The view of a pool that has not opened yet has no members.
+    const membersOf = ({ ref }: Pick<Room, 'ref'>) =>
+      this.#engine.chains.pool(ref)?.states.at(-1)?.members.length ?? 0;
     const all = [...this.#engine.pools.values()].reduce((sum, it) => sum + membersOf(it), 0);
     return Math.min(POOL_PUSHES_MAX, Math.floor((ALL_PUSHES_MAX * membersOf(room)) / all));
   }

@@ -15,6 +15,7 @@ import type { RestoreView } from './api.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
 import { Rings, type Visit } from './rings.ts';
+import { SavedList } from './saved-list.ts';
 import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
 import { Trials } from './trials.ts';
@@ -22,6 +23,7 @@ import { Trials } from './trials.ts';
 export class Visits {
   readonly rings: Rings;
   readonly trials: Trials;
+  readonly list: SavedList;
   readonly service: MailboxService;
   readonly task: Task;
   /** The rooms whose standing records may differ from the saved ones. */
@@ -44,6 +46,7 @@ export class Visits {
   /** The chains of a new device are fresh, so it need not wait until all are read again. */
   #isNew = false;
   #onRingsRead = () => {};
+  #onValuesRead = () => {};
 
   constructor(engine: FeatureContext, signIn: SignIn) {
     const { scope, account } = signIn;
@@ -56,6 +59,7 @@ export class Visits {
     ]);
     this.rings = new Rings(engine, signIn);
     this.trials = new Trials(engine, account.user[1]);
+    this.list = new SavedList(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
     this.#pushes = new SavedPushes(engine, this.#box);
     this.task = new Task(scope, () => this.#run());
@@ -116,6 +120,13 @@ export class Visits {
       scope,
       new Promise<void>((resolve) => {
         this.#onRingsRead = resolve;
+      }),
+    );
+    this.list.lacksPools = this.#engine.platform.poolsSleep === true;
+    personKeys.listFetched = inTime(
+      scope,
+      new Promise<void>((resolve) => {
+        this.#onValuesRead = resolve;
       }),
     );
   }
@@ -187,6 +198,7 @@ export class Visits {
         if (it.scope.isClosed) this.onClosed(it);
       }
       this.#onRingsRead();
+      this.#onValuesRead();
       this.#engine.changed();
     }
   }
@@ -208,6 +220,7 @@ export class Visits {
   #forgetSecrets(): void {
     this.#secrets = undefined;
     this.#onRingsRead();
+    this.#onValuesRead();
   }
 
   /** Resolves with false if it could only read. */
@@ -230,6 +243,7 @@ export class Visits {
     if (!this.#mayWrite) return false;
     visit.checkSealing();
     for (const it of rooms) if (!it.isOwn) await it.values.list(true, it.name);
+    await this.list.save();
     const replaced = await rings.write(visit);
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');

@@ -33,6 +33,8 @@ export class PersonKeys {
   own: PersonKey | undefined;
   /** An empty device is fetching the pairs until this resolves. Reading a box before that would be in vain. */
   fetched: Promise<unknown> | undefined;
+  /** The same for the shared values, which have its list of pools. */
+  listFetched: Promise<unknown> | undefined;
   /** When it began with that, if it has signed in during this run. */
   signedInMs = Number.NEGATIVE_INFINITY;
   /** The keys of these people that count, the oldest first. Undefined if the servers have not answered in time. */

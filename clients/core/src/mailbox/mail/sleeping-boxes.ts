@@ -31,6 +31,7 @@ export class SleepingBoxes {
     const hex = summary?.memos.mailbox?.cursor;
     const watched: Watched = {
       ...{ ref, isMember, needsLook: false, cursor: hex ? fromHex(hex) : undefined },
+      isUnopened: summary?.isUnopened === true,
       look: async () => {
         this.remove(id);
         this.#service.engine.sleep.outdate(id);

@@ -81,7 +81,10 @@ export class Writer {
 
   /** Repeats a step until it says that nothing more is due. */
   async #repeat(step: () => Promise<boolean>): Promise<void> {
-    await this.#parts.service.scheduler.afterMail(this.#parts.room, () => this.#counts.sent > 0);
+    await this.#parts.service.scheduler.beforeWriting(
+      this.#parts.room,
+      () => this.#counts.sent > 0,
+    );
     try {
       for (let hasMore = true; hasMore && this.isReady; ) hasMore = await step();
     } catch (cause) {

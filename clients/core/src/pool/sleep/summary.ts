@@ -1,7 +1,16 @@
 // What stands for a pool while its room is closed (docs/internals/sleeping-pools.md). It follows from the pool's other rows, so one
 // that cannot be read is simply made again.
 
-import { type Bytes, fromHex, type Ref, toHex, utf8, VERSION } from '@rockpool/protocol';
+import {
+  type Bytes,
+  friendlyName,
+  friendlyPoolName,
+  fromHex,
+  type Ref,
+  toHex,
+  utf8,
+  VERSION,
+} from '@rockpool/protocol';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -35,6 +44,8 @@ export interface Summary {
   readonly inStep: readonly Id[];
   /** This device lacks something that any other may have. */
   readonly isLacking: boolean;
+  /** The pool waits for its first room. Its view says nothing, so clients do not get it. */
+  readonly isUnopened?: true;
   readonly view: PoolView;
   readonly memos: Partial<Memos>;
 }
@@ -51,6 +62,25 @@ export function basisOf(chains: Chains, pool: Ref, device: Bytes): string {
   for (const { user } of [...members, ...former])
     count += (chains.user(user)?.links.length ?? 0) + Number(chains.isForked('user', user));
   return `${toHex(device)} ${count}`;
+}
+
+/** Stands for a pool of the person of which this device has only the chain. */
+export function unopenedSummary(
+  chains: Chains,
+  pool: Ref,
+  device: Bytes,
+  role: PoolView['role'],
+): Summary {
+  const [, id] = pool;
+  return {
+    ...{ basis: basisOf(chains, pool, device), dueMs: 0, isUnopened: true, isMember: true },
+    ...{ inStep: [], isLacking: true, memos: {} },
+    view: {
+      ...{ id: toHex(id), name: friendlyPoolName(id), hasInventedName: true },
+      ...{ hue: friendlyName(id).hue, role, isAsleep: true, unread: 0 },
+      ...{ members: [], entries: [], files: [], ignored: {}, invites: [] },
+    },
+  };
 }
 
 /** JSON, because a view has fractions and booleans, and browsers read 500 of these in a few milliseconds. */

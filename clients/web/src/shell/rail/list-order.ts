@@ -1,4 +1,4 @@
-import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
+import { type Entry, isUnread, type Me, type PoolView } from '@rockpool/client-core';
 import { poolTraits } from '../traits.ts';
 
 interface Dated extends Pick<PoolView, 'listPlace'> {
@@ -17,6 +17,26 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
     .map((pool) => ({ pool, rank: RANKS[pool.listPlace ?? 'usual'], timeMs: newestMs(pool) }))
     .sort((one, other) => one.rank - other.rank || other.timeMs - one.timeMs)
     .map(({ pool }) => pool);
+}
+
+/** The list with the saved rows of a new device, which stand in for the pools that it has yet to fill. "My devices" stays first. */
+export function withAwaited(
+  listed: readonly PoolView[],
+  ownId: string | undefined,
+  awaited: Me['awaitedPools'],
+): readonly PoolView[] {
+  if (awaited === undefined) return listed;
+  const rows = awaited.map(({ isChat, orderMs, ...row }): PoolView => {
+    const partner = { userId: '', name: row.name, hue: row.hue };
+    return {
+      ...{ ...row, createdMs: orderMs, role: 'member', unread: 0, ignored: {} },
+      ...{ members: [], entries: [], files: [], invites: [] },
+      ...(isChat && { chat: { partner, state: 'open', replaces: [] } }),
+    };
+  });
+  const ids = new Set([ownId, ...rows.map(({ id }) => id)]);
+  const others = inListOrder([...listed.filter(({ id }) => !ids.has(id)), ...rows]);
+  return [...listed.filter(({ id }) => id === ownId), ...others];
 }
 
 /** Name changes appear in every pool, so they do not count. */

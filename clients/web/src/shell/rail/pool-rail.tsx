@@ -1,6 +1,6 @@
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
-import { type MouseEvent, type ReactNode, useState } from 'react';
+import { type MouseEvent, memo, type ReactNode, useMemo, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -26,7 +26,7 @@ import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { messageTraits, poolTraits } from '../traits.ts';
 import { useTouch } from '../use-touch.ts';
-import { withoutRequests } from './list-order.ts';
+import { withAwaited, withoutRequests } from './list-order.ts';
 import { ServerStatus } from './server-status.tsx';
 import { useFirstRows } from './use-first-rows.ts';
 import './pool-rail.css';
@@ -51,9 +51,15 @@ export function PoolRail(props: {
   const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
   const [showsArchived, setShowsArchived] = useState(false);
-  const archived = props.pools.filter(({ listPlace }) => listPlace === 'archived');
+  const [ownId, awaited] = [view.ownPool?.id, view.me?.awaitedPools];
+  const rows = useMemo(
+    () => withAwaited(props.pools, ownId, awaited),
+    [props.pools, ownId, awaited],
+  );
+  const today = new Date().toDateString();
+  const archived = rows.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
-  const usual = props.pools.filter((pool) => !archived.includes(pool));
+  const usual = rows.filter((pool) => !archived.includes(pool));
   const { count, lastRef } = useFirstRows(usual.findIndex(({ id }) => id === props.activeId) + 1);
   const itemOf = (pool: PoolView) => (
     <li
@@ -61,14 +67,15 @@ export function PoolRail(props: {
       ref={pool === usual[count - 1] ? lastRef : undefined}
       data-pool={pool.id}
       data-asleep={pool.isAsleep}
-      {...(pool !== view.ownPool && menuHandlers(pool.id))}
+      {...(pool !== view.ownPool && pool.members.length > 0 && menuHandlers(pool.id))}
     >
-      <PoolItem
+      <KeptItem
         pool={pool}
         isOwn={pool.id === view.ownPool?.id}
         draft={props.draftOf(pool.id)}
         active={pool.id === props.activeId}
-        onOpen={() => props.onOpen(pool.id)}
+        today={today}
+        onOpen={props.onOpen}
       />
     </li>
   );
@@ -208,12 +215,14 @@ function RemovalNotes() {
 const DRAFT_CHARACTERS_MAX = 200;
 
 /** A pool in the list, with its name, newest entry or draft, and time. */
-export function PoolItem(props: {
+function PoolItem(props: {
   readonly pool: PoolView;
   readonly isOwn: boolean;
   readonly draft: string;
   readonly active: boolean;
-  readonly onOpen: () => void;
+  /** A time is worded differently on the next day. */
+  readonly today: string;
+  readonly onOpen: (poolId: Id) => void;
 }) {
   const { isOwn } = props;
   const pool = withoutRequests(props.pool);
@@ -236,7 +245,7 @@ export function PoolItem(props: {
       type="button"
       className="pool-rail-item"
       aria-current={props.active ? 'page' : undefined}
-      onClick={props.onOpen}
+      onClick={() => props.onOpen(pool.id)}
     >
       <PoolAvatar pool={pool} isOwn={isOwn} online={online} />
       <span className="pool-rail-words">
@@ -263,7 +272,11 @@ export function PoolItem(props: {
   );
 }
 
+const KeptItem = memo(PoolItem);
+
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
+  // Only the saved row of a new device has no members.
+  if (pool.members.length === 0) return t('updating');
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const album = entry.album && withAlbums(pool.entries).findLast((row) => hasPart(row, entry.id));

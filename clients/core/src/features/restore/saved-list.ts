@@ -1,0 +1,100 @@
+// [PER-15] The list of pools as the person's devices have saved it. A new device shows these rows until it has filled their pools.
+
+import {
+  FULL_NAME_BYTES_MAX,
+  friendlyName,
+  map,
+  oneOf,
+  text,
+  toHex,
+  uint,
+} from '@rockpool/protocol';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import { FIRST_FILL_MS } from '../../engine/limits.ts';
+import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
+import type { Room } from '../../pool/room.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { AwaitedPool } from './api.ts';
+
+const chatShape = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
+
+export class SavedList {
+  /** This device is new, and no node has named its pools yet. */
+  lacksPools = false;
+  readonly #engine: FeatureContext;
+  readonly #signIn: SignIn;
+  /** The rooms that are open for the first time, each with whether it has just opened. */
+  readonly #firstRooms = new WeakMap<Room, boolean>();
+  #rows: readonly AwaitedPool[] | undefined;
+
+  constructor(engine: FeatureContext, signIn: SignIn) {
+    this.#engine = engine;
+    this.#signIn = signIn;
+  }
+
+  onValuesChanged(): void {
+    this.#rows = undefined;
+  }
+
+  onFirstOpening(room: Room): void {
+    this.#firstRooms.set(room, true);
+    room.scope.after(FIRST_FILL_MS, () => {
+      this.#firstRooms.set(room, false);
+      this.#engine.changed();
+    });
+  }
+
+  awaited(): readonly AwaitedPool[] {
+    const { pools } = this.#engine;
+    if (!this.lacksPools && ![...pools.keys()].some((id) => this.#isAwaited(id))) return [];
+    this.#rows ??= this.#read();
+    return this.#rows.filter(({ id }) => this.#isAwaited(id));
+  }
+
+  #isAwaited(id: Id): boolean {
+    const [pool, room] = [this.#engine.pools.get(id), this.#engine.rooms.get(id)];
+    if (room === undefined) return pool ? pool.summary?.isUnopened === true : this.lacksPools;
+    const isYoung = this.#firstRooms.get(room);
+    if (isYoung === undefined || !(isYoung || hasUnreadBox(room))) return false;
+    return room.isMember && !room.view().entries.some(isTextOrFile);
+  }
+
+  #read(): readonly AwaitedPool[] {
+    const { values, account } = this.#signIn;
+    return listedPools(values).flatMap((ref) => {
+      const id = toHex(ref[1]);
+      const { listedName, listedMs, listPlace } = new PoolValues(values, ref, account.device);
+      const chat = values.get(ORDER_SECTION, orderKey(id), chatShape);
+      const name = chat?.name ?? listedName;
+      if (name === undefined) return [];
+      const { hue } = chat ?? friendlyName(ref[1]);
+      const rare = { ...(chat && { isChat: true as const }), ...(listPlace && { listPlace }) };
+      return { id, name, hue, orderMs: listedMs, ...rare };
+    });
+  }
+
+  /** A time is raised only when its pool has overtaken another, so that a conversation does not save the list with each message. */
+  async save(): Promise<void> {
+    const { values } = this.#signIn;
+    const dated = this.#engine.view().pools.map((pool) => ({ pool, ms: newestMs(pool) }));
+    dated.sort((a, b) => a.ms - b.ms);
+    const writes = dated.flatMap(({ pool: { id, chat }, ms }, at) => {
+      if (chat?.partner.isNameUnknown) return [];
+      const [key, partner] = [orderKey(id), chat?.partner];
+      const savedMs = values.version(ORDER_SECTION, key);
+      const isInOrder = savedMs > (dated[at - 1]?.ms ?? 0);
+      const isNamed = !partner || values.get(ORDER_SECTION, key, chatShape)?.name === partner.name;
+      if (ms <= savedMs || (isInOrder && isNamed)) return [];
+      const value = partner && { v: 1, name: partner.name, hue: partner.hue };
+      return values.raise(ORDER_SECTION, key, ms, value);
+    });
+    await Promise.all(writes);
+  }
+}
+
+function newestMs({ entries, createdMs = 0 }: PoolView): number {
+  return Math.floor(entries.findLast(({ kind }) => kind !== 'renamed')?.timeMs ?? createdMs);
+}
