@@ -5,6 +5,7 @@ import type { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { openProfile } from '@rockpool/e2e';
 import { Child } from '../harness/child.ts';
 import type { Link } from '../mailbox/link-main.ts';
+import { timeNamedList } from './restored-list.ts';
 
 const SHOWN_MAX_MS = 120_000;
 /** A person takes at least this long to confirm the prompt. */
@@ -49,6 +50,7 @@ export async function measureRestoring(
     );
   });
   await page.addInitScript(replacePrompt, PROMPT_MS);
+  const listMs = await timeNamedList(page, count);
   await page.setViewportSize({ width: 1100, height: 5_000 });
   await page.goto(origin);
   await page.getByText('Connecting').waitFor({ state: 'detached' });
@@ -67,7 +69,7 @@ export async function measureRestoring(
   const figures = { restoreFirstMs: await until(1), restoreMs: await until(count) };
   if (profilePath !== undefined)
     await writeFile(profilePath, JSON.stringify((await devTools.send('Profiler.stop')).profile));
-  return figures;
+  return { restoreListMs: await listMs(), ...figures };
 }
 
 /** Runs in the page. */
