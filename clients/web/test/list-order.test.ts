@@ -1,22 +1,24 @@
-import type { PoolView } from '@rockpool/client-core';
+import type { Me, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { chatTraits } from '../src/features/chats/traits.ts';
+import { awaitedRows } from '../src/features/restore/awaited-rows.ts';
 import { inListOrder, withAwaited, withoutRequests } from '../src/shell/rail/list-order.ts';
 import { setTraitSources } from '../src/shell/traits.ts';
 
 t.test('saved rows stand in for the pools that a new device has yet to fill', async (t) => {
   const pool = (id: string, createdMs: number) => ({ id, name: id, createdMs, entries: [] });
   const listed = [pool('own', 0), pool('filled', 5), pool('empty', 1)] as unknown as PoolView[];
-  const rows = withAwaited(listed, 'own', [
+  const awaitedPools: Me['awaitedPools'] = [
     { id: 'empty', name: 'Mia', hue: 1, orderMs: 9, isChat: true },
     { id: 'unopened', name: 'Choir', hue: 2, orderMs: 2 },
     { id: 'pinned', name: 'Family', hue: 3, orderMs: 1, listPlace: 'pinned' },
-  ]);
+  ];
+  const rows = withAwaited(listed, 'own', awaitedRows({ me: { awaitedPools } as Me }));
   t.same(
     rows.map(({ name }) => name),
     ['own', 'Family', 'Mia', 'filled', 'Choir'],
   );
-  t.equal(withAwaited(listed, 'own', undefined), listed);
+  t.equal(withAwaited(listed, 'own', awaitedRows({})), listed);
 });
 
 t.test('the pool with the newest entry comes first', async (t) => {

@@ -39,6 +39,8 @@ export interface Feature {
 
   /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
   readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
+  /** Stand in the list for pools that are yet to open or to be filled. They have no members. */
+  readonly awaitedRows?: readonly ((view: ClientView) => readonly PoolView[])[];
   /** In the header of the list of pools. */
   readonly railButtons?: readonly FunctionComponent[];
   /** Items at the top of the list of pools. */
@@ -261,6 +263,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     panels: all('panels'),
     withoutPools: all('withoutPools'),
     railLines: all('railLines'),
+    awaitedRows: all('awaitedRows'),
     railButtons: all('railButtons'),
     railRows: all('railRows'),
     railNotes: all('railNotes'),

@@ -166,10 +166,11 @@ function useDetails(poolId: Id | undefined) {
 
 function MissingPool() {
   const { poolId } = usePlace();
-  const { me } = useView();
-  const removal = me?.removedFrom?.find((it) => it.poolId === poolId);
+  const view = useView();
+  const awaited = useSlots().awaitedRows.flatMap((rowsOf) => rowsOf(view));
+  const removal = view.me?.removedFrom?.find((it) => it.poolId === poolId);
   const [isEarly, setEarly] = useState(true);
-  const isAwaited = isEarly || me?.awaitedPools?.some(({ id }) => id === poolId);
+  const isAwaited = isEarly || awaited.some(({ id }) => id === poolId);
   useEffect(() => {
     const timer = setTimeout(setEarly, POOL_AWAITED_MS, false);
     return () => clearTimeout(timer);

@@ -13,6 +13,7 @@ import { isFullDevice } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { awaitedRows } from './awaited-rows.ts';
 import { unfinishedPasskeys } from './passkey-states.ts';
 import { RestoreDialog } from './restore-dialog.tsx';
 import { outlookInWords, t } from './texts.ts';
@@ -22,6 +23,7 @@ const ASKED_KEY = 'rockpool-restore-asked';
 
 export const restore: Feature = {
   dialogs: { restore: notBorrowed<DialogProps>(RestoreDialog) },
+  awaitedRows: [awaitedRows],
   railNotes: isAgentWindow ? [] : [Offer],
   settings: [
     {

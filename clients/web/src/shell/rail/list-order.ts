@@ -1,4 +1,4 @@
-import { type Entry, isUnread, type Me, type PoolView } from '@rockpool/client-core';
+import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
 import { poolTraits } from '../traits.ts';
 
 interface Dated extends Pick<PoolView, 'listPlace'> {
@@ -23,17 +23,9 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
 export function withAwaited(
   listed: readonly PoolView[],
   ownId: string | undefined,
-  awaited: Me['awaitedPools'],
+  rows: readonly PoolView[],
 ): readonly PoolView[] {
-  if (awaited === undefined) return listed;
-  const rows = awaited.map(({ isChat, orderMs, ...row }): PoolView => {
-    const partner = { userId: '', name: row.name, hue: row.hue };
-    return {
-      ...{ ...row, createdMs: orderMs, role: 'member', unread: 0, ignored: {} },
-      ...{ members: [], entries: [], files: [], invites: [] },
-      ...(isChat && { chat: { partner, state: 'open', replaces: [] } }),
-    };
-  });
+  if (rows.length === 0) return listed;
   const ids = new Set([ownId, ...rows.map(({ id }) => id)]);
   const others = inListOrder([...listed.filter(({ id }) => !ids.has(id)), ...rows]);
   return [...listed.filter(({ id }) => id === ownId), ...others];

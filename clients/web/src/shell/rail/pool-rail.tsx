@@ -1,6 +1,6 @@
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
-import { type MouseEvent, memo, type ReactNode, useMemo, useState } from 'react';
+import { type MouseEvent, memo, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -47,15 +47,12 @@ export function PoolRail(props: {
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
-  const { railRows, railNotes, railFoot } = useSlots();
+  const { awaitedRows, railRows, railNotes, railFoot } = useSlots();
   const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
   const [showsArchived, setShowsArchived] = useState(false);
-  const [ownId, awaited] = [view.ownPool?.id, view.me?.awaitedPools];
-  const rows = useMemo(
-    () => withAwaited(props.pools, ownId, awaited),
-    [props.pools, ownId, awaited],
-  );
+  const awaited = awaitedRows.flatMap((rowsOf) => rowsOf(view));
+  const rows = withAwaited(props.pools, view.ownPool?.id, awaited);
   const today = new Date().toDateString();
   const archived = rows.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
@@ -215,13 +212,13 @@ function RemovalNotes() {
 const DRAFT_CHARACTERS_MAX = 200;
 
 /** A pool in the list, with its name, newest entry or draft, and time. */
-function PoolItem(props: {
+export function PoolItem(props: {
   readonly pool: PoolView;
   readonly isOwn: boolean;
   readonly draft: string;
   readonly active: boolean;
   /** A time is worded differently on the next day. */
-  readonly today: string;
+  readonly today?: string;
   readonly onOpen: (poolId: Id) => void;
 }) {
   const { isOwn } = props;
