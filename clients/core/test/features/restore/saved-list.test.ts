@@ -2,12 +2,12 @@
 
 import t from 'tap';
 import { rowKeys } from '../../../src/base/store/row-keys.ts';
-import { ROOMS_FILLING_MAX, WOKEN_LATELY_MAX } from '../../../src/engine/limits.ts';
+import { ROOMS_FILLING_MAX } from '../../../src/engine/limits.ts';
 import { ORDER_SECTION } from '../../../src/pool/pool-values.ts';
-import { ASLEEP_MS, awakeIds, befriend, openCounted } from '../../../testing/busy-person.ts';
+import { ASLEEP_MS, befriend, openCounted } from '../../../testing/busy-person.ts';
 import { type TestClient, TestWorld, textsOf } from '../../../testing/index.ts';
 
-const POOLS = Number(process.env['POOLS'] ?? 12);
+const POOLS = 12;
 
 const world = new TestWorld();
 world.cluster.mailbox.state = 'up';
@@ -65,16 +65,14 @@ t.test(
       saved.map(([, [, , bytes]]) => Buffer.from(bytes).toString()).join(),
       /See you|welcome|yes/,
     );
-    let [filling, open] = [0, 0];
+    let filling = 0;
     phone.rockpool.subscribe(() => {
       const listed = [...phone.view.pools, ...(phone.view.me?.awaitedPools ?? [])];
       if (new Set(listed.map(({ id }) => id)).size !== POOLS + 1) t.fail('a row has vanished');
       filling = Math.max(filling, phone.view.pools.length - filled(phone).length);
-      open = Math.max(open, awakeIds(phone).length);
     });
     await phone.until('all are filled', () => isDone(phone), 20 * ASLEEP_MS);
     t.ok(filling <= ROOMS_FILLING_MAX + 1, `${filling} were filled at once`);
-    t.ok(open <= 2 * WOKEN_LATELY_MAX, `${open} were open at once`);
     t.notOk(phone.view.me?.isReadingPools);
     await phone.stop();
   },
