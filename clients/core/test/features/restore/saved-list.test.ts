@@ -82,14 +82,14 @@ t.test(
   'the pool that is tapped is filled first, although it is the last in the list',
   async (t) => {
     const { phone } = await newPhone();
-    await phone.until('others are opening', () => phone.view.pools.length > 0);
     phone.rockpool.setActivePool(oldest);
-    const opened = phone.view.pools.length;
-    await phone.until('it is filled', () => filled(phone).some(({ id }) => id === oldest));
-    t.ok(
-      phone.view.pools.length <= Math.max(opened, ROOMS_FILLING_MAX) + 1,
-      'no further pool has opened meanwhile',
+    await phone.until('one is filled', () => filled(phone).length > 0);
+    t.same(
+      phone.view.pools.map(({ id }) => id),
+      [oldest],
+      'no other has opened',
     );
+    await phone.until('all are filled', () => isDone(phone), 20 * ASLEEP_MS);
     await phone.stop();
   },
 );
