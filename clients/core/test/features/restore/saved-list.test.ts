@@ -83,11 +83,15 @@ t.test(
   async (t) => {
     const { phone } = await newPhone();
     phone.rockpool.setActivePool(oldest);
+    const opened = new Set<string>();
+    phone.rockpool.subscribe(() => {
+      if (filled(phone).length === 0) for (const { id } of phone.view.pools) opened.add(id);
+    });
     await phone.until('one is filled', () => filled(phone).length > 0);
+    t.same([...opened], [oldest], 'no other has opened until then');
     t.same(
-      phone.view.pools.map(({ id }) => id),
+      filled(phone).map(({ id }) => id),
       [oldest],
-      'no other has opened',
     );
     await phone.until('all are filled', () => isDone(phone), 20 * ASLEEP_MS);
     await phone.stop();
