@@ -19,6 +19,18 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
     .map(({ pool }) => pool);
 }
 
+/** The list with the saved rows of a new device, which stand in for the pools that it has yet to fill. "My devices" stays first. */
+export function withAwaited(
+  listed: readonly PoolView[],
+  ownId: string | undefined,
+  rows: readonly PoolView[],
+): readonly PoolView[] {
+  if (rows.length === 0) return listed;
+  const ids = new Set([ownId, ...rows.map(({ id }) => id)]);
+  const others = inListOrder([...listed.filter(({ id }) => !ids.has(id)), ...rows]);
+  return [...listed.filter(({ id }) => id === ownId), ...others];
+}
+
 /** Name changes appear in every pool, so they do not count. */
 function newestMs(pool: Dated): number {
   const requested = poolTraits(pool).listedApart ?? [];
