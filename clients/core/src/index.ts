@@ -237,5 +237,11 @@ export type {
   UnconfirmedMessage,
   UnconfirmedQuestion,
 } from './view/pool.ts';
-export { nameKey, nameWithId, sharesNameWith } from './view/shared-names.ts';
+export {
+  fingerprint,
+  nameKey,
+  nameWithId,
+  sharesNameWith,
+  withFingerprint,
+} from './view/shared-names.ts';
 export { type AlwaysOnSettings, withAlwaysOn } from './with-always-on.ts';

@@ -47,7 +47,7 @@ export interface EngineContext extends Context<PoolRoom, KnownPool> {
 
 export type FeatureContext = Context<Room, ListedPool>;
 
-interface Context<R, Pool> extends PoolRoomHost, AccountContext {
+interface Context<R, Pool extends ListedPool> extends PoolRoomHost, AccountContext {
   /** All pools by id (hex), also the person's own and those that they have left. */
   readonly pools: ReadonlyMap<string, Pool>;
   readonly sleep: PoolSleep<R>;

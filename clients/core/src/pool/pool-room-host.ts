@@ -11,6 +11,7 @@ import type { PathChoice } from '../net/paths/path-choice.ts';
 import type { RelayQuota } from '../net/paths/relay-quota.ts';
 import type { Session } from '../net/session/session.ts';
 import type { Notice } from '../view/client.ts';
+import type { PoolView } from '../view/pool.ts';
 
 export interface PoolRoomHost {
   readonly platform: Platform;
@@ -37,6 +38,8 @@ export interface PoolRoomHost {
   onDeleted(): void;
   /** Logs a failure of background work, and tells the person. `failure` is the text for the log. */
   fail(failure: string, cause: unknown): void;
+  /** All pools of the device, open or asleep. */
+  readonly pools: ReadonlyMap<string, { readonly isMember: boolean; view(): PoolView }>;
   /** Resolves with the room of a pool (hex), which is opened if it sleeps. */
   wake(pool: string): Promise<unknown>;
   /** The view has changed, maybe because of a room (hex). */

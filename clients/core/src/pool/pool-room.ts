@@ -432,7 +432,7 @@ export class PoolRoom {
 
   #membersChanged(members: readonly string[]): void {
     for (const member of members) this.memberChanged(member);
-    this.entries.marks.onMembersChanged();
+    this.entries.onMembersChanged(members);
     const devices = members.flatMap((id) => [
       ...(this.members.all().get(id)?.devices.keys() ?? []),
     ]);

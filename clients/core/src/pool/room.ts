@@ -25,7 +25,7 @@ export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
   readonly scope: Scope;
   readonly host: Pick<
     PoolRoom['host'],
-    Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon'
+    Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
   readonly topics: Pick<PoolRoom['topics'], 'add'>;
   readonly history: Pick<PoolRoom['history'], 'read'>;

@@ -7,6 +7,8 @@ export type Id = string;
 export interface PersonView {
   readonly userId: Id;
   readonly name: string;
+  /** The name with four characters of the id, if somebody else has the same one. Clients show it in place of `name`. */
+  readonly distinctName?: string;
   /** Hue of the person's colour, in degrees. */
   readonly hue: number;
   /** The name is generated from the id, because the person has chosen none or it has not arrived yet. */

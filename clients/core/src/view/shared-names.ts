@@ -24,6 +24,19 @@ export function nameWithId({ userId, name }: Person): string {
   return `${name} (${userId.slice(0, ID_CHARACTERS)})`;
 }
 
+/**
+ * Four characters of a person's id, for screens.
+ * @internal
+ */
+export function fingerprint({ userId }: Pick<Person, 'userId'>): string {
+  return userId.slice(0, 4).toUpperCase();
+}
+
+/** @internal */
+export function withFingerprint(person: Person): string {
+  return `${person.name} ${fingerprint(person)}`;
+}
+
 /** Equal for names that look the same. */
 export function nameKey(name: string): string {
   return name.toLowerCase().replace(/\s+/g, ' ');

@@ -83,6 +83,7 @@ t.test('[CHAT-16] a member starts anew, and the others join only if they accept'
     await it.succeeds(it.rockpool.acceptPoolRequest(formerId, request?.id ?? ''));
     await world.time.pass(3_000);
     t.match(poolAt(it, poolId), { name: 'Cove', role: 'member' });
+    t.equal(poolAt(it, poolId).addedBy, undefined, 'whoever accepts was not added');
     t.same(textsIn(poolAt(it, poolId)), ['Welcome back']);
     t.same([poolAt(it, formerId).poolRequests, poolAt(it, formerId).unread], [undefined, 0]);
   });

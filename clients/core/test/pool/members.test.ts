@@ -88,7 +88,7 @@ t.test('a view rebuilds only the changed member', (t) => {
   const members = new Members(pool.chains, pool.state);
   let asked = 0;
   let nowMs = 0;
-  const people = new People();
+  const people = new People(() => true);
   const online = new Set<string>();
   const path = (_: string, id: string) => {
     asked += 1;

@@ -77,8 +77,11 @@ export async function acceptRequest(
 }
 
 /** Whether this person's join has used the invite. Anybody can whisper those words about a pool that they are in already. */
-export function hasAdded(engine: FeatureContext, { kind, whisper, link }: Invite): boolean {
-  if (kind !== 'pool' || whisper.mine) return false;
+export function hasAdded(
+  engine: FeatureContext,
+  { kind, isRequest, whisper, link }: Invite,
+): boolean {
+  if (kind !== 'pool' || isRequest || whisper.mine) return false;
   const [states = [], me] = [engine.chains.pool(link.pool)?.states, engine.account()?.user];
   const newest = states.at(-1);
   const seq = (newest && me && findMember(newest, me)?.joinedSeq) ?? 0;

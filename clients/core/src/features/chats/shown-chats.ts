@@ -7,6 +7,7 @@ import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
+import { sharesNameWith, withFingerprint } from '../../view/shared-names.ts';
 import type { ChatRequest, ChatView } from './api.ts';
 import type { Invite } from './invites.ts';
 import { type Copy, copyOf } from './released/copies.ts';
@@ -48,10 +49,14 @@ export class ShownChats {
   /** By the view of a chat's pool: all else from which the chat was built. A person may have hundreds, and few change. */
   readonly #built = new WeakMap<PoolView, { from: readonly unknown[]; view: PoolView }>();
   readonly #whispers = new ShownWhispers();
+  /** Chats stand side by side in the list, so a partner's name must differ from those in all pools. */
+  #sharesName = sharesNameWith([]);
+  #memberLists: readonly PoolView['members'][] = [];
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
     const { chats, threads, invites, additions, poolRequests } = facts;
     if (chats.length + threads.length + invites.length + poolRequests.length === 0) return pools;
+    if (chats.length > 0) this.#learnNames(pools);
     const replaced = new Set(chats.flatMap((it) => it.replaces));
     const byId = new Map(
       pools.map((it) => [it.id, replaced.has(it.id) ? this.#sharedPool(it, facts) : it]),
@@ -69,6 +74,13 @@ export class ShownChats {
       });
     this.#last = new Map(shown.map((pool) => [pool.id, pool]));
     return shown;
+  }
+
+  #learnNames(pools: readonly PoolView[]): void {
+    const lists = pools.map(({ members }) => members);
+    if (reuseItems(this.#memberLists, lists) === this.#memberLists) return;
+    this.#memberLists = lists;
+    this.#sharesName = sharesNameWith(lists.flat().filter((it) => !it.isMe && !it.isNameUnknown));
   }
 
   /** Hides invites, and the whispers that a chat shows. A request that comes with whispers stays beside them. */
@@ -117,7 +129,12 @@ export class ShownChats {
         ? near
         : memberIn([pool, ...used, ...pools.values()], partner.userId);
     const from = [
-      ...[state, known, ...replaces.map((id) => pools.get(id) ?? id)],
+      ...[
+        state,
+        known,
+        this.#sharesName(known ?? partner),
+        ...replaces.map((id) => pools.get(id) ?? id),
+      ],
       ...threads.flatMap(({ invites, messages }) => [...invites, ...messages]),
       // A chat whose whispers are all read needs nothing of their pool for its line in the list.
       ...used.filter(
@@ -166,7 +183,9 @@ export class ShownChats {
       facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
       merged.entries.length === 0;
     const last = this.#last.get(pool.id);
-    const partner = { userId, name, hue, ...unsure };
+    const isShared = !isNameUnknown && this.#sharesName({ userId, name });
+    const distinct = isShared && { distinctName: withFingerprint({ userId, name }) };
+    const partner = { userId, name, hue, ...distinct, ...unsure };
     // A push may bring a message before the partner's name has come through this pool.
     const lacksName = facts.partner.isNameUnknown && !isNameUnknown;
     const entries = lacksName

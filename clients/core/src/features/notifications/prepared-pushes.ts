@@ -1,20 +1,14 @@
 // [PER-14] Pushes that a device encrypts in advance for a later device of its person. That one may be unable to open anything,
 // and then knows nowhere to push.
 
-import {
-  type Bytes,
-  DISPLAY_NAME_BYTES_MAX,
-  POOL_NAME_BYTES_MAX,
-  toHex,
-  utf8,
-} from '@rockpool/protocol';
+import { type Bytes, POOL_NAME_BYTES_MAX, toHex, utf8 } from '@rockpool/protocol';
 import { encodePushPayload, encodePushWithRecords, type Push } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Targets } from './borrowed-targets.ts';
 import { HELPING_BROWSERS_MAX } from './limits.ts';
-import { isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
+import { authorOfPush, isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
 import type { PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
@@ -51,7 +45,7 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
     .filter(isAsked)
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, says === 'written' ? countMax : Math.min(countMax, HELPING_BROWSERS_MAX));
-  const author = truncate(room.people.person(room.userId).name, DISPLAY_NAME_BYTES_MAX);
+  const author = authorOfPush(room);
   const poolName = isChat(room) ? author : truncate(room.view().name, POOL_NAME_BYTES_MAX);
   const place = { v: 1, pool: room.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
   const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };

@@ -14,6 +14,7 @@ import { truncate } from '../../base/text/clean-text.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
+import { fingerprint } from '../../view/shared-names.ts';
 import type { CarriedRecords } from './carried-records.ts';
 import { sayingOf, summaryOf } from './news.ts';
 import { encryptFor } from './push-keys.ts';
@@ -52,7 +53,7 @@ export async function payloadFor(
   const { entryId, text, subject } = isDeleted
     ? { entryId: entry.id, ...DELETED }
     : summaryOf(entry, room.entries.newest());
-  const author = truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX);
+  const author = authorOfPush(room, entry.author);
   const says = isDeleted ? undefined : sayingOf(entry);
   // Under its author's name, a request would open the chat with them.
   const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(room);
@@ -96,6 +97,19 @@ export async function payloadFor(
   return withRecords ?? encodePushPayload(message);
 }
 
+/** A chat has no namesake in it, but its recipient knows the author from a pool that may have one. */
+export function authorOfPush(room: Room, author = room.people.person(room.userId)): string {
+  const isShared = author.distinctName !== undefined || (isChat(room) && hasNamesake(room));
+  const end = isShared ? ` ${fingerprint(author)}` : '';
+  return truncate(author.name, DISPLAY_NAME_BYTES_MAX - end.length) + end;
+}
+
+function hasNamesake({ host }: Room): boolean {
+  return [...host.pools.values()].some(
+    (pool) => pool.isMember && pool.view().members.some((it) => it.isMe && it.distinctName),
+  );
+}
+
 /** A worker that reads no subject refuses every field that it does not know. */
 function saying(says: keyof typeof SAYINGS, about: PushPayload, readsSubject: boolean): Bytes {
   const message = { ...about, text: SAYINGS[says] };
@@ -107,7 +121,7 @@ function saying(says: keyof typeof SAYINGS, about: PushPayload, readsSubject: bo
 export function payloadForOwner(room: Room, { isExpired, readsSubject }: Target): Bytes {
   if (isExpired) return WITHOUT_CONTENT;
   const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
-  const author = truncate(room.people.person(room.userId).name, DISPLAY_NAME_BYTES_MAX);
+  const author = authorOfPush(room);
   const place = { pool: room.id, entry: NO_ENTRY };
   const about = { v: 1, ...place, count: 0, kind: 'text', poolName, author, text: '' } as const;
   return saying('owner', about, readsSubject);

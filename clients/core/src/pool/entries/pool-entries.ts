@@ -130,6 +130,7 @@ export class PoolEntries {
     });
     this.#names = new PoolNames({
       userOf: (device) => authors.userOf(toHex(device)),
+      isMember: (user) => host.members.all().has(user),
       onRenamed: (user) => {
         this.#renamed.add(user);
         host.memberChanged(user);
@@ -532,6 +533,12 @@ export class PoolEntries {
     };
     const item = { key, entry: { ...base, kind: 'renamed' as const, name, nameBefore } };
     this.window.insert([this.#isAddingStored ? markStored(item) : item]);
+  }
+
+  onMembersChanged(users: readonly string[]): void {
+    this.#names.onMembersChanged(users);
+    this.#showNewNames();
+    this.marks.onMembersChanged();
   }
 
   /** Shows the new names of these users in all entries. */

@@ -4,6 +4,7 @@
 import { friendlyName, fromHex, isFriendlyName } from '@rockpool/protocol';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
 import type { Entry, PersonView } from '../../view/entries.ts';
+import { nameKey, withFingerprint } from '../../view/shared-names.ts';
 import { Aliases } from './aliases.ts';
 
 export interface NameTag {
@@ -15,6 +16,14 @@ export class People {
   readonly aliases = new Aliases();
   readonly #tags = new Map<string, { readonly key: TimelineKey; readonly tag: NameTag }>();
   readonly #views = new Map<string, PersonView>();
+  /** The `nameKey` of each person whose name has arrived, and the same the other way round. */
+  readonly #keys = new Map<string, string>();
+  readonly #usersByKey = new Map<string, Set<string>>();
+  readonly #isMember: (userId: string) => boolean;
+
+  constructor(isMember: (userId: string) => boolean) {
+    this.#isMember = isMember;
+  }
 
   person(userId: string): PersonView {
     const held = this.#views.get(userId);
@@ -26,6 +35,7 @@ export class People {
       userId,
       name,
       hue,
+      ...(this.#hasNamesake(userId) && { distinctName: withFingerprint({ userId, name }) }),
       ...(isFriendlyName(name) && { hasInventedName: true }),
       ...(isNameUnknown && { isNameUnknown }),
     };
@@ -38,8 +48,43 @@ export class People {
     return this.tag(userId) ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
   }
 
-  onAliasChanged(userId: string): void {
+  /** Returns the others who have got or lost a distinct name by that. */
+  onRenamed(userId: string): readonly string[] {
     this.#views.delete(userId);
+    const before = this.#calledLike(userId);
+    before.delete(userId);
+    if (before.size === 0) this.#usersByKey.delete(this.#keys.get(userId) ?? '');
+    this.#keys.delete(userId);
+    const name = this.aliases.of(userId) ?? this.tag(userId)?.name;
+    if (name !== undefined) {
+      this.#keys.set(userId, nameKey(name));
+      this.#usersByKey.set(nameKey(name), this.#calledLike(userId).add(userId));
+    }
+    return this.#outdate([...before, ...this.#calledLike(userId)]);
+  }
+
+  /** Somebody has joined or left. Returns the people who have got or lost a distinct name by that. */
+  onMemberChanged(userId: string): readonly string[] {
+    return this.#outdate([...this.#calledLike(userId)]);
+  }
+
+  #calledLike(userId: string): Set<string> {
+    const key = this.#keys.get(userId);
+    return (key === undefined ? undefined : this.#usersByKey.get(key)) ?? new Set();
+  }
+
+  /** Former members do not count, or whoever returns with a new account would be their own namesake for ever. */
+  #hasNamesake(userId: string): boolean {
+    for (const other of this.#calledLike(userId))
+      if (other !== userId && this.#isMember(other)) return true;
+    return false;
+  }
+
+  #outdate(userIds: readonly string[]): readonly string[] {
+    return userIds.filter((userId) => {
+      const hadNamesake = this.#views.get(userId)?.distinctName !== undefined;
+      return hadNamesake !== this.#hasNamesake(userId) && this.#views.delete(userId);
+    });
   }
 
   tag(userId: string): NameTag | undefined {

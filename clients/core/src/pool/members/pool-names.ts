@@ -11,6 +11,7 @@ import { type Rename, Renames } from './renames.ts';
 export interface PoolNamesHost {
   /** The member (hex) who owns the device. */
   userOf(device: Bytes): string | undefined;
+  isMember(user: string): boolean;
   /** A user's (hex) current name has changed. */
   onRenamed(user: string): void;
   /** Adds the entry for a change of name. Removes that entry if the name is the first, or equals the one before. */
@@ -18,7 +19,7 @@ export interface PoolNamesHost {
 }
 
 export class PoolNames {
-  readonly people = new People();
+  readonly people = new People((user) => this.#host.isMember(user));
   readonly #host: PoolNamesHost;
   readonly #renames = new Renames();
   /** By id (hex). */
@@ -78,6 +79,12 @@ export class PoolNames {
     this.#removeAliases((id) => recordPlace(id)[0] === logKey && recordPlace(id)[1] >= length);
   }
 
+  /** These users (hex) may have joined or left. */
+  onMembersChanged(users: readonly string[]): void {
+    for (const user of users)
+      for (const it of this.people.onMemberChanged(user)) this.#host.onRenamed(it);
+  }
+
   #addAlias(record: HeldRecord): void {
     const { logKey, header } = record;
     const body = header.kind === 'alias' ? secondBodyOf(record) : undefined;
@@ -93,8 +100,7 @@ export class PoolNames {
 
   #onRenamed(user: string): void {
     const { people } = this;
-    people.onAliasChanged(user);
-    this.#host.onRenamed(user);
+    for (const it of [user, ...people.onRenamed(user)]) this.#host.onRenamed(it);
     for (const it of people.aliases.renames(user, people.usual(user).name)) this.#host.show(it);
   }
 

@@ -146,14 +146,15 @@ function noticeOf(tag: string, item: Item, view: ClientView, { showsText, texts 
 }
 
 function titleOf(pool: PoolView, view: ClientView, texts: Texts): string {
-  return pool === view.ownPool ? texts.ownPool : pool.name;
+  return pool === view.ownPool ? texts.ownPool : (pool.chat?.partner.distinctName ?? pool.name);
 }
 
 function bodyOf({ pool, entry, isDownload }: Item, texts: Texts): string {
   const call = callNews(pool, entry);
-  if (entry.kind === 'text') return `${entry.author.name}: ${call ? texts[call] : entry.text}`;
+  const author = entry.author.distinctName ?? entry.author.name;
+  if (entry.kind === 'text') return `${author}: ${call ? texts[call] : entry.text}`;
   const name = entry.folder?.name ?? entry.name;
-  return isDownload ? texts.downloaded(name) : texts.file(entry.author.name, name);
+  return isDownload ? texts.downloaded(name) : texts.file(author, name);
 }
 
 export function shortened(text: string): string {
