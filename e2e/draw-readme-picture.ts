@@ -59,7 +59,7 @@ async function draw(test: ClusterTest): Promise<void> {
   await cleo.say('See you at the slipway at seven!');
   await ada.reads('See you at the slipway at seven!');
   await ada.page.getByText('is typing').first().waitFor({ state: 'hidden' });
-  for (const offer of ['Do without the introduction', 'No notifications for now'])
+  for (const offer of ['No notifications for now', 'Do without the introduction'])
     await ada.press(offer);
   await ben.press('No notifications for now');
   const picture = await sideBySide(test.browser, await screenOf(ada), await screenOf(ben));

@@ -190,7 +190,7 @@ async function deleteAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void
 
 async function askBeforeAnyFile(phone: Person): Promise<void> {
   await phone.press('Members and files');
-  await phone.page.getByLabel('Download without asking').selectOption('Nothing');
+  await phone.limitDownloads('Nothing');
   await phone.press('Close details');
 }
 

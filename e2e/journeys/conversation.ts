@@ -3,6 +3,7 @@ import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { causesNotice } from '../kit/browser/brief-states.ts';
 import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
+import { unfolded } from '../kit/browser/unfolded.ts';
 import { choosePool, hasDraft } from '../kit/browser/web-app.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
@@ -232,7 +233,7 @@ async function announcements(test: ClusterTest, { ada, ben, cam }: People): Prom
   await test.step('where only owners write, a member whispers to an owner', async () => {
     await changeMember(ada, 'Ben', 'Make an owner');
     await ada.press('Pool settings');
-    await ada.page.getByLabel('Who makes a message important').selectOption('2');
+    await (await unfolded(ada.page.getByLabel('Who makes a message important'))).selectOption('2');
     await cam.messageField.focus();
     await ada.page.getByLabel('Who may write').selectOption('owners');
     await hasFocus(cam.page.getByText('Only owners write in this pool.'));
@@ -258,7 +259,7 @@ async function announcements(test: ClusterTest, { ada, ben, cam }: People): Prom
   });
   await test.step('a message is shown as seen by those who share that', async () => {
     await ben.press('Pool settings');
-    await ben.page.getByRole('switch', { name: 'Let others see what I have seen' }).click();
+    await ben.pressAdvanced('Let others see what I have seen');
     await ben.press('Close');
     await ada.say('until Monday');
     await messageSays(ada, 'until Monday', /^Seen by Ben$/);

@@ -1,9 +1,11 @@
 // What a group does every day beside writing: forwarding, selecting, seeing who types, swiping, pinning and archiving.
+
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
+import { unfolded } from '../kit/browser/unfolded.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
@@ -76,7 +78,7 @@ async function typing({ test, ada, ben }: Group): Promise<void> {
     await ada.openSetting();
     await ben.messageField.fill('Me');
     await poolItem(ada, HARBOUR).filter({ hasText: 'Ben is typing' }).waitFor();
-    await ada.page.getByRole('switch', { name: 'Show who is typing' }).press('Space');
+    await (await unfolded(ada.page.getByLabel('Show who is typing'))).press('Space');
     await ada.page.getByRole('switch', { name: 'Show who is typing', checked: false }).waitFor();
     await expect(line(ada)).toHaveCount(0);
     await ada.page.keyboard.press('Escape');

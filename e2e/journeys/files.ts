@@ -35,7 +35,7 @@ journey(
         await ada.createAccount(await test.cluster.firstAdminLink());
         await ada.createPool('Harbour');
         await ben.joinAsNewcomer(await ada.invite());
-        await ben.page.getByLabel('Download without asking').selectOption('Nothing');
+        await ben.limitDownloads('Nothing');
       });
       await sendFolder(test, { ada, ben, directory });
       await controlDownload(test, { ada, ben, directory });

@@ -127,14 +127,10 @@ async function withoutInstalling(test: ClusterTest, ada: Person): Promise<void> 
     await expect(offer(safari)).toHaveCount(0);
     await safari.leave();
   });
-  await test.step('on Android, one step offers both', async () => {
+  await test.step('on Android, the list offers the app, once', async () => {
     const android = await test.person('android', CALM_PHONE);
     await android.page.context().grantPermissions(['notifications']);
     await android.joinAsNewcomer(await ada.invite());
-    // The note about the member who has just gone comes after some seconds, and outranks the offer to install.
-    const note = android.page.locator('.pool-note', { hasText: 'There may be newer messages' });
-    const closeNote = note.getByRole('button');
-    await android.page.addLocatorHandler(closeNote, () => closeNote.click());
     // A private window makes no such offer by itself.
     await android.page.evaluate(() => {
       const prompt = async () => {
@@ -143,10 +139,12 @@ async function withoutInstalling(test: ClusterTest, ada: Person): Promise<void> 
       };
       dispatchEvent(Object.assign(new Event('beforeinstallprompt'), { prompt }));
     });
-    await android.button('Install').waitFor();
+    await android.button('Turn on notifications').waitFor();
     await looksRight(android, 'offer');
     assert.deepEqual(await touchFaults(android.page), []);
     await android.press('Turn on notifications');
+    await expect(offer(android)).toHaveCount(0);
+    await android.press('All pools');
     await offer(android).getByText('As an app').waitFor();
     await android.press('Install');
     await android.page.locator('body[data-prompted]').waitFor();

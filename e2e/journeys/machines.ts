@@ -177,15 +177,10 @@ async function moveToNewName(test: Test, ada: Person, ben: Person): Promise<void
     await meetGuest(test, await ada.invite(), [ada, ben]);
   });
   await test.step('the old passkey locks the browser there', async () => {
-    for (const button of [
-      'Settings',
-      'Account',
-      'Lock this browser',
-      'Lock with your passkey',
-      'Unlock with your passkey',
-    ]) {
-      await ada.press(button);
-    }
+    await ada.openSetting('Account');
+    await ada.pressAdvanced('Lock this browser');
+    await ada.press('Lock with your passkey');
+    await ada.press('Unlock with your passkey');
     // The account is older than the mailbox, so what she has read is known only under the former name.
     await ada.list('Messages').getByRole('listitem').first().waitFor();
     await ada.goToEnd();

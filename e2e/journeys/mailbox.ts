@@ -5,6 +5,7 @@ import { leafInput } from '@rockpool/protocol';
 import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
+import { unfolded } from '../kit/browser/unfolded.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
@@ -18,6 +19,7 @@ import { becomes, expect } from '../kit/waiting.ts';
 
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
 const AWAY = 'about:blank';
+const MAIL_READS = '**/mailbox/read';
 /** A page tells that a message was seen two seconds after it has stored its read mark. */
 const SEEN_TOLD_MS = 5_000;
 const CALM_PHONE = { ...PHONE, reducedMotion: 'reduce' } as const;
@@ -60,8 +62,7 @@ journey(
 
     await arrive(ada, 'Ada makes a pool and an invite', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
-      await expect(ada.page.getByRole('checkbox', { name: 'Use the mailbox' })).toBeChecked();
-      await expect(ada.page.getByRole('checkbox', { name: /backup/ })).toBeChecked();
+      await expect(kept(ada)).toHaveValue('history');
       await ada.createPool(POOL, { declinesMailbox: true });
       await rename(ada, ADA);
       pool = ada.page.url();
@@ -75,7 +76,10 @@ journey(
       await ada.button('Turn the mailbox on').waitFor();
       await becomes(() => ada.isClosingWarnedOf(), true);
       const onlyHere = /^A message is only on this device/;
-      await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor({ state: 'attached' });
+      await ada.press('All pools');
+      await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor();
+      await ada.page.locator('.pool-rail-item', { hasText: POOL }).tap();
+      await ada.button('Turn the mailbox on').waitFor();
       const second = ada.page.getByRole('main').getByText(onlyHere);
       await expect(second, 'the conversation shows one note at a time').toHaveCount(0);
       assert.deepEqual(
@@ -92,7 +96,7 @@ journey(
       await cam.reads(QUESTION);
       await cam.previews(PHOTO.name);
       await cam.press('Members and files');
-      await cam.page.getByText(/^The mailbox is on/).waitFor();
+      await cam.page.getByText('Messages until delivery').waitFor();
       await cam.press('Close details');
     });
     await turn(ben, 'Ben gets them too, answers, and whispers to Ada', async () => {
@@ -152,9 +156,11 @@ journey(
         .click();
       await newPhone.press('Remove with your passkey');
       await newPhone.list('Your devices').waitFor();
-      await newPhone.open(`${pool}?dialog=settings`);
-      await newPhone.page.getByText(/^The mailbox is on\./).waitFor();
-      await newPhone.page.getByRole('switch', { name: 'Let others see what I have seen' }).click();
+      await newPhone.open(pool);
+      await newPhone.press('Members and files');
+      await newPhone.page.getByText('Messages until delivery').waitFor();
+      await newPhone.press('Pool settings');
+      await newPhone.pressAdvanced('Let others see what I have seen');
       await newPhone.page.keyboard.press('Escape');
     });
     await turn(ada, 'Ada comes by, and writes to both', async () => {
@@ -182,26 +188,44 @@ journey(
     await turn(ada, 'Ada turns the backup on', async () => {
       invite = await ada.invite();
       await ada.press('Members and files');
-      await ada.page.getByRole('switch', { name: 'Keep a backup' }).click();
-      await ada.button('Repair after a theft').scrollIntoViewIfNeeded();
+      await kept(ada).selectOption('The history');
+      await ada.page.getByText(/^It has no shared folders/).waitFor();
+      assert.deepEqual(await accessibilityFaults(ada.page), []);
+      await ada.press('Pool settings');
+      await unfolded(ada.page.getByText('Repair after a theft'));
       assert.deepEqual(await accessibilityFaults(ada.page), []);
     });
     await test.step('the mailbox has got, stored and logged nothing readable', () =>
       assertNothingReadable(test, traffic.bodies));
     await arrive(eve, 'Eve joins', () => eve.joinAsNewcomer(invite));
-    await turn(ada, 'Ada comes by, and empties the mailbox', async () => {
+    await turn(ada, 'Ada comes by, has the server keep nothing, and takes that back', async () => {
       await ada.press('Members and files');
-      await ada.page.getByRole('switch', { name: 'Use the mailbox' }).click();
+      await kept(ada).selectOption('Nothing');
+      await ada.page
+        .getByRole('alert')
+        .getByText(/erases the backup.*waits in the mailbox/)
+        .waitFor();
       await ada.press('Turn off and delete');
+      await ada.button('Turn off and delete').waitFor({ state: 'detached' });
+      await traffic.isQuiet(ada);
+      await expect(kept(ada)).toHaveValue('nothing');
+      await kept(ada).selectOption('The history');
+      await ada.page.getByText(/^It has no shared folders/).waitFor();
     });
+    // Ada has filled the mailbox again, so Eve's reads of it get no answer.
+    await eve.page.route(MAIL_READS, () => {});
     await turn(eve, 'Eve gets history and photo from the backup', async () => {
       await eve.reads(QUESTION);
       await eve.previews(PHOTO.name);
       await eve.press('Members and files');
-      await eve.page.getByText(/^The backup is on/).scrollIntoViewIfNeeded();
+      await eve.page.getByText('The history', { exact: true }).scrollIntoViewIfNeeded();
     });
   },
 );
+
+function kept({ page }: Person) {
+  return page.getByRole('combobox', { name: 'What the server keeps' });
+}
 
 /** A picture with random bytes after its end, by which its content can be found. */
 function photo(kind: string) {

@@ -336,7 +336,7 @@ async function whileDiscreet(
   });
   await test.step('a locked browser shows neither, open or closed', async () => {
     await ben.openSetting('Account');
-    await ben.press('Lock this browser');
+    await ben.pressAdvanced('Lock this browser');
     await ben.press('Lock with your passkey');
     await ben.button('Unlock with your passkey').waitFor();
     await browser.deliverBytes(pushed);

@@ -1,3 +1,4 @@
+import { unfolded } from '../kit/browser/unfolded.ts';
 import { journey, requires, tags } from '../kit/journey.ts';
 import { LabPeople } from '../kit/nat/lab-people.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
@@ -28,6 +29,7 @@ journey(
     });
     await journey.step('a person turns relaying off', async () => {
       await ben.openSetting('Account');
+      await unfolded(ben.page.getByLabel('Pass on at most'));
       const section = ben.page.getByRole('region', { name: 'Passing data on for others' });
       await section.getByRole('combobox', { name: 'Pass on at most' }).selectOption({ index: 0 });
       await expect(section).toContainText('This device passes nothing on.');

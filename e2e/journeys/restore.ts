@@ -54,7 +54,9 @@ journey(
       await ada.page.getByRole('textbox', { name: 'Pool name' }).waitFor();
       await ada.createPool('Harbour');
       made.resolve();
-      await expect(ada.page.getByRole('switch', { name: 'Use the mailbox' })).toBeChecked();
+      await expect(
+        ada.page.getByRole('complementary').getByLabel('What the server keeps'),
+      ).toHaveValue('delivery');
       await signUp(ben, await ada.invite(), 'Ben');
       await keepShot(ben, 'restore-sign-up');
       // He is quicker than the server's answer about its backups, and must get the default all the same.

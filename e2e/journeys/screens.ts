@@ -132,7 +132,7 @@ const DIALOGS: readonly DialogCase[] = [
   {
     name: 'left-open',
     title: 'Finish the removal',
-    scene: 'removal',
+    scene: 'left-open',
     buttons: ['Finish the removal'],
   },
   { name: 'board', title: 'Whiteboard', scene: 'board', buttons: ['Open the whiteboard'] },
@@ -140,7 +140,7 @@ const DIALOGS: readonly DialogCase[] = [
     name: 'broadcast',
     title: 'Start a broadcast',
     scene: 'live',
-    buttons: ['Attach and more', 'Start a broadcast'],
+    buttons: ['Attach and more', 'More', 'Start a broadcast'],
     menu: 'Attach and more',
   },
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
@@ -301,6 +301,9 @@ async function openDialog(
   for (const step of steps) await step.click();
   const dialog = page.getByRole('dialog', { name: title });
   await dialog.waitFor();
+  await visit.settle();
+  for (const summary of await dialog.locator('.advanced:not([open]) > summary').all())
+    await summary.click();
   const faults = (await visit.faults()).map((fault) => `${name}: ${fault}`);
   await takeScreenshot(`dialog-${name}`);
   for (let presses = 0; presses < TAB_PRESSES_IN_DIALOG; presses += 1) {

@@ -150,7 +150,7 @@ journey(
     await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
     await ada.createPool('Hill walkers');
     await ada.openSetting('Account');
-    await ada.press('Lock this browser');
+    await ada.pressAdvanced('Lock this browser');
     await ada.press('Lock with your passkey');
     await ada.press('Unlock with your passkey');
     await ada.page.evaluate(holdLaterPhotos);

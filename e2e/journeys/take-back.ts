@@ -164,7 +164,7 @@ async function lockProfile(owner: Person): Promise<void> {
     await guest.say('before the lock');
     await owner.reads('before the lock');
     await openDevices(guest);
-    await guest.press('Lock this browser');
+    await guest.pressAdvanced('Lock this browser');
     assert.deepEqual(await accessibilityFaults(guest.page), []);
     await guest.press('Lock with your passkey');
     await guest.button('Unlock with your passkey').waitFor();
@@ -200,7 +200,7 @@ async function lockProfile(owner: Person): Promise<void> {
     await guest.reads(message);
 
     await openDevices(guest);
-    await guest.press('Lock this browser');
+    await guest.pressAdvanced('Lock this browser');
     await guest.page.evaluate(lockWithEmptySecret);
     await guest.press('Lock with your passkey');
     await guest.page.getByText('This lock protects nothing').waitFor();

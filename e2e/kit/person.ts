@@ -1,5 +1,6 @@
 // A person with a browser. The methods use the page as people do, and find controls by their accessible names. Each person
 // has separate storage and passkeys.
+
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { friendlyName } from '@rockpool/protocol';
@@ -12,12 +13,14 @@ import type {
   Page,
 } from 'playwright-core';
 import { VirtualAuthenticator } from './browser/authenticator.ts';
+import { unfolded } from './browser/unfolded.ts';
 import type { DesktopPrograms } from './desktop/desktop-programs.ts';
 import { useFileInputs } from './files/save-dialog.ts';
 import { Wire } from './privacy/wire.ts';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 const ACTION_TIMEOUT_MS = 60_000;
+const RARE_CHOICES = /^(Whisper|Hand over|Start a broadcast)/;
 
 export class Person {
   readonly name: string;
@@ -93,7 +96,7 @@ export class Person {
     // Released pages say "Create account" also for an invite.
     const submit = this.button('Create account').or(this.button('Join with a new account'));
     await submit.or(this.button('Join in the app')).first().waitFor();
-    if (!(await submit.isVisible())) await this.page.locator('.welcome-more summary').click();
+    if (!(await submit.isVisible())) await this.page.locator('.welcome-more > summary').click();
     const field = this.page.getByRole('textbox', { name: 'Your name' });
     // The first release asks for no name.
     if (await field.isVisible()) await field.fill(name);
@@ -104,9 +107,18 @@ export class Person {
   async add(choice: string): Promise<void> {
     const plus = this.button('Attach and more');
     await plus.or(this.button(choice)).or(this.button('Call and more')).first().waitFor();
-    if (await plus.isVisible()) await plus.click();
+    if (await plus.isVisible()) await this.#openAddMenu(choice);
     else if (!(await this.button(choice).isVisible())) await this.press('Call and more');
     await this.press(choice);
+  }
+
+  async #openAddMenu(choice: string): Promise<void> {
+    await this.press('Attach and more');
+    if (!RARE_CHOICES.test(choice)) return;
+    // Released pages have all choices in one menu.
+    const more = this.page.getByRole('dialog').getByRole('button', { name: 'More', exact: true });
+    await more.or(this.button(choice)).first().waitFor();
+    if (await more.isVisible()) await more.click();
   }
 
   /** Takes a choice of the telephone in the header. */
@@ -138,7 +150,13 @@ export class Person {
     const form = isInDialog ? this.page.getByRole('dialog') : this.page;
     const field = form.getByRole('textbox', { name: 'Pool name' });
     await field.fill(name);
-    if (declinesMailbox) await form.getByRole('checkbox', { name: 'Use the mailbox' }).uncheck();
+    if (declinesMailbox) {
+      const kept = form.getByRole('combobox', { name: 'What the server keeps' });
+      const released = form.getByRole('checkbox', { name: 'Use the mailbox' });
+      await kept.or(released).waitFor();
+      if (await kept.isVisible()) await kept.selectOption('Nothing');
+      else await released.uncheck();
+    }
     await form.getByRole('button', { name: 'Create pool', exact: true }).click();
     await field.waitFor({ state: 'detached' });
     await this.#leavesDialog();
@@ -372,6 +390,24 @@ export class Person {
 
   async press(name: string): Promise<void> {
     await this.button(name).first().click();
+  }
+
+  /** Presses a button or switch under "Advanced" in the open dialog. */
+  async pressAdvanced(name: string): Promise<void> {
+    const control = this.page.getByRole('dialog').getByText(name, { exact: true });
+    await (await unfolded(control)).click();
+  }
+
+  /** Sets up to which size the files of the open pool come by themselves. Its details must be open. */
+  async limitDownloads(choice: string): Promise<void> {
+    await this.press('Pool settings');
+    await (await unfolded(this.page.getByLabel('Download without asking'))).selectOption(choice);
+    await this.page
+      .getByLabel('Download without asking')
+      .locator('option:checked', { hasText: choice })
+      .waitFor({ state: 'attached' });
+    await this.press('Close');
+    await this.#leavesDialog();
   }
 
   button(name: string): Locator {

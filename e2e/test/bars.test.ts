@@ -1,4 +1,5 @@
 // A bar that arrives unasked moves no control at which a person may be aiming.
+
 import t from 'tap';
 import { openBrowser } from '../kit/browser/browser.ts';
 import { Gallery } from '../kit/gallery/gallery.ts';
@@ -74,13 +75,16 @@ t.test('a phone shows one explanation at a time, and a note moves no message', a
   const visit = await gallery.visit(browser, appearance);
   t.teardown(() => visit.close());
   const { page } = visit;
-  const shown = () => page.locator('.conversation [class*=note-]:visible').allInnerTexts();
+  const shown = () => page.locator('[data-note]:visible').allInnerTexts();
+  await visit.hurry();
   await visit.show('conversation');
   await page.evaluate(bringBar);
-  await page.getByText('This device is new').waitFor({ state: 'attached' });
+  await visit.settle();
+  // This timer ends after the two seconds for which the bar waits.
+  await page.evaluate(() => new Promise((passed) => setTimeout(passed, 3_000)));
   t.match((await shown()).join('|'), /^Keep Rockpool on the screen[^|]*$/);
   const moved = await page.evaluateHandle(watchControls);
-  await page.locator('.pool-note').evaluate((note) => note.remove());
+  await visit.changeTo('files-stopped');
   await page.getByText('This device is new').waitFor();
   await visit.settle();
   t.same(await moved.evaluate((find) => find()), []);

@@ -127,6 +127,7 @@ t.test('a whisper that failed is sent again as a whisper and a reply', async (t)
   await reload(page);
   t.equal(await field(page).inputValue(), '');
   await page.getByRole('button', { name: 'Attach and more' }).click();
+  await page.getByRole('button', { name: 'More', exact: true }).click();
   await page.getByRole('button', { name: 'Whisper to a member' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Brave Puffin' }).click();
   t.equal(await field(page).inputValue(), 'a cake');

@@ -26,7 +26,7 @@ export function pretendApp(scene: string): void {
   if (scene === 'install-iphone') Object.defineProperty(navigator, 'vendor', { value: 'Apple' });
   // The gallery has no service worker. This one answers, and never gets ready to subscribe.
   const answers = {
-    entry: scene === 'update' ? '/assets/newer.js' : undefined,
+    entry: /^(note-)?update$/.test(scene) ? '/assets/newer.js' : undefined,
     shared: { text: 'https://example.org/', files: [new File(['12:00'], 'tides2026.mp4')] },
   };
   const postMessage = ({ type }: { type: keyof typeof answers }, [port]: MessagePort[] = []) =>

@@ -18,6 +18,7 @@ import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
+import { NOTE_PAGES, pretendNote } from './note-scenes.tsx';
 import { pretendNotifications } from './notification-scenes.ts';
 import { me } from './own-devices.ts';
 import { withPseudoData } from './pseudo-data.ts';
@@ -26,6 +27,7 @@ import '../src/ui/tokens.css';
 
 const PAGES: Readonly<Record<string, ComponentType>> = {
   ...APP_PAGES,
+  ...NOTE_PAGES,
   components: Components,
   locked: LockedPage,
   'phone-welcome': PhoneWelcome,
@@ -49,6 +51,7 @@ if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 pretendNotifications(name);
 pretendApp(name);
+const forNote = pretendNote(name);
 
 const language = search.get('language') ?? undefined;
 const isPseudo = language !== undefined && language in pseudoTranslations;
@@ -79,6 +82,7 @@ const content = () =>
         isBorrowed: name === 'borrowed-welcome',
         isStartedAnew: false,
         isAccountClosed: name === 'account-closed',
+        ...forNote,
       }}
     >
       <Page />

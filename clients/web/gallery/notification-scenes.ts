@@ -21,7 +21,9 @@ export function pretendNotifications(scene: string): void {
   const permission = isOn ? 'granted' : scene === 'notifications-denied' ? 'denied' : 'default';
   pretend(Notification, 'permission', permission);
   localStorage.removeItem('rockpool.notifications');
-  if (scene !== 'notifications-offer') setSetting('choice', isOn ? 'on' : 'off');
+  // The notes for owners must not wait for an answer to the offer.
+  const isOffered = /^(notifications-offer|note-(notifications|secondOwner|staleLink))/.test(scene);
+  if (!isOffered) setSetting('choice', isOn ? 'on' : 'off');
   setSetting('push', 'on');
   if (scene !== 'notifications-iphone') return;
   Reflect.deleteProperty(window, 'Notification');

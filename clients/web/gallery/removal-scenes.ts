@@ -19,5 +19,8 @@ export function removalScenes(home: ClientView, pool: PoolView): Record<string, 
   );
   const deviceIds = home.me?.devices.slice(-1).map(({ deviceId }) => deviceId) ?? [];
   const me = home.me && { me: { ...home.me, leftOpen: { deviceIds } } };
-  return { removal: { ...home, ...me, pools: [{ ...pool, entries, unconfirmed }] } };
+  return {
+    removal: { ...home, pools: [{ ...pool, entries, unconfirmed }] },
+    'left-open': { ...home, ...me },
+  };
 }

@@ -8,6 +8,7 @@ import { fileScenes } from './file-scenes.ts';
 import { liveScenes } from './live-scenes.ts';
 import { mailboxScenes } from './mailbox-scenes.ts';
 import { messageScenes } from './message-scenes.ts';
+import { noteScenes } from './note-scenes.tsx';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
@@ -201,7 +202,7 @@ function newDeviceView(linking: LinkingView): ClientView {
 
 const unclaimed: ClientView = { ...blank, server: { ...blank.server, unclaimed: true } };
 
-export const scenes: Readonly<Record<string, ClientView>> = {
+const screens: Readonly<Record<string, ClientView>> = {
   components: home,
   'phone-welcome': blank,
   welcome: blank,
@@ -243,6 +244,11 @@ export const scenes: Readonly<Record<string, ClientView>> = {
     pools: [{ ...pool, entries: [], files: [], members: members.slice(0, 1) }],
   },
   conversation: home,
+  'files-stopped': {
+    ...home,
+    me: { ...me, firstSync: { deviceIds: ['d7'], poolIds: [] } },
+    pools: [{ ...pool, files: [] }, second],
+  },
   ...messageScenes(home, pool),
   ...mailboxScenes(home, pool),
   ...ownPoolScenes(home, pool, second),
@@ -327,6 +333,19 @@ export const scenes: Readonly<Record<string, ClientView>> = {
     arrival: { kind: 'invite', poolId: 'p2' },
     server: { ...blank.server, register: 'admin' },
   },
+  tunnel: {
+    ...home,
+    server: { ...home.server, status: 'offline' },
+    pools: [justJoined],
+    notices: [
+      {
+        id: 1,
+        tone: 'bad',
+        text: 'The servers are out of reach.',
+        wording: { text: [{ id: 'serversUnreachable' }] },
+      },
+    ],
+  },
   'servers-gone': { ...home, server: { ...home.server, status: 'offline' } },
   alarm: {
     ...home,
@@ -400,3 +419,5 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   'long-last': { ...home, pools: [{ ...pool, entries: manyEntries.slice(-1) }] },
   'long-recent': { ...home, pools: [{ ...pool, entries: manyEntries.slice(-250) }] },
 };
+
+export const scenes = { ...screens, ...noteScenes(screens) };

@@ -1,7 +1,7 @@
 import type { Me, PersonView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
-import { sharesName } from '../src/ui/distinct-name.ts';
+import { withDistinctNames } from '../src/ui/distinct-name.ts';
 import { lacksEarlier, lacksHistory } from '../src/ui/lacks-history.ts';
 import { tooLongInWords } from '../src/ui/too-long.ts';
 
@@ -19,7 +19,7 @@ t.test('people with the same name are found, regardless of capitals and spaces',
     return { userId: `${at}`, name, hue: 0 };
   });
   t.same(
-    people.map((person) => sharesName(person, people)),
+    withDistinctNames(people).map((person) => 'distinctName' in person),
     [true, false, true, false],
   );
 });

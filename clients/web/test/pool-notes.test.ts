@@ -1,7 +1,7 @@
 import type { Entry } from '@rockpool/client-core';
 import t from 'tap';
 import { unansweredWhisper } from '../src/shell/composer/unanswered-whisper.ts';
-import { firstNote } from '../src/shell/conversation/ranked-notes.ts';
+import { firstNote } from '../src/shell/notes/ranked-notes.ts';
 
 t.test('of several notes, the one that asks most of the person is shown', async (t) => {
   const topics = ['unheard', 'onlyHere', 'deliveryOffer', 'entriesMissing'] as const;

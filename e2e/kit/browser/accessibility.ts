@@ -9,9 +9,27 @@ const AXE_FILE = new URL(import.meta.resolve('axe-core/axe.min.js'));
 
 /** The web client has no frames, so only the page itself gets axe. */
 export async function accessibilityFaults(page: Page): Promise<string[]> {
+  await loadAxe(page);
+  return page.evaluate(findViolations, TAGS);
+}
+
+/** Also names what axe leaves undecided: text that something covers, or that has the very colour of its background. */
+export async function contrastFaults(page: Page, selector: string): Promise<string[]> {
+  await loadAxe(page);
+  return page.evaluate(async (within) => {
+    const axe: typeof Axe = Reflect.get(window, 'axe');
+    // Colours may still be on their way from the other theme.
+    for (const it of document.getAnimations()) if (it instanceof CSSTransition) it.finish();
+    const { violations, incomplete } = await axe.run(within, { runOnly: ['color-contrast'] });
+    return [...violations, ...incomplete].flatMap(({ nodes }) =>
+      nodes.map(({ html, any }) => `${any[0]?.message}: ${html}`),
+    );
+  }, selector);
+}
+
+async function loadAxe(page: Page): Promise<void> {
   if (!(await page.evaluate(() => 'axe' in window)))
     await page.evaluate(readFileSync(AXE_FILE, 'utf8'));
-  return page.evaluate(findViolations, TAGS);
 }
 
 /** Runs in the page. Returns only the faults, because axe's whole result takes long to transfer. */

@@ -1,9 +1,11 @@
 // The shortcuts, and where the focus is after each of them.
+
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import type { Person } from '../person.ts';
 import { expect } from '../waiting.ts';
 import { accessibilityFaults } from './accessibility.ts';
+import { unfolded } from './unfolded.ts';
 
 export function hasFocus(element: Locator): Promise<void> {
   return element.and(element.page().locator(':focus')).waitFor();
@@ -51,6 +53,7 @@ export async function turnOffSingleKeys({ page, messageField }: Person): Promise
   await keyboard.press('Escape');
   await keyboard.press('?');
   await help.getByText('Next pool with unread messages').waitFor();
+  await unfolded(help.getByLabel('Shortcuts of one key'));
   assert.deepEqual(await accessibilityFaults(page), []);
   await help.getByRole('switch', { name: 'Shortcuts of one key' }).press('Space');
   await keyboard.press('Escape');

@@ -1,3 +1,4 @@
+import { unfolded } from '../browser/unfolded.ts';
 import { expect } from '../waiting.ts';
 import type { GalleryVisit, TakeScreenshot } from './gallery.ts';
 
@@ -49,6 +50,7 @@ export async function deviceFaults(
     lock: 'Lock this browser',
   };
   for (const [name, button] of Object.entries(buttons)) {
+    if (name === 'lock') await unfolded(dialog.getByText(button, { exact: true }));
     await dialog.getByRole('button', { name: button }).first().press('Enter');
     await dialog.getByRole('button', { name: 'Cancel' }).waitFor();
     await checkScreen(`device-${name}`);

@@ -114,6 +114,14 @@ export class GalleryVisit {
     }
   }
 
+  /** In the scenes that are shown from now on, timers take a twentieth of their time. Many notes wait for two seconds. */
+  async hurry(): Promise<void> {
+    await this.page.addInitScript(`{
+      const usual = setTimeout;
+      window.setTimeout = (run, ms = 0, ...values) => usual(run, ms / 20, ...values);
+    }`);
+  }
+
   /** Changes the view to that of another scene, without a reload. */
   async changeTo(scene: string): Promise<void> {
     await this.page.evaluate((name) => {

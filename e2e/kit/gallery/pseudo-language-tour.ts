@@ -24,6 +24,12 @@ export class PseudoLanguageTour {
   static async begin(test: BrowserTest, visit: GalleryVisit): Promise<PseudoLanguageTour> {
     // Some buttons store something that changes the next scene, and some reload the page.
     await visit.page.addInitScript('localStorage.clear()');
+    // The tour presses only buttons.
+    await visit.page.addInitScript(
+      `new MutationObserver(() => {
+        for (const it of document.querySelectorAll('details.advanced')) it.open = true;
+      }).observe(document, { childList: true, subtree: true })`,
+    );
     await visit.page.addInitScript(
       `navigation.addEventListener('navigate', (event) => {
         if (event.navigationType === 'reload') event.preventDefault();

@@ -1,5 +1,6 @@
 // Paths through members, the quota for relaying, and the steps that a report offers, in the gallery.
 
+import { unfolded } from '../browser/unfolded.ts';
 import type { GalleryVisit, TakeScreenshot } from './gallery.ts';
 
 export async function reachingFaults(
@@ -18,6 +19,7 @@ export async function reachingFaults(
   await button('Shut the device out…').click();
   await button('Remove with your passkey').waitFor();
   await button('Cancel').click();
+  await unfolded(page.getByLabel('Pass on at most'));
   const section = page.getByRole('region', { name: 'Passing data on for others' });
   await section.getByText('Brave Puffin (Laptop) and your always-on device').waitFor();
   await section.scrollIntoViewIfNeeded();

@@ -1,7 +1,9 @@
 // What surrounds the messages of a pool: pictures, marked messages, rules, and the note about devices that are offline.
+
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { accessibilityFaults } from '../browser/accessibility.ts';
+import { unfolded } from '../browser/unfolded.ts';
 import { choosePool, showsPool } from '../browser/web-app.ts';
 import { pictureThatClaims, smallPicture } from '../files/picture.ts';
 import type { BrowserTest, ClusterTest } from '../journey.ts';
@@ -59,7 +61,7 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
         'Any owner alone',
         '30 days',
       ]);
-      const here = dialog.getByRole('combobox', { name: 'How long this device keeps' });
+      const here = await unfolded(dialog.getByLabel('How long this device keeps'));
       const offered = await here.getByRole('option').allTextContents();
       assert.deepEqual(offered, ['As long as the pool', '1 day', '7 days']);
       await choose(dialog, 'How long this device keeps', '7 days');
@@ -138,7 +140,8 @@ export async function inSettings(person: Person, use: (dialog: Locator) => Promi
   await person.page.waitForFunction(() => !location.hash.includes('dialog='));
 }
 
-export function choose(dialog: Locator, name: string, label: string): Promise<unknown> {
+export async function choose(dialog: Locator, name: string, label: string): Promise<unknown> {
+  await unfolded(dialog.getByRole('combobox', { name, includeHidden: true }));
   return dialog.getByRole('combobox', { name }).selectOption({ label });
 }
 

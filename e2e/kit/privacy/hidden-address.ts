@@ -1,10 +1,11 @@
 import type { Locator } from 'playwright-core';
+import { unfolded } from '../browser/unfolded.ts';
 import type { Person } from '../person.ts';
 
 export async function hideAddress(person: Person, checked = true): Promise<void> {
   await person.openSetting();
   const name = 'Hide my address';
-  await person.page.getByRole('switch', { name }).click();
+  await (await unfolded(person.page.getByLabel(name))).click();
   await person.page.getByRole('switch', { name, checked }).waitFor();
   await person.press('Close');
 }

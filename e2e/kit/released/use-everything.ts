@@ -215,7 +215,7 @@ async function safeguard({ ada, ben, desk, more }: Scene): Promise<void> {
 
   // Locking replaces the keys of the device, and ends the former ones.
   await ben.openSetting('Account');
-  await ben.press('Lock this browser');
+  await ben.pressAdvanced('Lock this browser');
   await ben.press('Lock with your passkey');
   await ben.press('Unlock with your passkey');
   await ben.openSetting('Account');

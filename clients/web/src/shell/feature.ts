@@ -16,7 +16,7 @@ import type { AppServices } from '../platform/services.ts';
 import type { Choice } from '../ui/choice-menu.tsx';
 import type { Draft } from './composer/draft.ts';
 import type { Outbox } from './composer/outbox.ts';
-import type { PoolNote } from './conversation/ranked-notes.ts';
+import type { PoolNote } from './notes/ranked-notes.ts';
 import type { Message, PoolRights } from './rights.ts';
 import type { MessageTraitsOf, PoolTraitsOf } from './traits.ts';
 
@@ -50,8 +50,11 @@ export interface Feature {
 
   /** The rows of Settings, each of which opens a dialog. */
   readonly settings?: readonly SettingsRow[];
-  /** The switches under "Privacy" in Settings. */
-  readonly privacySettings?: readonly FunctionComponent[];
+  /** The switches under "Advanced" in Settings. */
+  readonly advancedSettings?: readonly FunctionComponent[];
+
+  /** Under "Advanced" in the settings of a pool. */
+  readonly poolSettings?: readonly FunctionComponent<PoolProps>[];
 
   /** In the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
@@ -266,7 +269,8 @@ export function collectSlots(features: readonly Feature[]): Slots {
     railNotes: all('railNotes'),
     railFoot: all('railFoot'),
     settings: all('settings'),
-    privacySettings: all('privacySettings'),
+    advancedSettings: all('advancedSettings'),
+    poolSettings: all('poolSettings'),
     poolButtons: all('poolButtons'),
     callLines: all('callLines'),
     addChoices: all('addChoices'),

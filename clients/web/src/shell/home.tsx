@@ -3,9 +3,8 @@
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
-import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import english from '../../messages/en/shell.json' with { type: 'json' };
-import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { texts } from '../platform/language/texts.ts';
 import { loadInBackground } from '../platform/loaded-on-use.ts';
 import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/use-place.ts';
@@ -22,6 +21,7 @@ import { Conversation } from './conversation/conversation.tsx';
 import { Dialogs } from './dialogs.tsx';
 import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
 import { LocationQuestion } from './location/location-notes.tsx';
+import { DeviceNotes } from './notes/device-notes.tsx';
 import { useOpenPool } from './open-pool.ts';
 import { PageBars, PlaceOfBars } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
@@ -46,7 +46,6 @@ const BACKGROUND_DELAY_MS = 2_000;
 const POOL_AWAITED_MS = 4_000;
 
 export function Home() {
-  const { storageWarnings } = useServices();
   const { pageBars } = useSlots();
   useEffect(() => {
     const timer = setTimeout(loadInBackground, BACKGROUND_DELAY_MS);
@@ -55,7 +54,7 @@ export function Home() {
   useVisibleArea();
   const bars = (
     <>
-      {storageWarnings && <StorageWarningBar notes={storageWarnings} />}
+      <DeviceNotes />
       {drawAll(pageBars, {})}
     </>
   );
@@ -181,23 +180,6 @@ function MissingPool() {
         {t('toYourPools')}
       </Button>
     </section>
-  );
-}
-
-/** Shown at the top of the page until dismissed. */
-function StorageWarningBar({ notes }: { readonly notes: StorageWarnings }) {
-  const note = useSyncExternalStore(notes.subscribe, notes.current);
-  if (note === undefined) return null;
-  return (
-    <div
-      className={`device-note ${note === 'full' ? 'note-warning' : 'note-advice'}`}
-      role="status"
-    >
-      <p>{t(`storage.${note}`)}</p>
-      <Button look="quiet" onClick={notes.dismiss}>
-        {t('ok')}
-      </Button>
-    </div>
   );
 }
 

@@ -106,7 +106,7 @@ export function App() {
       <ErrorBoundary>
         <Stage view={view} />
       </ErrorBoundary>
-      <Notices notices={view.notices} isAdmin={view.server.isAdmin} />
+      {view.stage !== 'signedIn' && <Notices notices={view.notices} />}
     </>
   );
 }

@@ -1,13 +1,16 @@
-import type { LucideIcon } from 'lucide-react';
+import { Ellipsis, type LucideIcon } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { places } from '../platform/place/use-place.ts';
 import { IconButton } from './button.tsx';
 import { Popup } from './popup.tsx';
+import { t } from './texts.ts';
 
 export interface Choice {
   readonly text: string;
   readonly Icon: LucideIcon;
+  /** It is seldom needed, so the menu has it behind "More". */
+  readonly isRare?: boolean;
   /** `beside` is the place of the menu's button. */
   choose(beside: DOMRect): void;
 }
@@ -20,9 +23,12 @@ export function ChoiceMenu(props: {
   readonly disabled?: boolean;
 }) {
   const [beside, setBeside] = useState<DOMRect>();
+  const [showsRare, setShowsRare] = useState(false);
   useEffect(() => places.subscribe(() => setBeside(undefined)), []);
   const choices = props.choices.flatMap((choice) => choice || []);
   if (choices.length === 0) return null;
+  const usual = choices.filter(({ isRare }) => !isRare);
+  const listed = showsRare || usual.length === 0 ? choices.filter(({ isRare }) => isRare) : usual;
   return (
     <>
       <IconButton
@@ -30,12 +36,20 @@ export function ChoiceMenu(props: {
         icon={<props.Icon />}
         aria-haspopup="dialog"
         disabled={props.disabled}
-        onClick={({ currentTarget }) => setBeside(currentTarget.getBoundingClientRect())}
+        onClick={({ currentTarget }) => {
+          setShowsRare(false);
+          setBeside(currentTarget.getBoundingClientRect());
+        }}
       />
       {beside && (
-        <Popup title={props.label} beside={beside} onClose={() => setBeside(undefined)}>
+        <Popup
+          key={String(showsRare)}
+          title={props.label}
+          beside={beside}
+          onClose={() => setBeside(undefined)}
+        >
           <div className="popup-choices">
-            {choices.map(({ text, Icon, choose }) => (
+            {listed.map(({ text, Icon, choose }) => (
               <button
                 key={text}
                 type="button"
@@ -49,6 +63,12 @@ export function ChoiceMenu(props: {
                 {text}
               </button>
             ))}
+            {listed === usual && usual.length < choices.length && (
+              <button type="button" onClick={() => setShowsRare(true)}>
+                <Ellipsis aria-hidden="true" />
+                {t('more')}
+              </button>
+            )}
           </div>
         </Popup>
       )}

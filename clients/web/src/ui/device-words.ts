@@ -8,7 +8,7 @@ import {
   type OwnDeviceView,
 } from '@rockpool/client-core';
 import { AppWindow, type LucideIcon, Monitor, Server, Smartphone } from 'lucide-react';
-import { distinctName } from './distinct-name.ts';
+import { shownName } from './distinct-name.ts';
 import { t } from './texts.ts';
 
 /** `Calm Otter (Laptop)`, or `your phone`. With `members`, people of the same name are told apart. */
@@ -20,7 +20,7 @@ export function deviceInWords(
   const name = nameInSentence(device.name ?? t('device.kind', { kind: device.kind }));
   if (device.isMine) return t('device.mine', { device: name });
   const member = members.find(({ userId }) => userId === device.person.userId);
-  const person = member === undefined ? device.person.name : distinctName(member, members);
+  const person = member === undefined ? device.person.name : shownName(member);
   return t('device.of', { name: person, device: name });
 }
 

@@ -14,14 +14,15 @@ export function offlineInWords(): string | undefined {
 
 const idOf = ({ wording }: Notice) => wording?.text?.[0]?.id ?? '';
 
+/** The page of a signed-in person names the connection's state elsewhere, for as long as it lasts. */
+export function noticesFor(notices: readonly Notice[], isAdmin = false): readonly Notice[] {
+  const untold = ['serversUnreachable', ...(isAdmin ? [] : FOR_ADMINS)];
+  return notices.filter((notice) => !untold.includes(idOf(notice)));
+}
+
 /** Short notices. Screen readers announce them without interrupting. */
-export function Notices(props: {
-  readonly notices: readonly Notice[];
-  readonly isAdmin?: boolean | undefined;
-}) {
-  const notices = props.notices.filter(
-    (notice) => props.isAdmin || !FOR_ADMINS.includes(idOf(notice)),
-  );
+export function Notices(props: { readonly notices: readonly Notice[] }) {
+  const notices = props.notices.filter((notice) => !FOR_ADMINS.includes(idOf(notice)));
   return (
     <div className="notices" role="status" aria-live="polite">
       {notices.map((notice) => (

@@ -1,13 +1,13 @@
-import type { PersonView } from '@rockpool/client-core';
-import { fingerprint, shownName } from './distinct-name.ts';
+import { fingerprint, type PersonView } from '@rockpool/client-core';
+import { shownName } from './distinct-name.ts';
 import { t } from './texts.ts';
 import './person-name.css';
 
 /** A person's name. Marks generated names, and adds part of the id if two people have the same name. */
 export function PersonName(props: {
   readonly person: PersonView;
-  /** Somebody else in the pool has the same name. */
-  readonly isShared: boolean;
+  /** Also without a namesake. */
+  readonly showsId?: boolean;
 }) {
   const { person } = props;
   const title = t(person.hasInventedName ? 'inventedName' : 'chosenName', {
@@ -19,8 +19,10 @@ export function PersonName(props: {
       className="person-name"
       title={person.isNameUnknown ? `${t('nameUnknown')} (${fingerprint(person)})` : title}
     >
-      <bdi data-invented={person.hasInventedName === true}>{shownName(person)}</bdi>
-      {props.isShared && !person.isNameUnknown && (
+      <bdi data-invented={person.hasInventedName === true}>
+        {person.isNameUnknown ? shownName(person) : person.name}
+      </bdi>
+      {(props.showsId || person.distinctName) && !person.isNameUnknown && (
         <span className="soft small"> {fingerprint(person)}</span>
       )}
     </span>

@@ -67,7 +67,6 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
         {rich(t, 'paper.onlyNow')}
       </p>
       <PaperCode code={code} />
-      <QrCode text={code} label={t('paper.qrCode')} />
       <Caution>
         {t('paper.confirmFirst')} {isReplacing && t('paper.formerWorks')}
       </Caution>
@@ -87,6 +86,8 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
           {t('paper.confirm')}
         </Button>
       </div>
+      {/* Above the buttons, it would push them off a small screen. */}
+      <QrCode text={code} label={t('paper.qrCode')} />
       {createPortal(<PaperSheet code={code} />, document.body)}
     </Step>
   );

@@ -6,6 +6,7 @@ import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Advanced } from '../../ui/advanced.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { copyText } from '../../ui/copy-text.ts';
@@ -105,7 +106,7 @@ export function DevicesDialog(props: {
 }
 
 function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }) {
-  const { takeStorage } = useServices();
+  const { takeStorage, lock } = useServices();
   const { me } = useView();
   const isTemporary = me?.temporaryUntilMs !== undefined;
   const hasPasskeys = !isAtPhoneAddress() && !isAgentWindow;
@@ -140,8 +141,10 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
       {me !== undefined && !isTemporary && hasPasskeys && (
         <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
       )}
-      {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
-      <RelayingSection />
+      <Advanced startsOpen={lock !== undefined}>
+        {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
+        <RelayingSection />
+      </Advanced>
       {me !== undefined && <AccountId id={me.accountId} />}
       {!isTemporary && (
         <div className="dialog-actions account-actions">

@@ -12,6 +12,8 @@ import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
+import type { NoteTopic } from '../../shell/notes/ranked-notes.ts';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { OperatorContact } from '../../ui/operator.tsx';
@@ -48,7 +50,7 @@ export const account: Feature = {
   settings: [
     { dialog: 'devices', Icon: KeyRound, label: () => t('tool'), hint: () => t('toolHint') },
   ],
-  privacySettings: [HideAddress],
+  advancedSettings: [HideAddress],
   pageBars: [AccountBars],
   pageParts: [DevicesFromLink],
 };
@@ -83,6 +85,7 @@ function AccountBars() {
   const { me, server } = useView();
   const startAnew = (reason: RefusalReason) => (
     <Bar
+      topic="refused"
       text={t(`${reason}.state`)}
       button={t('startAnew')}
       hasContact={reason === 'deleted'}
@@ -93,6 +96,7 @@ function AccountBars() {
     <>
       {me?.temporaryUntilMs !== undefined && (
         <Bar
+          topic="borrowed"
           text={t('borrowed', { time: timeInWords(me.temporaryUntilMs) })}
           button={t('signOut')}
           dialog={(onClose) => <SignOutDialog onClose={onClose} />}
@@ -104,6 +108,7 @@ function AccountBars() {
       {/* Nodes still accept former keys of a removed device. Revoking those keys needs a passkey. */}
       {me?.leftOpen && !isBorrowed && !isAgentWindow && (
         <Bar
+          topic="leftOpen"
           isAlert
           text={rich(t, 'leftOpen.state')}
           button={t('leftOpen.finish')}
@@ -113,6 +118,7 @@ function AccountBars() {
       {/* Browsers store data per origin, so the page at the new address counts as a new device. */}
       {server.movedTo !== undefined && (
         <Bar
+          topic="servers"
           text={rich(t, 'moved', {
             address: (
               <a href={server.movedTo} target="_blank" rel="noreferrer">
@@ -123,18 +129,19 @@ function AccountBars() {
         />
       )}
       {server.isOtherCluster && startAnew('otherCluster')}
-      {server.isBehind && <Bar text={t('behind')} hasContact />}
+      {server.isBehind && <Bar topic="servers" text={t('behind')} hasContact />}
       {server.isDeleted && startAnew('deleted')}
       {server.isSuspended && !server.isDeleted && me !== undefined && (
-        <Bar text={rich(t, 'suspended', { accountId: me.accountId })} hasContact />
+        <Bar topic="refused" text={rich(t, 'suspended', { accountId: me.accountId })} hasContact />
       )}
-      {me?.copyWarning !== undefined && <Bar text={fromEngine(me, 'copyWarning')} />}
+      {me?.copyWarning !== undefined && <Bar topic="copied" text={fromEngine(me, 'copyWarning')} />}
       {(server.isDeviceUnknown || me?.isRemoved) && startAnew('unknownDevice')}
     </>
   );
 }
 
 function Bar(props: {
+  readonly topic: NoteTopic;
   readonly text: ReactNode;
   readonly isAlert?: boolean;
   readonly hasContact?: boolean;
@@ -144,21 +151,25 @@ function Bar(props: {
 }) {
   const [isOpen, setOpen] = useState(false);
   return (
-    <div
-      className={`device-note note-warning${props.isAlert ? ' device-note-long' : ''}`}
-      role={props.isAlert ? 'alert' : 'status'}
-    >
-      <p>
-        {props.text}
-        {props.hasContact && <OperatorContact />}
-      </p>
-      {props.button !== undefined && (
-        <Button look="quiet" onClick={() => setOpen(true)}>
-          {props.button}
-        </Button>
-      )}
+    <>
+      <Note topic={props.topic}>
+        <div
+          className={`device-note${props.isAlert ? ' device-note-long' : ''}`}
+          role={props.isAlert ? 'alert' : 'status'}
+        >
+          <p>
+            {props.text}
+            {props.hasContact && <OperatorContact />}
+          </p>
+          {props.button !== undefined && (
+            <Button look="quiet" onClick={() => setOpen(true)}>
+              {props.button}
+            </Button>
+          )}
+        </div>
+      </Note>
       {isOpen && props.dialog?.(() => setOpen(false))}
-    </div>
+    </>
   );
 }
 
@@ -174,19 +185,23 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
     markSeen(upToMs);
   };
   return (
-    <div className="device-note device-note-long" role="alert">
-      <p>
-        {rich(t, 'paperKeyUsed', {
-          day: dayInWords(usedMs, Date.now()),
-          time: timeInWords(usedMs),
-        })}
-      </p>
-      <Button look="quiet" onClick={() => setDialog('undo')}>
-        {t('notMe')}
-      </Button>
-      <Button look="quiet" onClick={() => dismiss()}>
-        {t('me')}
-      </Button>
+    <>
+      <Note topic="paperKeyUsed">
+        <div className="device-note device-note-long" role="alert">
+          <p>
+            {rich(t, 'paperKeyUsed', {
+              day: dayInWords(usedMs, Date.now()),
+              time: timeInWords(usedMs),
+            })}
+          </p>
+          <Button look="quiet" onClick={() => setDialog('undo')}>
+            {t('notMe')}
+          </Button>
+          <Button look="quiet" onClick={() => dismiss()}>
+            {t('me')}
+          </Button>
+        </div>
+      </Note>
       {dialog === 'undo' && (
         <ShutOutDialog
           afterMs={seenMs}
@@ -196,6 +211,6 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
         />
       )}
       {dialog === 'newPaperKey' && <DevicesDialog first="paperKey" onClose={() => dismiss()} />}
-    </div>
+    </>
   );
 }

@@ -35,7 +35,12 @@ const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHer
 function broadcastChoice({ pool }: PoolProps): Choice | undefined {
   const isSending = sending.get() !== undefined || isSource(pool);
   if (isSending || !mayWrite(pool)) return undefined;
-  return { text: t('start'), Icon: RadioTower, choose: () => openDialog('broadcast') };
+  return {
+    text: t('start'),
+    Icon: RadioTower,
+    isRare: true,
+    choose: () => openDialog('broadcast'),
+  };
 }
 
 /** Says that this device broadcasts from another tab, which no panel of this page shows. */

@@ -29,11 +29,9 @@ import type {
 } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { LiveBar } from '../../shell/live/live-frames.tsx';
-import { withAlbums } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import { Unread } from '../../shell/rail/pool-rail.tsx';
+import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice, maySend, whisperPartners } from '../../shell/rights.ts';
-import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
@@ -42,6 +40,7 @@ import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
 import { PoolRequest, PoolRequests } from './pool-request.tsx';
+import { RequestRow } from './request-row.tsx';
 import { chatTraits } from './traits.ts';
 import './chats.css';
 
@@ -65,7 +64,7 @@ export const chats: Feature = {
     ({ addsTo }) => addsTo?.isRequest && { words: t('anew.request') },
     ({ isInChat }) => isInChat && { hidesWhisper: true },
     ({ isChatInvite, author }) =>
-      isChatInvite && { railLine: ofRail('chatInvite', { name: author.name }) },
+      isChatInvite && { railLine: ofRail('chatInvite', { name: shownName(author) }) },
   ],
   memberButtons: [ChatButton],
   pageParts: [Opening, FollowMessage, notBorrowed(FollowRequest)],
@@ -75,6 +74,7 @@ export const chats: Feature = {
       third && (
         <Told
           key={id}
+          topic="chatOpened"
           flag={`rockpool-chat-opened-${id}`}
           icon={<TriangleAlert aria-hidden="true" />}
           text={t('opened', { name: shownName(third) })}
@@ -84,6 +84,7 @@ export const chats: Feature = {
       addedBy && (
         <Told
           key={id}
+          topic="added"
           flag={`rockpool-added-${id}`}
           icon={<UserPlus aria-hidden="true" />}
           text={t('added', { name: shownName(addedBy) })}
@@ -243,7 +244,12 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
 }
 
 /** It stays until it is answered, because the person should know who reads what they write. */
-function Told(props: { readonly flag: string; readonly icon: ReactNode; readonly text: string }) {
+function Told(props: {
+  readonly topic: 'chatOpened' | 'added';
+  readonly flag: string;
+  readonly icon: ReactNode;
+  readonly text: string;
+}) {
   const known = pageFlag(props.flag);
   const [isKnown, setKnown] = useState(known.isSet);
   if (isKnown) return null;
@@ -253,54 +259,26 @@ function Told(props: { readonly flag: string; readonly icon: ReactNode; readonly
     focusPane('conversation');
   };
   return (
-    <LiveBar icon={props.icon} text={props.text}>
-      <IconButton label={t('understood')} icon={<X />} onClick={dismiss} />
-    </LiveBar>
+    <Note topic={props.topic}>
+      <LiveBar icon={props.icon} text={props.text}>
+        <IconButton label={t('understood')} icon={<X />} onClick={dismiss} />
+      </LiveBar>
+    </Note>
   );
 }
 
-/** A row for each request, because among the messages of a pool it would scroll away. */
 function Requests({ pools }: PoolsProps) {
-  return pools.flatMap((pool) =>
-    pool.chatRequests?.map((it) => <Request key={it.invite.id} pool={pool} request={it} />),
-  );
-}
-
-/** A request that was dismissed comes back with its next message. */
-function Request({ pool, request }: PoolProps & { readonly request: ChatRequest }) {
-  const { invite, messages } = request;
   const { rockpool } = useServices();
-  const dismissed = pageFlag(`rockpool-chat-dismissed-${invite.id}`);
-  const [isDismissed, setDismissed] = useState(dismissed.isSet);
-  const unread = messages.filter(({ id }) => isUnread(pool, id));
-  const from = pool.members.find(({ userId }) => userId === invite.author.userId);
-  if ((isDismissed && unread.length === 0) || from === undefined) return null;
-  const dismiss = () => {
-    rockpool.markShown(
-      pool.id,
-      unread.map(({ id }) => id),
-    );
-    dismissed.set(true);
-    setDismissed(true);
-    focusPane('pools');
-  };
-  return (
-    <li className="chat-request">
-      <button
-        type="button"
-        className="pool-rail-item"
-        onClick={() => openChat(rockpool, pool.id, from)}
-      >
-        <PersonAvatar person={from} />
-        <span className="pool-rail-words">
-          <span className="pool-rail-name" dir="auto">
-            {shownName(from)}
-          </span>
-          <span className="chat-request-words small">{t('request')}</span>
-        </span>
-        <Unread count={withAlbums(unread).length} />
-      </button>
-      <IconButton label={t('dismiss', { name: shownName(from) })} icon={<X />} onClick={dismiss} />
-    </li>
+  return pools.flatMap((pool) =>
+    pool.chatRequests?.map(({ invite, messages }) => (
+      <RequestRow
+        key={invite.id}
+        pool={pool}
+        request={invite}
+        words={t('request')}
+        unread={messages.filter(({ id }) => isUnread(pool, id))}
+        onOpen={() => openChat(rockpool, pool.id, invite.author)}
+      />
+    )),
   );
 }

@@ -10,7 +10,7 @@ import { maySend, whisperPartners } from '../../shell/rights.ts';
 import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName, withDistinctNames } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { poolName } from '../../ui/pool-name.ts';
@@ -34,7 +34,7 @@ function knownPeople(pools: readonly PoolView[]): readonly Known[] {
       if (!known.has(member.userId) && pool.ignored[member.userId]?.how !== 'blocked')
         known.set(member.userId, { ...member, pool });
   }
-  return [...known.values()].sort((a, b) => a.name.localeCompare(b.name));
+  return withDistinctNames([...known.values()].sort((a, b) => a.name.localeCompare(b.name)));
 }
 
 export function NewChatDialog(props: DialogProps & { readonly onChoose: (person: Known) => void }) {
@@ -107,7 +107,7 @@ function People(props: {
       <PersonAvatar person={person} />
       <span className="pool-rail-words">
         <span className="pool-rail-name" dir="auto">
-          {distinctName(person, people)}
+          {shownName(person)}
         </span>
         {!person.pool.chat && (
           <span className="pool-rail-newest soft small" dir="auto">

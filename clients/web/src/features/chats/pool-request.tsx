@@ -1,22 +1,17 @@
 // The request to join a pool that a member has started with the same people: its message, and its row in the list.
 
-import { X } from 'lucide-react';
-import { useState } from 'react';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { pageFlag } from '../../platform/page-flag.ts';
 import { openEntry, openNewPool } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
-import type { MessageBodyProps, PoolProps, PoolsProps } from '../../shell/feature.ts';
-import { focusPane } from '../../shell/focus.ts';
+import type { MessageBodyProps, PoolsProps } from '../../shell/feature.ts';
 import { nameOf, usePool } from '../../shell/live/live-frames.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import type { Message } from '../../shell/rights.ts';
-import { PersonAvatar } from '../../ui/avatar.tsx';
-import { Button, IconButton } from '../../ui/button.tsx';
+import { Button } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { RequestRow } from './request-row.tsx';
 
 const t = texts('chats', english);
 
@@ -40,39 +35,16 @@ export function PoolRequest({ entry, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** Among the messages of a pool a request would scroll away. */
 export function PoolRequests({ pools }: PoolsProps) {
   return pools.flatMap((pool) =>
-    pool.poolRequests?.map((it) => <Row key={it.id} pool={pool} request={it} />),
-  );
-}
-
-function Row({ pool, request }: PoolProps & { readonly request: Message }) {
-  const dismissed = pageFlag(`rockpool-chat-dismissed-${request.id}`);
-  const [isDismissed, setDismissed] = useState(dismissed.isSet);
-  const from = pool.members.find(({ userId }) => userId === request.author.userId);
-  if (isDismissed || from === undefined) return null;
-  const dismiss = () => {
-    dismissed.set(true);
-    setDismissed(true);
-    focusPane('pools');
-  };
-  return (
-    <li className="chat-request">
-      <button
-        type="button"
-        className="pool-rail-item"
-        onClick={() => openEntry(pool.id, request.id)}
-      >
-        <PersonAvatar person={from} />
-        <span className="pool-rail-words">
-          <span className="pool-rail-name" dir="auto">
-            {shownName(from)}
-          </span>
-          <span className="chat-request-words small">{t('anew.request')}</span>
-        </span>
-      </button>
-      <IconButton label={t('dismiss', { name: shownName(from) })} icon={<X />} onClick={dismiss} />
-    </li>
+    pool.poolRequests?.map((it) => (
+      <RequestRow
+        key={it.id}
+        pool={pool}
+        request={it}
+        words={t('anew.request')}
+        onOpen={() => openEntry(pool.id, it.id)}
+      />
+    )),
   );
 }

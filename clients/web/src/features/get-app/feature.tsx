@@ -6,6 +6,7 @@ import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { pageVersion } from '../../platform/adapters/page-build.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { GetAppDialog, t, VersionDialog } from './dialogs.tsx';
@@ -30,14 +31,16 @@ function NewerBar() {
   const [dismissed, setDismissed] = useState<string>();
   if (version === undefined || version === dismissed) return null;
   return (
-    <div className="device-note device-note-long update-bar" role="status">
-      <p>{t('newer', { version })}</p>
-      <Button look="quiet" onClick={() => setDismissed(version)}>
-        {t('later')}
-      </Button>
-      <Button look="quiet" onClick={() => openDialog('get-app')}>
-        {t('howToUpdate')}
-      </Button>
-    </div>
+    <Note topic="update">
+      <div className="device-note device-note-long update-bar" role="status">
+        <p>{t('newer', { version })}</p>
+        <Button look="quiet" onClick={() => setDismissed(version)}>
+          {t('later')}
+        </Button>
+        <Button look="quiet" onClick={() => openDialog('get-app')}>
+          {t('howToUpdate')}
+        </Button>
+      </div>
+    </Note>
   );
 }

@@ -15,7 +15,14 @@ export const handOver: Feature = {
 };
 
 function nearbyChoice(_to: unknown, { ownPool }: ClientView): Choice | undefined {
-  return ownPool && { text: t('title'), Icon: HandHelping, choose: () => openDialog('nearby') };
+  return (
+    ownPool && {
+      text: t('title'),
+      Icon: HandHelping,
+      isRare: true,
+      choose: () => openDialog('nearby'),
+    }
+  );
 }
 
 function NearbyDialog({ onClose }: DialogProps) {

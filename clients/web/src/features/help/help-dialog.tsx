@@ -5,6 +5,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { SHORTCUTS } from '../../shell/shortcuts.ts';
 import { singleKeysOff } from '../../shell/use-keyboard.ts';
+import { Advanced } from '../../ui/advanced.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Switch } from '../../ui/switch.tsx';
@@ -43,19 +44,21 @@ export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
       <Keys title={t('writing')} rows={writing} />
       <Keys title={t('reading')} rows={reading} />
       <Keys title={t('outsideFields')} rows={rows(true)} />
-      <div>
-        <Switch
-          label={t('singleKeys')}
-          isOn={!isOff}
-          busy={false}
-          onChange={(isOn) => {
-            singleKeysOff.set(!isOn);
-            setIsOff(singleKeysOff.isSet());
-          }}
-        >
-          {t('singleKeysHint')}
-        </Switch>
-      </div>
+      <Advanced startsOpen={isOff}>
+        <div>
+          <Switch
+            label={t('singleKeys')}
+            isOn={!isOff}
+            busy={false}
+            onChange={(isOn) => {
+              singleKeysOff.set(!isOn);
+              setIsOff(singleKeysOff.isSet());
+            }}
+          >
+            {t('singleKeysHint')}
+          </Switch>
+        </div>
+      </Advanced>
     </>
   );
   return (

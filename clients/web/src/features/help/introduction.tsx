@@ -6,6 +6,7 @@ import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Screens } from './introduction-screens.tsx';
@@ -32,30 +33,31 @@ export function FirstIntroduction() {
   );
 }
 
-/** Offers the introduction to people who arrive by an invite, and so never see the first screen. */
+/** Offers the introduction to people who arrive by an invite, and so never see the first screen. It is gone at the next start. */
 export function IntroductionOffer() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
   if (isSeen) return null;
   const end = (next: () => void) => {
-    seen.set(true);
     setIsSeen(true);
     next();
   };
   return (
-    <div className="introduction-offer">
-      <Button
-        look="quiet"
-        icon={<Compass aria-hidden="true" />}
-        onClick={() => end(() => openDialog('introduction'))}
-      >
-        {t('offer')}
-      </Button>
-      <IconButton
-        label={t('declineOffer')}
-        icon={<X />}
-        onClick={() => end(() => focusPane('pools'))}
-      />
-    </div>
+    <Note topic="introduction" onShown={() => seen.set(true)}>
+      <div className="introduction-offer">
+        <Button
+          look="quiet"
+          icon={<Compass aria-hidden="true" />}
+          onClick={() => end(() => openDialog('introduction'))}
+        >
+          {t('offer')}
+        </Button>
+        <IconButton
+          label={t('declineOffer')}
+          icon={<X />}
+          onClick={() => end(() => focusPane('pools'))}
+        />
+      </div>
+    </Note>
   );
 }
 

@@ -12,6 +12,7 @@ import { SHARE_DIALOG } from '../../platform/service-worker/build.ts';
 import { useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { WindowDialog } from '../window/window-notes.tsx';
@@ -50,14 +51,16 @@ function UpdateBar() {
   }, [isOnline]);
   if (state !== 'ready') return null;
   return (
-    <div className="device-note device-note-long update-bar" role="status">
-      <p>{t('updateReady')}</p>
-      <Button look="quiet" onClick={() => setState('dismissed')}>
-        {t('later')}
-      </Button>
-      <Button look="quiet" onClick={() => location.reload()}>
-        {t('reload')}
-      </Button>
-    </div>
+    <Note topic="update">
+      <div className="device-note device-note-long update-bar" role="status">
+        <p>{t('updateReady')}</p>
+        <Button look="quiet" onClick={() => setState('dismissed')}>
+          {t('later')}
+        </Button>
+        <Button look="quiet" onClick={() => location.reload()}>
+          {t('reload')}
+        </Button>
+      </div>
+    </Note>
   );
 }

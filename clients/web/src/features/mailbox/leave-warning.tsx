@@ -5,6 +5,8 @@ import { ENGINE_LOCK } from '../../platform/tabs/messages.ts';
 import { KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
 import { useOnlyHere } from '../../shell/conversation/use-only-here.ts';
 import type { PoolsProps } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 
@@ -19,7 +21,14 @@ export function LeaveWarning({ pools }: PoolsProps) {
   useLeaveGuard(isOnlyHere && runsEngine && !hasOtherTab, 'delays');
   const files = pools.flatMap(({ mailbox }) => Object.values(mailbox?.files ?? {}));
   useWakeLock(files.some(({ state }) => state === 'uploading'));
-  return isLasting && <KeepOpenNote reason="onlyHere" />;
+  return (
+    isLasting &&
+    isTouchScreen() && (
+      <Note topic="onlyHereInList">
+        <KeepOpenNote reason="onlyHere" />
+      </Note>
+    )
+  );
 }
 
 /** Whether another tab waits in line to run the engine. */

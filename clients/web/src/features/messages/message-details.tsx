@@ -34,7 +34,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
     <Dialog title={t('details.title')} onClose={props.onClose}>
       <dl className="message-facts">
         <Fact name={t('details.author')}>
-          <PersonName person={entry.author} isShared />
+          <PersonName person={entry.author} showsId />
         </Fact>
         <Fact name={t('details.time')}>
           <a href={hashOf({ poolId, entryId: entry.id })} onClick={props.onClose}>

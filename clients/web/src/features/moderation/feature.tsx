@@ -7,6 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { ReportsDialog } from './reports-dialog.tsx';
 import { UnconfirmedBar } from './unconfirmed-bar.tsx';
@@ -25,12 +26,14 @@ function ReportsBar({ pool }: { readonly pool: PoolView }) {
   const count = new Set(pool.reports?.map(({ deviceId }) => deviceId)).size;
   if (count === 0) return null;
   return (
-    <div className="reports-bar">
-      <ShieldAlert aria-hidden="true" />
-      <p role="status">{t('bar', { count })}</p>
-      <Button look="quiet" onClick={() => openDialog('reports')}>
-        {t('show')}
-      </Button>
-    </div>
+    <Note topic="reports">
+      <div className="reports-bar">
+        <ShieldAlert aria-hidden="true" />
+        <p role="status">{t('bar', { count })}</p>
+        <Button look="quiet" onClick={() => openDialog('reports')}>
+          {t('show')}
+        </Button>
+      </div>
+    </Note>
   );
 }

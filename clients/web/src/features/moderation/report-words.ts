@@ -2,7 +2,7 @@ import { findMemberDevice, type PoolView, type Report } from '@rockpool/client-c
 import english from '../../../messages/en/reports.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { nameInSentence } from '../../ui/device-words.ts';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { t as sharedTexts } from '../../ui/texts.ts';
 
 const t = texts('reports', english);
@@ -11,7 +11,7 @@ const t = texts('reports', english);
 export function reportInWords(report: Report, { members }: PoolView) {
   const { kind, person, deviceId, deviceName } = report;
   const member = members.find(({ userId }) => userId === person.userId);
-  const name = distinctName(person, members);
+  const name = shownName(person);
   const device = nameInSentence(
     deviceName ??
       sharedTexts('device.kind', { kind: findMemberDevice(members, deviceId)?.kind ?? 'desktop' }),

@@ -3,7 +3,9 @@ import { MessageCircleQuestion } from 'lucide-react';
 import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import './reports-bar.css';
 
 const t = texts('unconfirmed', english);
@@ -14,15 +16,17 @@ export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
   if (question === undefined) return null;
   const { isOfLostDevice, person, hasMailbox } = question;
   return (
-    <div className="reports-bar">
-      <MessageCircleQuestion aria-hidden="true" />
-      <p role="status">
-        {isOfLostDevice ? t('bar.device') : t('bar.member', { name: person.name })}
-        {hasMailbox && ` ${t('bar.mailbox')}`}
-      </p>
-      <Button look="quiet" onClick={() => openDialog('unconfirmed')}>
-        {t('review')}
-      </Button>
-    </div>
+    <Note topic="unconfirmed">
+      <div className="reports-bar">
+        <MessageCircleQuestion aria-hidden="true" />
+        <p role="status">
+          {isOfLostDevice ? t('bar.device') : t('bar.member', { name: shownName(person) })}
+          {hasMailbox && ` ${t('bar.mailbox')}`}
+        </p>
+        <Button look="quiet" onClick={() => openDialog('unconfirmed')}>
+          {t('review')}
+        </Button>
+      </div>
+    </Note>
   );
 }

@@ -10,6 +10,7 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { dateInWords, dayInWords, listInWords, timeInWords } from '../../ui/words.ts';
@@ -61,7 +62,7 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
   return (
     <>
       <p data-first tabIndex={-1}>
-        {isOfLostDevice ? t('lead.device') : t('lead.member', { name: person.name })}{' '}
+        {isOfLostDevice ? t('lead.device') : t('lead.member', { name: shownName(person) })}{' '}
         {others.length === 0
           ? t(witnesses.length === 0 ? 'witness.mailbox' : 'witness.self')
           : t('witness.others', { names: listInWords(others) })}

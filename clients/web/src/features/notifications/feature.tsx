@@ -16,7 +16,7 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { NotificationsDialog } from './notifications-dialog.tsx';
 import { Notifier } from './notifier.tsx';
-import { OfferInConversation, OfferInList } from './offer.tsx';
+import { OfferInConversation, OffersInList } from './offer.tsx';
 import { useNotificationSettings } from './settings.ts';
 import './notifications.css';
 
@@ -25,7 +25,7 @@ const t = texts('notifications', english);
 export const notifications: Feature = {
   dialogs: { notifications: notBorrowed<DialogProps>(NotificationsDialog) },
   pageParts: [Notifier],
-  railNotes: [OfferInList],
+  railNotes: [OffersInList],
   poolBars: [OfferInConversation],
   settings: [
     {

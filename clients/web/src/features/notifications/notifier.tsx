@@ -43,6 +43,7 @@ import {
 import { useServices, useView } from '../../platform/services.ts';
 import { albumKey } from '../../shell/message/albums.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
@@ -234,11 +235,11 @@ function useNews(isOn: boolean, showsText: boolean) {
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
       const { entryId, text, subject } = summaryOf(entry, pool.entries);
       const isFile = entry.kind === 'file' && entryId === entry.id;
-      const isPrivate = entry.whisperTo !== undefined || pool.chat !== undefined;
+      const author = pool.chat ? poolName(pool) : shownName(entry.author);
       const message = {
         kind: isFile ? 'file' : 'text',
-        poolName: isPrivate ? entry.author.name : poolName(pool),
-        author: entry.author.name,
+        poolName: entry.whisperTo ? author : poolName(pool),
+        author,
         text: isFile ? beginningOf(entry) : text,
         subject,
         says: sayingOf(entry),

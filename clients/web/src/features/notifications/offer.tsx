@@ -1,7 +1,7 @@
-// The step after joining or inviting: it offers notifications, and on phones the installed app. Each is asked once.
+// The steps after joining or inviting: the offer of notifications, and on phones that of the installed app.
 
 import { X } from 'lucide-react';
-import { useSyncExternalStore } from 'react';
+import { useState, useSyncExternalStore } from 'react';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import {
   canInstall,
@@ -12,6 +12,7 @@ import {
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
@@ -19,72 +20,103 @@ import { setSetting, turnOn, useNotificationSettings, useSetting } from './setti
 
 const t = texts('notifications', english);
 
-export function OfferInList() {
-  return <Offer className="notifications-offer" nextFocus=".pool-rail-item[aria-current]" />;
-}
-
-/** With one pane, a person joins and reopens inside the conversation, and may never see the list of pools. */
-export function OfferInConversation() {
+export function OffersInList() {
   return (
-    useMediaQuery(ONE_PANE) && (
-      <Offer className="notifications-bar" nextFocus=".conversation-back button" />
+    useExpectsNews() && (
+      <>
+        <NotificationsOffer topic="notificationsInList" />
+        <InstallOffer />
+      </>
     )
   );
 }
 
-function Offer(props: { readonly className: string; readonly nextFocus: string }) {
+/** With one pane, a person joins and reopens inside the conversation, and may never see the list of pools. */
+export function OfferInConversation() {
+  const isOnePane = useMediaQuery(ONE_PANE);
+  return useExpectsNews() && isOnePane && <NotificationsOffer topic="notifications" />;
+}
+
+function useExpectsNews(): boolean {
   const { me, pools } = useView();
+  const hasOthers = pools.some(({ members, invites }) => members.length > 1 || invites.length > 0);
+  return hasOthers && me?.temporaryUntilMs === undefined;
+}
+
+/** It stays until it is answered, because whoever overlooks it misses messages. */
+function NotificationsOffer({
+  topic,
+}: {
+  readonly topic: 'notifications' | 'notificationsInList';
+}) {
   const { permission, hasAnswered } = useNotificationSettings();
-  const hasDeclined = useSetting('choice') === 'off';
   const hasAnsweredInstall = useSetting('install') !== null;
-  const hasPrompt = useSyncExternalStore(watchInstallOffer, canInstall);
-  const isPossible = !['denied', 'unsupported', 'uninstalled'].includes(permission);
-  const asksToNotify = isPossible && !hasAnswered;
-  const isInstallable = isAppleTab() || (hasPrompt && isTouchScreen());
-  const asksToInstall = isInstallable && !hasAnsweredInstall && !hasDeclined;
-  const expectsNews = pools.some(
-    ({ members, invites }) => members.length > 1 || invites.length > 0,
+  const needsApp = permission === 'uninstalled';
+  if (hasAnswered || ['denied', 'unsupported'].includes(permission)) return null;
+  if (needsApp && hasAnsweredInstall) return null;
+  const isInList = topic === 'notificationsInList';
+  const answer = async (accepts: boolean) => {
+    if (needsApp) {
+      setSetting('install', 'asked');
+      if (accepts) openDialog('install');
+    } else if (!accepts) setSetting('choice', 'off');
+    else if (!(await turnOn())) openDialog('notifications');
+  };
+  return (
+    <Note topic={topic}>
+      <Offer isInList={isInList} kind={needsApp ? 'offer.appOnly' : 'offer'} onAnswer={answer} />
+    </Note>
   );
-  if (!(asksToNotify || asksToInstall) || !expectsNews || me?.temporaryUntilMs !== undefined) {
-    return null;
-  }
-  // Answering removes the focused button, so move the focus first.
-  const leave = () => document.querySelector<HTMLElement>(props.nextFocus)?.focus();
-  const decline = () => {
-    leave();
-    if (asksToNotify) setSetting('choice', 'off');
-    else setSetting('install', 'asked');
-  };
-  const notify = async () => {
-    leave();
-    if (!(await turnOn())) openDialog('notifications');
-  };
-  const startInstalling = () => {
-    leave();
-    setSetting('install', 'asked');
+}
+
+/** It is gone at the next start, also without an answer. */
+function InstallOffer() {
+  const { permission } = useNotificationSettings();
+  const hasDeclinedNews = useSetting('choice') === 'off';
+  const [isOver, setOver] = useState(useSetting('install') !== null);
+  const hasPrompt = useSyncExternalStore(watchInstallOffer, canInstall);
+  const isInstallable = isAppleTab() || (hasPrompt && isTouchScreen());
+  if (isOver || hasDeclinedNews || !isInstallable || permission === 'uninstalled') return null;
+  const answer = (accepts: boolean) => {
+    setOver(true);
+    if (!accepts) return;
     if (hasPrompt) void install();
     else openDialog('install');
   };
-  const withoutAsking = permission === 'uninstalled' ? 'offer.appOnly' : 'offer.app';
-  const isForNews = asksToNotify || permission === 'uninstalled';
+  return (
+    <Note topic="install" onShown={() => setSetting('install', 'asked')}>
+      <Offer isInList kind="offer.app" onAnswer={answer} />
+    </Note>
+  );
+}
+
+function Offer(props: {
+  readonly kind: 'offer' | 'offer.app' | 'offer.appOnly';
+  readonly isInList: boolean;
+  readonly onAnswer: (accepts: boolean) => unknown;
+}) {
+  const { kind, isInList } = props;
+  const answer = (accepts: boolean) => {
+    // Answering removes the focused button, so move the focus first.
+    const next = isInList ? '.pool-rail-item[aria-current]' : '.conversation-back button';
+    document.querySelector<HTMLElement>(next)?.focus();
+    props.onAnswer(accepts);
+  };
   return (
     <section
-      className={`${props.className} ${isForNews ? 'note-offer' : 'note-last'}`}
+      className={isInList ? 'notifications-offer' : 'notifications-bar'}
       aria-label={t('title')}
     >
-      <p className="small">{t(asksToNotify ? 'offer' : withoutAsking)}</p>
-      <IconButton label={t(asksToNotify ? 'notNow' : 'noApp')} icon={<X />} onClick={decline} />
+      <p className="small">{t(kind)}</p>
+      <IconButton
+        label={t(kind === 'offer' ? 'notNow' : 'noApp')}
+        icon={<X />}
+        onClick={() => answer(false)}
+      />
       <div>
-        {asksToNotify && (
-          <Button look="quiet" onClick={notify}>
-            {t('turnOn')}
-          </Button>
-        )}
-        {asksToInstall && (
-          <Button look="quiet" onClick={startInstalling}>
-            {t('install')}
-          </Button>
-        )}
+        <Button look="quiet" onClick={() => answer(true)}>
+          {t(kind === 'offer' ? 'turnOn' : 'install')}
+        </Button>
       </div>
     </section>
   );

@@ -4,6 +4,7 @@ import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { atEnd, type Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { mayUnlock } from '../restore/passkey-states.ts';
@@ -32,31 +33,35 @@ function FirstSyncNote() {
   return (
     <div role="status">
       {takesLong && me?.restore?.isFetching && (
-        <div className="first-sync note-device">
-          <p>{t('fetching')}</p>
-        </div>
+        <Note topic="newDevice">
+          <div className="first-sync">
+            <p>{t('fetching')}</p>
+          </div>
+        </Note>
       )}
       {takesLong && me?.firstSync !== undefined && !me.restore?.isFetching && (
-        <div className="first-sync note-device">
-          <p>
-            <strong>{t('isNew')}</strong>{' '}
-            {me.restore?.isLocked
-              ? `${lockedInWords(me)} ${poolsSentence(me.firstSync, pools)}`
-              : firstSyncInWords(me.firstSync, me.devices, pools)}
-          </p>
-          {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
-          {mayUnlock(me) && (
-            <Button look="primary" onClick={() => openDialog('restore')}>
-              {t('unlock')}
+        <Note topic="newDevice">
+          <div className="first-sync">
+            <p>
+              <strong>{t('isNew')}</strong>{' '}
+              {me.restore?.isLocked
+                ? `${lockedInWords(me)} ${poolsSentence(me.firstSync, pools)}`
+                : firstSyncInWords(me.firstSync, me.devices, pools)}
+            </p>
+            {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
+            {mayUnlock(me) && (
+              <Button look="primary" onClick={() => openDialog('restore')}>
+                {t('unlock')}
+              </Button>
+            )}
+            {me.temporaryUntilMs === undefined && !mayUnlock(me) && (
+              <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
+            )}
+            <Button title={t('stillArrives')} onClick={stopWaiting}>
+              {t('stopWaiting')}
             </Button>
-          )}
-          {me.temporaryUntilMs === undefined && !mayUnlock(me) && (
-            <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
-          )}
-          <Button title={t('stillArrives')} onClick={stopWaiting}>
-            {t('stopWaiting')}
-          </Button>
-        </div>
+          </div>
+        </Note>
       )}
     </div>
   );

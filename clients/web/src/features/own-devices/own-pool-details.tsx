@@ -4,6 +4,7 @@ import { useEffect, useState } from 'react';
 import { hashOf } from '../../platform/place/place.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Advanced } from '../../ui/advanced.tsx';
 import { Button } from '../../ui/button.tsx';
 import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
 import { poolName } from '../../ui/pool-name.ts';
@@ -56,13 +57,13 @@ export function OwnPoolDetails(props: {
         </ul>
         {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
-      <div className="own-pool-kept">
+      <Advanced>
         <KeptField
           where="own"
           days={props.pool.keptDaysHere ?? 0}
           onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}
         />
-      </div>
+      </Advanced>
       <LinkList links={links} onRevoked={refresh} />
       <SharedButton />
       <TransferHistory />

@@ -7,7 +7,7 @@ import { useServices } from '../../platform/services.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { Button } from '../../ui/button.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
@@ -93,12 +93,11 @@ function Option(props: {
   readonly choose: (place: number, isOn: boolean) => void;
 }) {
   const { poll, place } = props;
-  const { members } = useMessageContext();
   const id = useId();
   const { text = '', voters = [] } = poll.options[place] ?? {};
   const named =
     props.showsAll || voters.length <= NAMES_SHOWN ? voters : voters.slice(0, NAMES_SHOWN - 1);
-  const names = named.map((voter) => distinctName(voter, members));
+  const names = named.map((voter) => shownName(voter));
   if (named.length < voters.length)
     names.push(t('moreVoters', { count: voters.length - named.length }));
   return (

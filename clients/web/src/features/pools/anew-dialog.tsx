@@ -8,7 +8,7 @@ import type { DialogProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
@@ -39,7 +39,7 @@ export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
   };
   const names = others
     .filter(({ userId }) => unreached.includes(userId))
-    .map((it) => distinctName(it, pool.members));
+    .map((it) => shownName(it));
   return (
     <Dialog title={t('anew')} onClose={onClose}>
       <p>{t('anew.effect')}</p>
@@ -59,7 +59,7 @@ export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
                   )
                 }
               >
-                <bdi>{distinctName(it, pool.members)}</bdi>
+                <bdi>{shownName(it)}</bdi>
               </Choice>
             ))}
           </div>

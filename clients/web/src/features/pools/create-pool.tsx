@@ -16,6 +16,8 @@ import { poolName } from '../../ui/pool-name.ts';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
+import { type Kept, keptChoices, setKept } from '../mailbox/kept-on-server.ts';
+import { ServerField } from '../mailbox/server-choice.tsx';
 import { JoinForm } from '../ways-in/on-use.ts';
 
 const t = texts('pools', english);
@@ -39,10 +41,10 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
   const { me } = useView();
-  const [wantsMailbox, setWantsMailbox] = useState(true);
-  const hasMailbox = wantsMailbox && me?.mailbox !== undefined;
-  const [wantsBackup, setWantsBackup] = useState(true);
-  const hasBackup = wantsBackup && me?.mailbox?.hasBackup === true;
+  const choices = keptChoices(me?.mailbox);
+  const [chosen, setChosen] = useState<Kept>();
+  const kept = chosen ?? choices.at(-1) ?? 'nothing';
+  const hasMailbox = kept !== 'nothing';
   const hasOwnAnchor = me?.devices.some(({ kind }) => kind === 'anchor') === true;
   const [isKept, setIsKept] = useState(true);
   const hasServerAnchor = useServerAnchor();
@@ -58,8 +60,8 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
         // If this fails, the mailbox is offered again at the first message that waits.
-        if (hasMailbox) await rockpool[hasBackup ? 'setBackup' : 'setMailbox'](poolId, true);
-        else if (wantsMailbox && !isOnServer) turnOnOnceOffered(rockpool, poolId);
+        if (hasMailbox) await setKept(rockpool, { id: poolId }, kept);
+        else if (chosen === undefined && !isOnServer) turnOnOnceOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.
         if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
         onCreated?.(poolId);
@@ -73,16 +75,7 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
         bytesMax={POOL_NAME_BYTES_MAX}
         onChange={(event) => setName(event.target.value)}
       />
-      {me?.mailbox !== undefined && (
-        <Choice isChosen={hasMailbox} onChange={setWantsMailbox}>
-          {t('useMailbox')}
-        </Choice>
-      )}
-      {hasMailbox && me?.mailbox?.hasBackup && (
-        <Choice isChosen={hasBackup} onChange={setWantsBackup}>
-          {t('keepBackup')}
-        </Choice>
-      )}
+      {choices.length > 1 && <ServerField value={kept} choices={choices} onChoose={setChosen} />}
       {hasOwnAnchor && (
         <Choice isChosen={isKept} onChange={setIsKept}>
           {t('keepOnOwn')}

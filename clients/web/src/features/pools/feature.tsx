@@ -13,11 +13,13 @@ import { IgnoredPeople } from './members/ignored-people.tsx';
 import { LeaveDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
-import { useSecondOwnerNote, useStaleLinkNote } from './owner-notes.tsx';
+import { useNamesakeNote, useSecondOwnerNote, useStaleLinkNote } from './pool-notes.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
-import { SettingsDialog } from './rules/settings-dialog.tsx';
 
 const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
+const SettingsDialog = dialogOnUse(
+  async () => (await import('./rules/settings-dialog.tsx')).SettingsDialog,
+);
 const SecondOwnerDialog = dialogOnUse(
   async () => (await import('./members/second-owner-dialog.tsx')).SecondOwnerDialog,
 );
@@ -40,7 +42,7 @@ export const pools: Feature = {
     }),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
-  poolNotes: [useStaleLinkNote, useSecondOwnerNote],
+  poolNotes: [useStaleLinkNote, useSecondOwnerNote, useNamesakeNote],
   withoutPools: [atEnd(NoPools)],
   detailControls: [MemberList],
   detailSections: [atEnd(Ignoring)],

@@ -1,13 +1,13 @@
-// What a conversation asks of an owner: a second owner, or a new link in place of one whose welcome has stopped.
+// What a conversation asks for: a second owner, a new link in place of one whose welcome has stopped, or another name.
 
-import type { PoolView } from '@rockpool/client-core';
-import { Link, UserPlus, X } from 'lucide-react';
+import { nameKey, type PoolView } from '@rockpool/client-core';
+import { Link, UserPlus, Users, X } from 'lucide-react';
 import { type ReactNode, useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
-import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
 import { focusPane } from '../../shell/focus.ts';
+import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { t } from './members/texts.ts';
 
@@ -49,6 +49,33 @@ export function useStaleLinkNote(pool: PoolView): PoolNote | undefined {
     </Asking>
   );
   return { topic: 'staleLink', content };
+}
+
+/** Of namesakes, those who have joined later are asked. */
+export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | undefined {
+  const [, update] = useReducer((count: number) => count + 1, 0);
+  const me = members.find(({ isMe }) => isMe);
+  if (me?.distinctName === undefined || chat !== undefined) return undefined;
+  const known = pageFlag(`rockpool-namesake-${id}`);
+  const first = members.find(({ name }) => nameKey(name) === nameKey(me.name));
+  if (first === me || known.isSet()) return undefined;
+  const hide = () => {
+    known.set(true);
+    update();
+  };
+  const content = (
+    <Asking
+      icon={<Users aria-hidden="true" />}
+      text={t('namesake.note', { name: me.distinctName })}
+      hide={t('namesake.hide')}
+      onHide={hide}
+    >
+      <Button onClick={() => openDialog(me.hasAlias ? 'alias' : 'profile')}>
+        {t('namesake.change')}
+      </Button>
+    </Asking>
+  );
+  return { topic: 'namesake', content };
 }
 
 function Asking(props: {

@@ -9,6 +9,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -55,22 +56,24 @@ function Offer() {
     if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
-    <section className="notifications-offer" aria-label={t('title')}>
-      <p className="small">{t(offer.text)}</p>
-      <IconButton label={t('notNow')} icon={<X />} onClick={end} />
-      <div>
-        {error !== undefined && error.code !== 'RESTORE_NO_SECRET' && <Failure error={error} />}
-        {offer.text === 'outlook.noSecret' ? (
-          <Button look="quiet" onClick={() => openDialog('paper-key')}>
-            {t('makePaperKey')}
-          </Button>
-        ) : (
-          <Button look="quiet" busy={busy} onClick={accept}>
-            {t('usePasskey')}
-          </Button>
-        )}
-      </div>
-    </section>
+    <Note topic="restore">
+      <section className="notifications-offer" aria-label={t('title')}>
+        <p className="small">{t(offer.text)}</p>
+        <IconButton label={t('notNow')} icon={<X />} onClick={end} />
+        <div>
+          {error !== undefined && error.code !== 'RESTORE_NO_SECRET' && <Failure error={error} />}
+          {offer.text === 'outlook.noSecret' ? (
+            <Button look="quiet" onClick={() => openDialog('paper-key')}>
+              {t('makePaperKey')}
+            </Button>
+          ) : (
+            <Button look="quiet" busy={busy} onClick={accept}>
+              {t('usePasskey')}
+            </Button>
+          )}
+        </div>
+      </section>
+    </Note>
   );
 }
 

@@ -73,7 +73,7 @@ function Ringing(props: {
         <PersonAvatar person={pool.members.find((it) => it.userId === userId) ?? call.caller} />
         <p>
           {rich(t, pool.chat ? 'calls' : 'callsPool', {
-            name: nameOf(pool, userId),
+            name: pool.chat ? poolName(pool) : nameOf(pool, userId),
             pool: poolName(pool),
           })}
         </p>

@@ -6,7 +6,6 @@ import { openEntry } from '../../platform/place/use-place.ts';
 import { setFoundWords } from '../../shell/conversation/found-words.ts';
 import { withoutMarks } from '../../shell/message/markdown.ts';
 import { Avatar } from '../../ui/avatar.tsx';
-import { sharesName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords } from '../../ui/words.ts';
@@ -47,7 +46,7 @@ export function MessageLink(props: {
       <Avatar name={author.name} hue={author.hue} picture={picture} />
       <span className="message-link-head small">
         <strong>
-          <PersonName person={author} isShared={sharesName(author, pool.members)} />
+          <PersonName person={author} />
         </strong>{' '}
         {note && <bdi className="soft">{note}</bdi>}{' '}
         {whisperTo !== undefined && <span className="soft">{t('whisper')}</span>}{' '}

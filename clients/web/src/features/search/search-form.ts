@@ -1,7 +1,7 @@
 // What a person has entered in the search, and the query for it.
 
 import type { Entry, Id, PersonView, PoolView, SearchQuery } from '@rockpool/client-core';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName, withDistinctNames } from '../../ui/distinct-name.ts';
 
 type Author = Pick<PersonView, 'userId' | 'name'>;
 
@@ -64,8 +64,8 @@ export function authorOptions(members: readonly Author[]) {
   const people = [...Map.groupBy(members, ({ userId }) => userId)].map(([userId, all]) => {
     return { userId, name: [...new Set(all.map(({ name }) => name))].join(', ') };
   });
-  return people
-    .map((it) => ({ value: it.userId, text: distinctName(it, people) }))
+  return withDistinctNames(people)
+    .map((it) => ({ value: it.userId, text: shownName(it) }))
     .sort((a, b) => a.text.localeCompare(b.text));
 }
 

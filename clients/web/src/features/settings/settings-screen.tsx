@@ -6,6 +6,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { serversInWords } from '../../shell/rail/server-status.tsx';
 import { drawAll, useSlots } from '../../shell/slots.ts';
+import { Advanced } from '../../ui/advanced.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { LanguageField } from '../../ui/language-field.tsx';
@@ -18,8 +19,7 @@ const t = texts('settings', english);
 export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
   const view = useView();
   const { me } = view;
-  const { settings, privacySettings } = useSlots();
-  const privacyId = useId();
+  const { settings, advancedSettings } = useSlots();
   if (me === undefined) return null;
   return (
     <Dialog title={t('title')} onClose={onClose}>
@@ -42,10 +42,6 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
             />
           ))}
       </ul>
-      <section className="dialog-section" aria-labelledby={privacyId}>
-        <h3 id={privacyId}>{t('privacy')}</h3>
-        {drawAll(privacySettings, {})}
-      </section>
       {/* Changing the language needs a reload, which would end the sign-in on a borrowed computer. */}
       {me.temporaryUntilMs === undefined ? (
         <div className="dialog-section">
@@ -54,6 +50,7 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
       ) : (
         <TranslationNote />
       )}
+      <Advanced startsOpen={me.hidesAddress}>{drawAll(advancedSettings, {})}</Advanced>
       <p className="dialog-section soft small">{serversInWords(view.server)}</p>
       <OperatorLine />
       <p className="small">

@@ -5,7 +5,7 @@ import { FolderSync, X } from 'lucide-react';
 import { useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog, usePlace } from '../../platform/place/use-place.ts';
-import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
+import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { t } from './texts.ts';
 import { useUnadded } from './unadded-files.ts';

@@ -4,6 +4,7 @@ import type { FolderSummary } from '@rockpool/client-core/window';
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { FolderDialog } from './folder-dialog.tsx';
@@ -22,10 +23,12 @@ export function QuestionBars() {
   return useFolders()?.map(
     ({ id, name, here }) =>
       here?.question && (
-        <div key={id} className="device-note device-note-long" role="alert">
-          <p>{t(`bar.${here.question}`, { name })}</p>
-          <Button onClick={() => open(id)}>{t('review')}</Button>
-        </div>
+        <Note topic="folderQuestion" key={id}>
+          <div className="device-note device-note-long" role="alert">
+            <p>{t(`bar.${here.question}`, { name })}</p>
+            <Button onClick={() => open(id)}>{t('review')}</Button>
+          </div>
+        </Note>
       ),
   );
 }

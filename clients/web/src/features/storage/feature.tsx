@@ -16,5 +16,5 @@ export const storage: Feature = {
   settings: [
     { dialog: 'storage', Icon: HardDrive, label: () => t('tool'), hint: () => t('toolHint') },
   ],
-  detailControls: [({ pool }) => <PoolLimit key={pool.id} poolId={pool.id} />],
+  poolSettings: [({ pool }) => <PoolLimit key={pool.id} poolId={pool.id} />],
 };

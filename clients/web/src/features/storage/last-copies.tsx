@@ -7,6 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { useAwake } from '../../platform/use-awake.ts';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -27,12 +28,14 @@ export function StorageFullNote() {
   const { storageExcessBytes, isStorageFull } = useView().me ?? {};
   if (storageExcessBytes === undefined) return null;
   return (
-    <section className="storage-full" aria-label={t('title')}>
-      <p className="small">{t(isStorageFull ? 'note.stopped' : 'note.over')}</p>
-      <Button look="quiet" onClick={() => openDialog('storage')}>
-        {t('note.action')}
-      </Button>
-    </section>
+    <Note topic="storageFull">
+      <section className="storage-full" aria-label={t('title')}>
+        <p className="small">{t(isStorageFull ? 'note.stopped' : 'note.over')}</p>
+        <Button look="quiet" onClick={() => openDialog('storage')}>
+          {t('note.action')}
+        </Button>
+      </section>
+    </Note>
   );
 }
 

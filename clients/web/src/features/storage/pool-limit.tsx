@@ -28,18 +28,16 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
     return rockpool.setFileSettings({ askAboveBytesByPool });
   };
   return (
-    <section>
-      <h3>{t('inPool')}</h3>
-      <div className="storage-pool-limit">
-        <SelectField
-          label={t('ask')}
-          value={limit ?? AS_OTHERS}
-          options={[{ value: AS_OTHERS, text: t('asOthers') }, ...askOptions(limit ?? 0)]}
-          onChoose={(bytes) => change(() => set(bytes))}
-        />
-        {error !== undefined && <Failure error={error} />}
-      </div>
-    </section>
+    <>
+      <SelectField
+        label={t('ask')}
+        hint={t('inPool')}
+        value={limit ?? AS_OTHERS}
+        options={[{ value: AS_OTHERS, text: t('asOthers') }, ...askOptions(limit ?? 0)]}
+        onChoose={(bytes) => change(() => set(bytes))}
+      />
+      {error !== undefined && <Failure error={error} />}
+    </>
   );
 }
 
@@ -47,9 +45,10 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
 
 const MB = 1_000_000;
 const GB = 1000 * MB;
+const GIB = 2 ** 30;
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 const CACHE_SIZES = [500 * MB, GB, 2 * GB, 5 * GB, 10 * GB, 20 * GB, 50 * GB, 100 * GB, 500 * GB];
-const FILE_SIZES = [0, MB, 10 * MB, 50 * MB, 250 * MB, 2 ** 30, 5 * GB, ANY_SIZE];
+const FILE_SIZES = [0, MB, 10 * MB, 50 * MB, 250 * MB, GIB, 5 * GB, ANY_SIZE];
 
 export function cacheOptions(current: number) {
   return including(CACHE_SIZES, current).map((value) => ({ value, text: bytesInWords(value) }));
@@ -61,7 +60,9 @@ export function askOptions(current: number) {
 
 function limitInWords(bytes: number): string {
   if (bytes === 0) return t('nothing');
-  return bytes === ANY_SIZE ? t('everything') : t('upTo', { size: bytesInWords(bytes) });
+  if (bytes === ANY_SIZE) return t('everything');
+  // The default is 1 GiB, which would read as an odd 1.1 GB.
+  return t('upTo', { size: bytesInWords(bytes === GIB ? GB : bytes) });
 }
 
 function including(sizes: readonly number[], current: number): readonly number[] {

@@ -4,6 +4,7 @@ import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { networkConnection } from '../../platform/adapters/network.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
+import { Advanced } from '../../ui/advanced.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -147,29 +148,11 @@ function Limits(props: {
   const answer = (bytes: number) => {
     setLower(undefined);
     onSet({ cacheBytes: bytes });
-    document.querySelector<HTMLElement>('.storage-limits select')?.focus();
+    document.querySelector<HTMLElement>('.storage-limits details select')?.focus();
   };
   return (
     <section className="dialog-choice storage-limits">
       <h3>{t('limits')}</h3>
-      <SelectField
-        label={t('cache')}
-        hint={t('cacheHint')}
-        value={lower ?? cacheBytes}
-        options={cacheOptions(cacheBytes)}
-        onChoose={chooseCache}
-      />
-      {lower !== undefined && (
-        <div role="alert" className="dialog-form">
-          <Caution>{t('cacheDeletes', { size: bytesInWords(lower) })}</Caution>
-          <div className="dialog-actions">
-            <Button onClick={() => answer(cacheBytes)}>{t('cancel')}</Button>
-            <Button look="danger" onClick={() => answer(lower)}>
-              {t('cacheConfirm')}
-            </Button>
-          </div>
-        </div>
-      )}
       <SelectField
         label={t('ask')}
         hint={t('askHint')}
@@ -177,14 +160,34 @@ function Limits(props: {
         options={askOptions(askAboveBytes)}
         onChoose={(bytes) => onSet({ askAboveBytes: bytes })}
       />
-      {networkConnection() !== undefined && (
+      <Advanced startsOpen={storage.bytes >= cacheBytes}>
         <SelectField
-          label={t('askMetered')}
-          value={askAboveMeteredBytes}
-          options={askOptions(askAboveMeteredBytes)}
-          onChoose={(bytes) => onSet({ askAboveMeteredBytes: bytes })}
+          label={t('cache')}
+          hint={t('cacheHint')}
+          value={lower ?? cacheBytes}
+          options={cacheOptions(cacheBytes)}
+          onChoose={chooseCache}
         />
-      )}
+        {lower !== undefined && (
+          <div role="alert" className="dialog-form">
+            <Caution>{t('cacheDeletes', { size: bytesInWords(lower) })}</Caution>
+            <div className="dialog-actions">
+              <Button onClick={() => answer(cacheBytes)}>{t('cancel')}</Button>
+              <Button look="danger" onClick={() => answer(lower)}>
+                {t('cacheConfirm')}
+              </Button>
+            </div>
+          </div>
+        )}
+        {networkConnection() !== undefined && (
+          <SelectField
+            label={t('askMetered')}
+            value={askAboveMeteredBytes}
+            options={askOptions(askAboveMeteredBytes)}
+            onChoose={(bytes) => onSet({ askAboveMeteredBytes: bytes })}
+          />
+        )}
+      </Advanced>
     </section>
   );
 }

@@ -13,7 +13,7 @@ const NAMED_MAX = 2;
 export const typing: Feature = {
   railLines: [typingInWords],
   listParts: [TypingLine],
-  privacySettings: [TypingSwitch],
+  advancedSettings: [TypingSwitch],
 };
 
 /** It is no live region, because it would interrupt a screen reader at each pause of each writer. */

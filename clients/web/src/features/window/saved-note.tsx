@@ -1,5 +1,6 @@
 import type { Chosen } from '@rockpool/client-core/window';
 import { FolderOpen, X } from 'lucide-react';
+import { Note } from '../../shell/notes/note.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
@@ -12,10 +13,16 @@ export function SavedBar() {
   return (
     <div role="status">
       {saved && (
-        <div className="device-note saved-note">
-          <Saved saved={saved} />
-          <IconButton label={t('dismiss')} icon={<X />} onClick={() => lastSaved.set(undefined)} />
-        </div>
+        <Note topic="saved">
+          <div className="device-note saved-note">
+            <Saved saved={saved} />
+            <IconButton
+              label={t('dismiss')}
+              icon={<X />}
+              onClick={() => lastSaved.set(undefined)}
+            />
+          </div>
+        </Note>
       )}
     </div>
   );

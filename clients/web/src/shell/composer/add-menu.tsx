@@ -55,6 +55,7 @@ export function AddMenu(props: {
       (mayWrite(pool) || whisperTo !== undefined) && {
         text: t('whisper.choose'),
         Icon: Ear,
+        isRare: true,
         choose: setWhisperBeside,
       },
   ];

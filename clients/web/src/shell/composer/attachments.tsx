@@ -1,6 +1,7 @@
-import { File as FileIcon, Folder, X } from 'lucide-react';
+import { Ellipsis, File as FileIcon, Folder, X } from 'lucide-react';
 import { fileKey } from '../../platform/adapters/file-source.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { ChoiceMenu } from '../../ui/choice-menu.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
@@ -53,10 +54,17 @@ export function Attachments({
         {files.some(
           (file) => previewKind(described(file)) === 'image' || isShrinkableVideo(file),
         ) && <PhotoSize />}
-        {(loose || files.length >= GROUPED_FILES_MIN) && (
-          <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>
-            {t(loose ? 'oneByOne' : 'asFolder')}
+        {loose && (
+          <Button look="quiet" onClick={() => draft.ungroup(loose)}>
+            {t('oneByOne')}
           </Button>
+        )}
+        {!loose && files.length >= GROUPED_FILES_MIN && (
+          <ChoiceMenu
+            label={t('moreWays')}
+            Icon={Ellipsis}
+            choices={[{ text: t('asFolder'), Icon: Folder, choose: () => draft.group() }]}
+          />
         )}
       </div>
     </>

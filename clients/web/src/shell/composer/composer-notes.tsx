@@ -8,7 +8,7 @@ import { rich } from '../../platform/language/rich.ts';
 import { places } from '../../platform/place/use-place.ts';
 import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { sharesName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
@@ -67,7 +67,7 @@ export function ReplyNote(props: { readonly draft: Draft; readonly original: Ent
     >
       {original?.kind === 'text' || original?.kind === 'file' ? (
         <span className="quoted-line">
-          {rich(t, 'reply.to', { name: original.author.name, text: beginningOf(original) })}
+          {rich(t, 'reply.to', { name: shownName(original.author), text: beginningOf(original) })}
         </span>
       ) : (
         t('reply.earlier')
@@ -79,14 +79,13 @@ export function ReplyNote(props: { readonly draft: Draft; readonly original: Ent
 /** Only its button ends whispering: neither sending nor Escape does. */
 export function WhisperNote({ pool, draft }: NoteProps) {
   const member = whisperPartners(pool).find(({ userId }) => userId === draft.whisperTo);
-  const isShared = member !== undefined && sharesName(member, pool.members);
   return (
     <div className="composer-note composer-whisper small">
       <Ear aria-hidden="true" />
       <p>
         {member === undefined
           ? t('whisper.gone')
-          : rich(t, 'whisper.to', { name: <PersonName person={member} isShared={isShared} /> })}
+          : rich(t, 'whisper.to', { name: <PersonName person={member} /> })}
       </p>
       <Button look="quiet" onClick={() => thenWrite(draft.to(undefined).open)}>
         {t('whisper.stop')}
@@ -149,7 +148,7 @@ export function WhisperPopup(
             }
           >
             <PersonAvatar person={member} />
-            <PersonName person={member} isShared={sharesName(member, pool.members)} />
+            <PersonName person={member} />
           </button>
         ))}
       </div>

@@ -1,6 +1,6 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { t } from './texts.ts';
 import { type Transferred, transferredFiles } from './transferred-files.ts';
@@ -56,9 +56,7 @@ export function DropTarget(props: {
 function audienceInWords(pool: PoolView, whisperTo: Id | undefined): string {
   if (whisperTo === undefined) return t('drop', { pool: poolName(pool) });
   const member = pool.members.find(({ userId }) => userId === whisperTo);
-  return member
-    ? t('dropWhisper', { name: distinctName(member, pool.members) })
-    : t('dropWhisperGone');
+  return member ? t('dropWhisper', { name: shownName(member) }) : t('dropWhisperGone');
 }
 
 function holdsFiles(

@@ -5,7 +5,6 @@ import { Users } from 'lucide-react';
 import { type KeyboardEvent, type RefObject, useId, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { Avatar } from '../../ui/avatar.tsx';
-import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { type TagOffer, tagOffers } from './tag-offers.ts';
 import { t } from './texts.ts';
@@ -90,7 +89,7 @@ function TagList(props: {
           {member ? (
             <>
               <Avatar name={name} hue={member.hue} picture={member.picture} />
-              <PersonName person={member} isShared={sharesName(member, props.members)} />
+              <PersonName person={member} />
             </>
           ) : (
             <>

@@ -5,7 +5,7 @@ import { Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { whisperPartners } from '../rights.ts';
 import { thenWrite } from './composer-notes.tsx';
 import type { Draft } from './draft.ts';
@@ -25,7 +25,7 @@ export function useWhisperGuard(pool: PoolView, draft: Draft, sending: Sending) 
     if (isAsking) setAsking(false);
     return { sending };
   }
-  const name = distinctName(author, pool.members);
+  const name = shownName(author);
   const whisperBack = () => thenWrite(() => draft.whisper(author.userId));
   const settle = () => thenWrite(() => setSettledId(whisper.id));
   const sendToAll = () => {

@@ -18,6 +18,7 @@ import { Composer } from '../composer/composer.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import { type Outbox, unfinishedAlbums } from '../composer/outbox.ts';
+import { Note } from '../notes/note.tsx';
 import { drawAll, useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
 import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
@@ -58,7 +59,9 @@ export function Conversation(props: {
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const isShort = useMediaQuery(NARROW);
   const placeholder =
-    isNarrow || pool.hasInventedName ? t('message') : t('messagePlaceholder', { pool: pool.name });
+    isNarrow || pool.hasInventedName
+      ? t('message')
+      : t('messagePlaceholder', { pool: poolName(pool) });
   const { pair, awaits, mayLackEarlier } = poolTraits(pool);
   const mayInvite = pool.role === 'owner' && !isOwn && pair === undefined;
   const { poolButtons, poolBars } = useSlots();
@@ -74,6 +77,12 @@ export function Conversation(props: {
     ? devicesSummary(ownDevices, knowsPresence)
     : (pair?.summary(pool) ?? onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox }));
   const isUpdating = awaits === 'fetching' || (hasMailbox && server.status === 'connecting');
+  // Devices that are connected with each other go on without servers.
+  const isCutOff =
+    server.status === 'offline' &&
+    !pool.members.some(({ devices }) =>
+      devices.some((it) => !it.isThis && ['direct', 'relayed'].includes(it.path)),
+    );
   const detailsLabel = isOwn ? t('devicesAndFiles') : t('membersAndFiles');
   return (
     <section className="conversation" aria-label={poolName(pool)}>
@@ -85,7 +94,10 @@ export function Conversation(props: {
           <PoolAvatar pool={pool} isOwn={isOwn} />
           <div>
             <h1 dir="auto">{poolName(pool)}</h1>
-            <p className="soft small">{isUpdating ? t('updating') : summary}</p>
+            <p className="soft small">
+              <span aria-live="polite">{isCutOff && t('noConnection')}</span>
+              {!isCutOff && (isUpdating ? t('updating') : summary)}
+            </p>
           </div>
           <button
             type="button"
@@ -106,7 +118,11 @@ export function Conversation(props: {
           </Button>
         )}
       </header>
-      {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
+      {pool.alarm !== undefined && (
+        <Note topic="alarm">
+          <AlarmBanner alarm={pool.alarm} />
+        </Note>
+      )}
       {drawAll(poolBars, { pool })}
       {props.bars}
       <NoteOfPool {...{ pool, awaitsHistory }} outbox={props.outbox} hasMessages={isWritten} />

@@ -9,7 +9,6 @@ import { type PointerEvent, useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { sharesName } from '../../ui/distinct-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
@@ -153,7 +152,6 @@ function Rows(props: {
               followsHidden={hidden.has(before?.id ?? '')}
               onOpen={props.onOpen}
               isFirstUnread={hasPart(entry, props.firstUnread)}
-              isNameShared={sharesName(entry.author, pool.members)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}
               {...props.factsOf(entry)}

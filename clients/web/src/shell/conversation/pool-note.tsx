@@ -7,11 +7,12 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { isMoving, KeepOpenNote } from '../composer/keep-open-note.tsx';
 import { isBeingPrepared, type Outbox } from '../composer/outbox.ts';
 import type { Slots } from '../feature.ts';
+import { Note } from '../notes/note.tsx';
+import { firstNote, type PoolNote } from '../notes/ranked-notes.ts';
 import { useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
 import { historyInWords } from './empty-conversation.tsx';
 import { usesMailbox } from './only-here.ts';
-import { firstNote, isUrgent, type PoolNote } from './ranked-notes.ts';
 import { t } from './texts.ts';
 import { useUnheardNote } from './unheard-note.tsx';
 import { useOnlyHere } from './use-only-here.ts';
@@ -49,9 +50,7 @@ function FirstNote(props: {
   const notes = [...props.notes, useNote(props.pool)];
   if (hooks.length > 0) return <FirstNote pool={props.pool} notes={notes} hooks={hooks} />;
   const note = firstNote(notes);
-  return (
-    note && <div className={isUrgent(note) ? 'note-urgent' : 'note-other'}>{note.content}</div>
-  );
+  return note && <Note topic={note.topic}>{note.content}</Note>;
 }
 
 function useKeepOpenNote(pool: PoolView, outbox: Outbox): PoolNote | undefined {

@@ -7,7 +7,7 @@ import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { shownName } from '../../ui/distinct-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
-import type { PoolNote } from './ranked-notes.ts';
+import type { PoolNote } from '../notes/ranked-notes.ts';
 import { t } from './texts.ts';
 import './unheard-note.css';
 

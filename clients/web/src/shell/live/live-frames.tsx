@@ -7,7 +7,7 @@ import english from '../../../messages/en/live.json' with { type: 'json' };
 import { isolated } from '../../platform/language/isolated.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { Held, useHeld } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
@@ -121,5 +121,5 @@ export function usePool(poolId: Id): { pool: PoolView | undefined; isGone: boole
 
 export function nameOf(pool: PoolView | undefined, userId: Id): string {
   const member = pool?.members.find((it) => it.userId === userId);
-  return pool && member ? isolated(distinctName(member, pool.members)) : '';
+  return pool && member ? isolated(shownName(member)) : '';
 }

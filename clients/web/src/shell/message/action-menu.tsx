@@ -6,6 +6,7 @@ import { type KeyboardEvent, useEffect } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
@@ -109,7 +110,7 @@ function About({ entry }: { readonly entry: Message }) {
   return (
     <p className="quoted-line soft">
       <span>
-        <bdi>{entry.author.name}</bdi>:
+        <bdi>{shownName(entry.author)}</bdi>:
       </span>{' '}
       <bdi>{beginningOf(entry)}</bdi>
     </p>

@@ -1,7 +1,7 @@
 // A message in the conversation: a bubble with its author, body, time and mark, and what lies around that.
 
 import { type Id, isMentioned, type PersonView, type TextEntry } from '@rockpool/client-core';
-import { Check, CheckCheck, Clock3, Ear, Eye, Mailbox } from 'lucide-react';
+import { Check, CheckCheck, Clock3, Ear, Eye } from 'lucide-react';
 import {
   type ComponentProps,
   type CSSProperties,
@@ -13,7 +13,6 @@ import { rich } from '../../platform/language/rich.ts';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
-import { sharesName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
@@ -36,7 +35,6 @@ const NOBODY: readonly Id[] = [];
 
 export interface RowState extends RowFacts {
   /** Somebody else in the pool has the author's name. */
-  readonly isNameShared: boolean;
   readonly isTabStop: boolean;
   /** The row is under the mouse, or was tapped last. */
   readonly isPointed: boolean;
@@ -100,7 +98,7 @@ function Heading(props: MessageRowProps & { readonly namesAuthor: boolean }) {
         className={namesAuthor ? undefined : 'visually-hidden'}
         style={{ '--hue': entry.author.hue } as CSSProperties}
       >
-        {entry.mine ? t('you') : <PersonName person={entry.author} isShared={props.isNameShared} />}
+        {entry.mine ? t('you') : <PersonName person={entry.author} />}
       </strong>
       {deviceName && (
         <span className="entry-device soft">
@@ -169,13 +167,12 @@ function Labels({ entry }: { readonly entry: Message }) {
 }
 
 function WhisperTo({ person }: { readonly person: PersonView }) {
-  const isShared = sharesName(person, useMessageContext().members);
-  return <span>{rich(t, 'whisperTo', { name: <PersonName {...{ person, isShared }} /> })}</span>;
+  return <span>{rich(t, 'whisperTo', { name: <PersonName person={person} /> })}</span>;
 }
 
 const MARK_ICONS = {
   here: Clock3,
-  left: Mailbox,
+  left: Check,
   delivered: Check,
   withAll: CheckCheck,
   seen: Eye,

@@ -1,5 +1,5 @@
 import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { listInWords } from '../../ui/words.ts';
 import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
@@ -18,7 +18,7 @@ export function namesInWords(
   const shown = userIds.length > namesMax ? userIds.slice(0, namesMax - 1) : userIds;
   const names = shown.map((id) => {
     const member = members.find(({ userId }) => userId === id);
-    return member ? distinctName(member, members) : t('formerMember');
+    return member ? shownName(member) : t('formerMember');
   });
   const count = userIds.length - shown.length;
   return listInWords(count > 0 ? [...names, t('morePeople', { count })] : names);

@@ -3,6 +3,7 @@ import { Reply } from 'lucide-react';
 import type { MouseEvent } from 'react';
 import { hashOf } from '../../platform/place/place.ts';
 import { goTo } from '../../platform/place/use-place.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
@@ -70,7 +71,7 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
       ) : (
         <span className="quoted-line">
           <span>
-            <bdi className="entry-quote-author">{author.name}</bdi>:
+            <bdi className="entry-quote-author">{shownName(author)}</bdi>:
           </span>{' '}
           <bdi>{kind === 'text' ? withoutMarks(text) : text}</bdi>
         </span>

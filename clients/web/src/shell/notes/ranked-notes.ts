@@ -1,34 +1,67 @@
-// Decides which of a conversation's notes is shown. Several in a row would outweigh what people have said.
+// The order of all notes, banners and offers. The page shows only the first, because several would outweigh what people have said.
 
 import type { ReactNode } from 'react';
 
-/** What the person must do now comes first, then what they can do, and then what only explains. */
-const TOPICS = [
-  'filesMove',
-  'deliveryTrouble',
-  'deliveryOffer',
-  'onlyHere',
-  'folderChanges',
-  'staleLink',
-  'newFolder',
-  'waitsForKey',
-  'backup',
-  'secondOwner',
-  'historyMissing',
-  'entriesMissing',
-  'unheard',
-] as const;
+/** Each topic with the pane in which it stands. `page` is whichever pane is shown. */
+export const NOTE_PANES = {
+  // It is gone after some seconds.
+  notice: 'page',
+  // Somebody may be shut out, or read along.
+  refused: 'page',
+  paperKeyUsed: 'page',
+  alarm: 'conversation',
+  leftOpen: 'page',
+  copied: 'page',
+  chatOpened: 'conversation',
+  unconfirmed: 'conversation',
+  // Something might not arrive.
+  deviceFull: 'page',
+  folderQuestion: 'page',
+  filesMove: 'conversation',
+  deliveryTrouble: 'conversation',
+  deliveryOffer: 'conversation',
+  onlyHere: 'conversation',
+  onlyHereInList: 'list',
+  storageFull: 'list',
+  folderChanges: 'conversation',
+  // What the person can do.
+  servers: 'page',
+  borrowed: 'page',
+  update: 'page',
+  saved: 'page',
+  newDevice: 'page',
+  reports: 'conversation',
+  staleLink: 'conversation',
+  secondOwner: 'conversation',
+  added: 'conversation',
+  notifications: 'conversation',
+  forgetful: 'page',
+  newFolder: 'conversation',
+  // What only explains.
+  waitsForKey: 'conversation',
+  backup: 'conversation',
+  historyMissing: 'conversation',
+  entriesMissing: 'conversation',
+  namesake: 'conversation',
+  unheard: 'conversation',
+  // What Settings has too.
+  restore: 'list',
+  notificationsInList: 'list',
+  install: 'list',
+  introduction: 'list',
+} as const;
+
+export type NoteTopic = keyof typeof NOTE_PANES;
+
+const TOPICS = Object.keys(NOTE_PANES);
 
 export interface PoolNote {
-  readonly topic: (typeof TOPICS)[number];
+  readonly topic: NoteTopic;
   readonly content: ReactNode;
 }
 
-export function firstNote(notes: readonly (PoolNote | undefined)[]): PoolNote | undefined {
+export function firstNote<Note extends { readonly topic: NoteTopic }>(
+  notes: readonly (Note | undefined)[],
+): Note | undefined {
   return TOPICS.map((topic) => notes.find((note) => note?.topic === topic)).find(Boolean);
-}
-
-/** Without such a note, a message might not arrive. It comes before offers and explanations of other kinds too. */
-export function isUrgent({ topic }: PoolNote): boolean {
-  return TOPICS.indexOf(topic) <= TOPICS.indexOf('onlyHere');
 }

@@ -9,7 +9,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
-import { distinctName } from '../../ui/distinct-name.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
@@ -277,10 +277,10 @@ function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean):
   if (poolTraits(pool).pair)
     return entry.mine ? t('newestOwn', { name: entry.author.name, content }) : content;
   if (entry.whisperTo) {
-    const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
+    const name = shownName(entry.mine ? entry.whisperTo : entry.author);
     return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });
   }
   return isOwn
     ? content
-    : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });
+    : t(entry.mine ? 'newestOwn' : 'newest', { name: shownName(entry.author), content });
 }

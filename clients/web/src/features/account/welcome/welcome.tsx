@@ -246,8 +246,8 @@ function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities 
   ].filter(({ works }) => works);
   if (places.length === 0) return null;
   return (
-    <div>
-      <h2>{t('passkeys.title')}</h2>
+    <details className="welcome-passkey-kinds">
+      <summary>{t('passkeys.title')}</summary>
       <ul className="welcome-passkeys">
         {places.map(({ icon: Icon, name }) => (
           <li key={name}>
@@ -256,6 +256,6 @@ function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities 
           </li>
         ))}
       </ul>
-    </div>
+    </details>
   );
 }

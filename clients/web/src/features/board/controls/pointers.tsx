@@ -1,7 +1,7 @@
 import type { MemberView } from '@rockpool/client-core';
 import { MousePointer2 } from 'lucide-react';
 import { useSyncExternalStore } from 'react';
-import { distinctName } from '../../../ui/distinct-name.ts';
+import { shownName } from '../../../ui/distinct-name.ts';
 import type { BoardLink } from '../board-link.ts';
 import type { Editor } from '../edit/editor.ts';
 import { toScreen } from '../model/camera.ts';
@@ -24,7 +24,7 @@ export function Pointers(props: {
         return (
           <div key={deviceId} className="board-pointer" style={{ translate: `${x}px ${y}px` }}>
             <MousePointer2 fill={color} />
-            <bdi style={{ backgroundColor: color }}>{distinctName(member, members)}</bdi>
+            <bdi style={{ backgroundColor: color }}>{shownName(member)}</bdi>
           </div>
         );
       })}

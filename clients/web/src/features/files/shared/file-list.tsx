@@ -4,7 +4,7 @@ import { memo, useState } from 'react';
 import { openEntry } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
-import { distinctName, shownName } from '../../../ui/distinct-name.ts';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { fileName } from '../../../ui/file-name.ts';
 import { useAction } from '../../../ui/use-action.ts';
@@ -57,7 +57,7 @@ const FileItem = memo(function FileItem(props: {
         {file.whisperTo && (
           <span className="shared-whisper small">
             {file.mine
-              ? t('files.whisperTo', { name: distinctName(file.whisperTo, props.members) })
+              ? t('files.whisperTo', { name: shownName(file.whisperTo) })
               : t('files.whisperToMe')}
           </span>
         )}

@@ -6,6 +6,7 @@ import { texts } from '../../../platform/language/texts.ts';
 import { useAwake } from '../../../platform/use-awake.ts';
 import { LivePanel } from '../../../shell/live/live-frames.tsx';
 import { IconButton } from '../../../ui/button.tsx';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { useHeld } from '../../../ui/held.ts';
 import { poolName } from '../../../ui/pool-name.ts';
 import { countdownInWords } from '../../../ui/words.ts';
@@ -46,7 +47,7 @@ function Playing({ track, pool }: { readonly track: Track; readonly pool: PoolVi
   );
   return (
     <LivePanel
-      title={t('playing', { name: author.name, pool: poolName(pool) })}
+      title={t('playing', { name: shownName(author), pool: poolName(pool) })}
       facts={countdownInWords(Math.floor(seconds) * 1000)}
       controls={controls}
       brief={controls}

@@ -1,7 +1,12 @@
-import type { Ignored, IgnoredPerson, MemberView, PoolView } from '@rockpool/client-core';
+import {
+  type Ignored,
+  type IgnoredPerson,
+  type MemberView,
+  type PoolView,
+  sharesNameWith,
+} from '@rockpool/client-core';
 import { useServices } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
-import { sharesName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { useAction } from '../../../ui/use-action.ts';
@@ -12,7 +17,7 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const people = Object.values(pool.ignored);
-  const everybody = [...pool.members, ...people];
+  const sharesName = sharesNameWith([...pool.members, ...people]);
   return (
     <section>
       <h3>{t('ignored')}</h3>
@@ -21,7 +26,7 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
           <li key={person.userId} className="details-ignored">
             <p>
               <strong className="two-lines">
-                <PersonName person={person} isShared={sharesName(person, everybody)} />
+                <PersonName person={person} showsId={sharesName(person)} />
               </strong>
               <span className="soft small">
                 {person.how === 'muted' ? t('muted') : t('blocked')}

@@ -5,6 +5,7 @@ import { isOnlyOwner } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
@@ -58,7 +59,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         <SelectField
           label={t('leaving.successor')}
           value={heir}
-          options={others.map(({ userId, name }) => ({ value: userId, text: name }))}
+          options={others.map((it) => ({ value: it.userId, text: shownName(it) }))}
           onChoose={setHeir}
         />
       )}

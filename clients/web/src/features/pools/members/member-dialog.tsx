@@ -5,6 +5,7 @@ import { Avatar } from '../../../ui/avatar.tsx';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
@@ -26,7 +27,7 @@ export function MemberDialog(props: {
   const keeps = alwaysOnInWords([member]);
   const presence = presenceOf(member);
   return (
-    <Dialog title={member.name} onClose={onClose}>
+    <Dialog title={shownName(member)} onClose={onClose}>
       <div className="member-summary">
         <Avatar
           name={member.name}
@@ -62,7 +63,7 @@ function OwnerChoices(props: {
   const { userId, name, role, isRemovable } = member;
   const older = pool.members
     .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
-    .map((it) => it.name);
+    .map(shownName);
   const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
   const erasing = mayEraseAtOnce(pool, userId);
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.

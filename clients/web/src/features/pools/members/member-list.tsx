@@ -10,7 +10,7 @@ import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
-import { sharesName, shownName } from '../../../ui/distinct-name.ts';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { OperatorContact } from '../../../ui/operator.tsx';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
@@ -43,7 +43,6 @@ export function MemberList({ pool }: PoolProps) {
               isOwner={pool.role === 'owner' && pool.chat === undefined}
               hasRoles={pool.chat === undefined}
               hasMailbox={pool.mailbox?.isOn === true}
-              isShared={sharesName(member, pool.members)}
               relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
             />
           ))}
@@ -93,7 +92,6 @@ const Member = memo(function Member({
   hasDevices,
   hasRoles,
   hasMailbox,
-  isShared,
   isOwner,
   relays,
 }: {
@@ -102,7 +100,6 @@ const Member = memo(function Member({
   readonly hasDevices: boolean;
   readonly hasRoles: boolean;
   readonly hasMailbox: boolean;
-  readonly isShared: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
   /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
@@ -117,14 +114,17 @@ const Member = memo(function Member({
       <div className="details-member-words">
         <p>
           <strong className="two-lines">
-            <PersonName person={member} isShared={isShared} />
+            <PersonName person={member} />
           </strong>
           {member.isMe && ` ${t('isYou')}`}{' '}
           {hasRoles && member.role === 'owner' && (
             <span className="details-role">{t('owner')}</span>
           )}
         </p>
-        <p className="soft small">{presenceInWords(presence)}</p>
+        {/* Most members are offline most of the time, which only the lack of a dot shows. */}
+        <p className={presence === 'offline' && !hasDevices ? 'visually-hidden' : 'soft small'}>
+          {presenceInWords(presence)}
+        </p>
         {update !== undefined && <p className="soft small">{update}</p>}
         <ul>
           {member.devices.map((device) => (

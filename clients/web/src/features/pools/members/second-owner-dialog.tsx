@@ -4,7 +4,7 @@ import type { DialogProps, PoolProps } from '../../../shell/feature.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
-import { distinctName } from '../../../ui/distinct-name.ts';
+import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
@@ -18,7 +18,7 @@ export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
   const [userId, setUserId] = useState('');
   const people = pool.members
     .filter(({ isMe }) => !isMe)
-    .map((it) => ({ value: it.userId, text: distinctName(it, pool.members) }))
+    .map((it) => ({ value: it.userId, text: shownName(it) }))
     .sort((a, b) => a.text.localeCompare(b.text));
   const caution = updateFirst(pool, 'membership');
   const choose = async () => {

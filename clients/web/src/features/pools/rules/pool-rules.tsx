@@ -24,8 +24,6 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
   const { error, run } = useAction();
   const rules = pool.rules ?? DEFAULT_RULES;
   const change = (changes: Partial<PoolRules>) => run(() => rockpool.setRules(pool.id, changes));
-  const owners = pool.members.filter(({ role }) => role === 'owner').length;
-  const most = Math.max(rules.confirmations, Math.min(owners, CONFIRMATIONS_MAX));
   return (
     <>
       <SelectField
@@ -44,6 +42,25 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
           onChoose={(history) => change({ history })}
         />
       )}
+      {error !== undefined && <Failure error={error} />}
+      <KeptField
+        where="pool"
+        days={rules.keptDays}
+        onChange={(keptDays) => rockpool.setRules(pool.id, { keptDays })}
+      />
+    </>
+  );
+}
+
+export function ImportanceField({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  const rules = pool.rules ?? DEFAULT_RULES;
+  const owners = pool.members.filter(({ role }) => role === 'owner').length;
+  const most = Math.max(rules.confirmations, Math.min(owners, CONFIRMATIONS_MAX));
+  return (
+    <>
+      {' '}
       <SelectField
         label={t('confirmations')}
         hint={t('confirmationsHint', { count: owners })}
@@ -52,14 +69,9 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
           value: at + 1,
           text: t('owners', { count: at + 1 }),
         }))}
-        onChoose={(confirmations) => change({ confirmations })}
+        onChoose={(confirmations) => run(() => rockpool.setRules(pool.id, { confirmations }))}
       />
       {error !== undefined && <Failure error={error} />}
-      <KeptField
-        where="pool"
-        days={rules.keptDays}
-        onChange={(keptDays) => rockpool.setRules(pool.id, { keptDays })}
-      />
     </>
   );
 }

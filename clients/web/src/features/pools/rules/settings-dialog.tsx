@@ -2,17 +2,17 @@ import type { PoolView } from '@rockpool/client-core';
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
+import { drawAll, useSlots } from '../../../shell/slots.ts';
+import { Advanced } from '../../../ui/advanced.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { listInWords } from '../../../ui/words.ts';
-import { BackupSwitch } from '../../backup/backup-switch.tsx';
-import { MailboxSwitch } from '../../mailbox/mailbox-switch.tsx';
 import { PictureField } from '../../profiles/picture-field.tsx';
 import { KeptField } from './kept-field.tsx';
-import { RuleFields, RuleList } from './pool-rules.tsx';
+import { ImportanceField, RuleFields, RuleList } from './pool-rules.tsx';
 import './settings-dialog.css';
 
 const t = texts('rules', english);
@@ -21,6 +21,7 @@ const t = texts('rules', english);
 export function SettingsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool } = props;
   const { rockpool } = useServices();
+  const { poolSettings } = useSlots();
   const isOwner = pool.role === 'owner';
   const older = pool.members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
   return (
@@ -29,23 +30,25 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
       <section className="dialog-form pool-settings">
         <h3>{t('forAll')}</h3>
         {isOwner ? <RuleFields pool={pool} /> : <RuleList pool={pool} />}
-        <MailboxSwitch pool={pool} />
-        <BackupSwitch pool={pool} />
         <p className="soft small">{t('olderVersions')}</p>
         {older.length > 0 && (
           <Caution>{t('olderHere', { names: listInWords(older.map(({ name }) => name)) })}</Caution>
         )}
       </section>
-      <section className="dialog-form pool-settings">
-        <h3>{t('forYou')}</h3>
-        <KeptField
-          where="here"
-          days={pool.keptDaysHere ?? 0}
-          daysMax={pool.rules?.keptDays}
-          onChange={(days) => rockpool.setKeptDaysHere(pool.id, days)}
-        />
-        <ShareSeen />
-      </section>
+      <Advanced>
+        {isOwner && <ImportanceField pool={pool} />}
+        <section className="dialog-form pool-settings">
+          <h3>{t('forYou')}</h3>
+          <KeptField
+            where="here"
+            days={pool.keptDaysHere ?? 0}
+            daysMax={pool.rules?.keptDays}
+            onChange={(days) => rockpool.setKeptDaysHere(pool.id, days)}
+          />
+          <ShareSeen />
+          {drawAll(poolSettings, { pool })}
+        </section>
+      </Advanced>
     </Dialog>
   );
 }

@@ -1,0 +1,171 @@
+// A scene `note-TOPIC` for each note of the page. A topic without one fails the check of types, and e2e/test/notes.test.ts
+// looks at each.
+
+import type { ClientView, Me, PoolView, ServerView } from '@rockpool/client-core';
+import { setSetting } from '../src/features/notifications/settings.ts';
+import { QuestionBars } from '../src/features/shared-folders/in-window.tsx';
+import { lastSaved } from '../src/features/window/agent-work.ts';
+import { SavedBar } from '../src/features/window/saved-note.tsx';
+import { keepInstallOffer } from '../src/platform/adapters/install-offer.ts';
+import { StorageWarnings } from '../src/platform/adapters/storage-warnings.ts';
+import { pageFlag } from '../src/platform/page-flag.ts';
+import { hashOf } from '../src/platform/place/place.ts';
+import type { AppServices } from '../src/platform/services.ts';
+import { NOTE_PANES, type NoteTopic } from '../src/shell/notes/ranked-notes.ts';
+import { ada, leo } from './example-members.ts';
+import { me } from './own-devices.ts';
+
+type Scenes = Readonly<Record<string, ClientView>>;
+
+/** Only an agent's window has these. */
+export const NOTE_PAGES = Object.fromEntries(
+  Object.entries({ saved: SavedBar, folderQuestion: QuestionBars }).map(([topic, Bar]) => [
+    `note-${topic}`,
+    () => (
+      <main>
+        <h1>Rockpool</h1>
+        <Bar />
+      </main>
+    ),
+  ]),
+);
+
+const FOLDER = {
+  id: 'f1',
+  name: 'Minutes',
+  isOnline: false,
+  mayWrite: true,
+  waiting: 0,
+  version: '',
+};
+const RESTORE = {
+  isOn: false,
+  state: 'saved',
+  passkeys: 1,
+  openingPasskeys: 0,
+  paperKeyOpens: false,
+} as const;
+
+/** Nothing is on its way in these, which a phone would say first. */
+function calmScenes(others: Scenes) {
+  return (
+    name: string,
+    changes: { pool?: Partial<PoolView>; me?: Partial<Me>; server?: Partial<ServerView> } = {},
+  ) => {
+    const view = others[name];
+    if (view?.me === undefined) throw new Error(`there is no scene ${name} with an account`);
+    const calm = (pool: PoolView) => ({
+      ...pool,
+      entries: pool.entries.filter((it) => it.kind !== 'file' && !it.mine),
+      files: [],
+      ...changes.pool,
+    });
+    const server = { ...view.server, ...changes.server };
+    return {
+      ...view,
+      server,
+      me: { ...view.me, ...changes.me },
+      pools: view.pools.slice(0, 1).map(calm),
+    };
+  };
+}
+
+export function noteScenes(others: Scenes): Scenes {
+  const like = calmScenes(others);
+  const plain = like('conversation');
+  const unsent = others['mailbox-offer']?.pools[0]?.entries ?? [];
+  const onlyHere = like('mailbox', {
+    pool: { entries: unsent, mailbox: { isOn: true, left: {}, files: {} } },
+  });
+  const members = plain.pools[0]?.members ?? [];
+  const namesakes = members.map((it) =>
+    it.isMe || it.userId === ada.userId
+      ? { ...it, name: 'Peter', distinctName: `Peter ${it.userId.toUpperCase()}` }
+      : it,
+  );
+  const scenes = {
+    notice: like('device-added'),
+    refused: like('shut-out'),
+    paperKeyUsed: like('paper-key-used'),
+    alarm: like('alarm'),
+    leftOpen: like('left-open'),
+    copied: like('conversation', {
+      me: { copyWarning: 'Another device uses the keys of this one.' },
+    }),
+    chatOpened: like('chat-opened'),
+    unconfirmed: like('removal'),
+    deviceFull: plain,
+    folderQuestion: plain,
+    filesMove: like('conversation', {
+      pool: { files: others['conversation']?.pools[0]?.files ?? [] },
+    }),
+    deliveryTrouble: like('mailbox-full'),
+    deliveryOffer: like('mailbox-offer', { pool: { entries: unsent } }),
+    onlyHere,
+    onlyHereInList: onlyHere,
+    storageFull: like('conversation', { me: { storageExcessBytes: 1e9 } }),
+    folderChanges: like('conversation', {
+      pool: { guestFolders: [{ ...FOLDER, waiting: 1, waitsIn: 'here' }] },
+    }),
+    servers: like('moved'),
+    borrowed: like('borrowed'),
+    update: plain,
+    saved: plain,
+    newDevice: like('new-device-locked'),
+    reports: like('reaching'),
+    staleLink: like('stale-link'),
+    secondOwner: like('lone-owner'),
+    added: like('conversation', { pool: { addedBy: leo } }),
+    notifications: plain,
+    forgetful: plain,
+    newFolder: like('conversation', {
+      pool: { guestFolders: [{ ...FOLDER, waitsIn: 'mailbox' }] },
+    }),
+    waitsForKey: like('mailbox-key'),
+    backup: like('backup-full'),
+    historyMissing: like('newcomer', { pool: { entries: unsent.slice(0, 1) } }),
+    entriesMissing: like('conversation', { pool: { missing: 120 } }),
+    namesake: like('conversation', { pool: { members: namesakes.toReversed() } }),
+    unheard: like('marked'),
+    restore: like('conversation', { me: { restore: RESTORE } }),
+    notificationsInList: plain,
+    install: plain,
+    introduction: plain,
+  } satisfies Record<NoteTopic, ClientView>;
+  return Object.fromEntries(Object.entries(scenes).map(([topic, view]) => [`note-${topic}`, view]));
+}
+
+/** Some notes depend on the browser, and not on the view. Returns the services that they need. */
+export function pretendNote(scene: string): Partial<AppServices> {
+  const topic = (Object.keys(NOTE_PANES) as NoteTopic[]).find((it) => scene === `note-${it}`);
+  // A reload shows what the page has remembered.
+  const isFresh = !performance
+    .getEntriesByType('navigation')
+    .some((it) => 'type' in it && it.type === 'reload');
+  if (isFresh)
+    pageFlag('rockpool-introduction-seen').set(topic !== 'introduction' && scene !== 'no-pools');
+  if (topic === undefined) return {};
+  if (NOTE_PANES[topic] === 'list') location.hash = hashOf({ pane: 'pools' });
+  if (topic === 'install') {
+    setSetting('choice', 'on');
+    if (isFresh) localStorage.removeItem('rockpool.notifications.install');
+    keepInstallOffer();
+    dispatchEvent(new Event('beforeinstallprompt'));
+  }
+  if (topic === 'deviceFull' || topic === 'forgetful') {
+    const storageWarnings = new StorageWarnings(sessionStorage);
+    storageWarnings.show(topic === 'deviceFull' ? 'full' : topic);
+    return { storageWarnings };
+  }
+  if (topic === 'saved')
+    lastSaved.set({ id: 's1', name: 'tides.pdf', path: `/home/${me.userId}/tides.pdf` });
+  return scene in NOTE_PAGES ? { askAgent: askAboutFolders as never } : {};
+}
+
+/** Like an agent, it answers a second time only when something has changed. */
+function askAboutFolders(_request: string, known: { readonly digest?: string }) {
+  const folders = [{ id: 'f1', name: 'Minutes', here: { question: 'emptied' } }];
+  return new Promise(
+    (answer) => known.digest ?? answer({ ok: true, value: { folders, digest: '1' } }),
+  );
+}

@@ -1,0 +1,16 @@
+import type { PoolProps } from '../../shell/feature.ts';
+import { OperatorContact } from '../../ui/operator.tsx';
+import { needsOperator, t } from './texts.ts';
+
+export function BackupState({ pool }: PoolProps) {
+  const { trouble, waitsForKey, isSaving } = pool.backup ?? {};
+  const state = trouble ?? (waitsForKey ? 'waitsForKey' : isSaving && 'saving');
+  return (
+    state && (
+      <p className="small">
+        {t(`state.${state}`)}
+        {needsOperator(state) && <OperatorContact />}
+      </p>
+    )
+  );
+}

@@ -1,0 +1,106 @@
+import { useRef, useState } from 'react';
+import english from '../../../messages/en/mailbox-settings.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import type { PoolProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { BackupState } from '../backup/backup-state.tsx';
+import { emptiedBy, type Kept, keptChoices, keptOf, setKept } from './kept-on-server.ts';
+import { declined, whomToAsk } from './offer.ts';
+
+const t = texts('mailbox-settings', english);
+
+/** What the server keeps: a choice for owners, and words for other members. Nothing if there is nothing to choose. */
+export function ServerSection({ pool }: PoolProps) {
+  const { me, ownPool } = useView();
+  const now = keptOf(pool);
+  const isOwn = pool.id === ownPool?.id;
+  if (now === 'nothing' && me?.mailbox === undefined) return null;
+  const size = me?.mailbox && bytesInWords(me.mailbox.fileBytesMax);
+  const limit =
+    size && pool.mailbox?.isOn && t(now === 'history' ? 'limit.history' : 'limit', { size });
+  return (
+    <section>
+      <h3>{t('kept')}</h3>
+      <div className="details-always-on server-keeps">
+        {pool.role === 'owner' ? (
+          <Choosing key={pool.id} pool={pool} choices={keptChoices(me?.mailbox, now, isOwn)} />
+        ) : (
+          <p className="small">
+            <strong>{t(`kept.${now}`)}</strong>
+            <br />
+            {t(`meaning.${now}`)} {!pool.mailbox?.isOn && whomToAsk(pool)}
+          </p>
+        )}
+        {limit && <p className="soft small">{limit}</p>}
+        {now === 'history' && <BackupState pool={pool} />}
+      </div>
+    </section>
+  );
+}
+
+export function ServerField(props: {
+  readonly value: Kept;
+  readonly choices: readonly Kept[];
+  readonly onChoose: (kept: Kept) => unknown;
+}) {
+  return (
+    <SelectField
+      label={t('kept')}
+      hint={t(`meaning.${props.value}`)}
+      value={props.value}
+      options={props.choices.map((value) => ({ value, text: t(`kept.${value}`) }))}
+      onChoose={props.onChoose}
+    />
+  );
+}
+
+/** A choice that deletes something needs a second step, because the arrow keys select every option that they pass. */
+function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly Kept[] }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [less, setLess] = useState<Kept>();
+  const frame = useRef<HTMLDivElement>(null);
+  const now = keptOf(pool);
+  const emptied = emptiedBy(now, less ?? now);
+  const endQuestion = () => {
+    setLess(undefined);
+    frame.current?.querySelector('select')?.focus();
+  };
+  const choose = (next: Kept) => {
+    const deletes = emptiedBy(now, next).length > 0;
+    setLess(deletes ? next : undefined);
+    return deletes || next === now ? undefined : run(() => setKept(rockpool, pool, next));
+  };
+  const confirm = async (next: Kept) => {
+    const set = await run(() => setKept(rockpool, pool, next));
+    if (set.ok && emptied.includes('mailbox')) declined(pool.id).set(true);
+    endQuestion();
+  };
+  return (
+    <div className="dialog-form" ref={frame}>
+      <ServerField value={less ?? now} choices={choices} onChoose={choose} />
+      {less !== undefined && emptied.length > 0 && (
+        <div role="alert" className="dialog-form" ref={reveal}>
+          <Caution>{emptied.map((box) => t(`deletes.${box}`)).join(' ')}</Caution>
+          <div className="dialog-actions">
+            <Button onClick={endQuestion}>{t('cancel')}</Button>
+            <Button look="danger" busy={busy} onClick={() => confirm(less)}>
+              {t('turnOff')}
+            </Button>
+          </div>
+        </div>
+      )}
+      {error !== undefined && <Failure error={error} />}
+    </div>
+  );
+}
+
+function reveal(question: HTMLElement | null): void {
+  question?.scrollIntoView({ block: 'nearest' });
+}
