@@ -212,8 +212,9 @@ journey(
       await kept(ada).selectOption('The history');
       await ada.page.getByText(/^It has no shared folders/).waitFor();
     });
-    // Ada has filled the mailbox again, so Eve's reads of it get no answer.
+    // Ada has filled the mailbox again, so Eve's reads of it get no answer, and her page never gets quiet.
     await eve.page.route(MAIL_READS, () => {});
+    isOn = false;
     await turn(eve, 'Eve gets history and photo from the backup', async () => {
       await eve.reads(QUESTION);
       await eve.previews(PHOTO.name);

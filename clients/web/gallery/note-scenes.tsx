@@ -77,6 +77,8 @@ export function noteScenes(others: Scenes): Scenes {
   const onlyHere = like('mailbox', {
     pool: { entries: unsent, mailbox: { isOn: true, left: {}, files: {} } },
   });
+  const files = others['conversation']?.pools[0]?.files ?? [];
+  const filesMove = like('conversation', { pool: { files } });
   const members = plain.pools[0]?.members ?? [];
   const namesakes = members.map((it) =>
     it.isMe || it.userId === ada.userId
@@ -96,9 +98,8 @@ export function noteScenes(others: Scenes): Scenes {
     unconfirmed: like('removal'),
     deviceFull: plain,
     folderQuestion: plain,
-    filesMove: like('conversation', {
-      pool: { files: others['conversation']?.pools[0]?.files ?? [] },
-    }),
+    filesMove,
+    filesMoveInList: filesMove,
     deliveryTrouble: like('mailbox-full'),
     deliveryOffer: like('mailbox-offer', { pool: { entries: unsent } }),
     onlyHere,

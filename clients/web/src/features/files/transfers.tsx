@@ -1,8 +1,10 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
 import { isMoving, isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { Note } from '../../shell/notes/note.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { isTouchScreen } from '../../ui/touch.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords } from '../../ui/words.ts';
@@ -47,7 +49,11 @@ function TransfersCard({ active }: { readonly active: readonly FileEntry[] }) {
           <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
         </li>
       </ul>
-      <KeepOpenNote reason="moving" />
+      {isTouchScreen() && (
+        <Note topic="filesMoveInList">
+          <KeepOpenNote reason="moving" />
+        </Note>
+      )}
     </section>
   );
 }

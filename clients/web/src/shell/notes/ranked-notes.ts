@@ -18,6 +18,7 @@ export const NOTE_PANES = {
   deviceFull: 'page',
   folderQuestion: 'page',
   filesMove: 'conversation',
+  filesMoveInList: 'list',
   deliveryTrouble: 'conversation',
   deliveryOffer: 'conversation',
   onlyHere: 'conversation',
