@@ -77,7 +77,7 @@ t.test('a phone shows one explanation at a time, and a note moves no message', a
   const { page } = visit;
   const shown = () => page.locator('[data-note]:visible').allInnerTexts();
   await visit.hurry();
-  await visit.show('conversation');
+  await visit.show('note-filesMove');
   await page.evaluate(bringBar);
   await visit.settle();
   // This timer ends after the two seconds for which the bar waits.
@@ -92,7 +92,8 @@ t.test('a phone shows one explanation at a time, and a note moves no message', a
 
 /** Runs in the page. */
 function bringBar() {
-  const detail = { firstSync: { deviceIds: ['d7'], poolIds: [] } };
+  // Waiting for a device would also take the always-on switch out of the details.
+  const detail = { firstSync: { deviceIds: [], poolIds: ['p2'] } };
   dispatchEvent(new CustomEvent('scene', { detail }));
 }
 

@@ -154,9 +154,9 @@ function Signs() {
           <Avatar name="Island weekend" hue={196} square />
           <Avatar name="" hue={170} icon={<Settings />} square online />
         </p>
-        <PersonName person={ada} isShared={false} />
-        <PersonName person={ada} isShared />
-        <PersonName person={{ ...ada, hasInventedName: true }} isShared={false} />
+        <PersonName person={ada} />
+        <PersonName person={ada} showsId />
+        <PersonName person={{ ...ada, hasInventedName: true }} />
       </Group>
       <Group name="Messages to the person">
         <Caution>Read this before you go on.</Caution>

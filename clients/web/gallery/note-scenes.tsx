@@ -36,7 +36,7 @@ const FOLDER = {
   isOnline: false,
   mayWrite: true,
   waiting: 0,
-  version: '',
+  revision: '',
 };
 const RESTORE = {
   isOn: false,
@@ -113,7 +113,7 @@ export function noteScenes(others: Scenes): Scenes {
     update: plain,
     saved: plain,
     newDevice: like('new-device-locked'),
-    reports: like('reaching'),
+    reported: like('reaching'),
     staleLink: like('stale-link'),
     secondOwner: like('lone-owner'),
     added: like('conversation', { pool: { addedBy: leo } }),
@@ -128,7 +128,7 @@ export function noteScenes(others: Scenes): Scenes {
     entriesMissing: like('conversation', { pool: { missing: 120 } }),
     namesake: like('conversation', { pool: { members: namesakes.toReversed() } }),
     unheard: like('marked'),
-    restore: like('conversation', { me: { restore: RESTORE } }),
+    restoreOffer: like('conversation', { me: { restore: RESTORE } }),
     notificationsInList: plain,
     install: plain,
     introduction: plain,

@@ -247,7 +247,7 @@ const screens: Readonly<Record<string, ClientView>> = {
   'files-stopped': {
     ...home,
     me: { ...me, firstSync: { deviceIds: ['d7'], poolIds: [] } },
-    pools: [{ ...pool, files: [] }, second],
+    pools: [{ ...pool, entries: talk.filter(({ mine }) => !mine), files: [] }],
   },
   ...messageScenes(home, pool),
   ...mailboxScenes(home, pool),

@@ -26,7 +26,7 @@ function ReportsBar({ pool }: { readonly pool: PoolView }) {
   const count = new Set(pool.reports?.map(({ deviceId }) => deviceId)).size;
   if (count === 0) return null;
   return (
-    <Note topic="reports">
+    <Note topic="reported">
       <div className="reports-bar">
         <ShieldAlert aria-hidden="true" />
         <p role="status">{t('bar', { count })}</p>

@@ -56,7 +56,7 @@ function Offer() {
     if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
-    <Note topic="restore">
+    <Note topic="restoreOffer">
       <section className="notifications-offer" aria-label={t('title')}>
         <p className="small">{t(offer.text)}</p>
         <IconButton label={t('notNow')} icon={<X />} onClick={end} />

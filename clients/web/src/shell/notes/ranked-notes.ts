@@ -31,7 +31,7 @@ export const NOTE_PANES = {
   update: 'page',
   saved: 'page',
   newDevice: 'page',
-  reports: 'conversation',
+  reported: 'conversation',
   staleLink: 'conversation',
   secondOwner: 'conversation',
   added: 'conversation',
@@ -46,7 +46,7 @@ export const NOTE_PANES = {
   namesake: 'conversation',
   unheard: 'conversation',
   // What Settings has too.
-  restore: 'list',
+  restoreOffer: 'list',
   notificationsInList: 'list',
   install: 'list',
   introduction: 'list',
