@@ -8,7 +8,6 @@ import { ArrowDown } from 'lucide-react';
 import { type PointerEvent, useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
-import { sharesName } from '../../ui/distinct-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
@@ -152,7 +151,6 @@ function Rows(props: {
               followsHidden={hidden.has(before?.id ?? '')}
               onOpen={props.onOpen}
               isFirstUnread={hasPart(entry, props.firstUnread)}
-              isNameShared={sharesName(entry.author, pool.members)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}
               {...props.factsOf(entry)}

@@ -1,0 +1,68 @@
+// The order of all notes, banners and offers. The page shows only the first, because several would outweigh what people have said.
+
+import type { ReactNode } from 'react';
+
+/** Each topic with the pane in which it stands. `page` is whichever pane is shown. */
+export const NOTE_PANES = {
+  // It is gone after some seconds.
+  notice: 'page',
+  // Somebody may be shut out, or read along.
+  refused: 'page',
+  paperKeyUsed: 'page',
+  alarm: 'conversation',
+  leftOpen: 'page',
+  copied: 'page',
+  chatOpened: 'conversation',
+  unconfirmed: 'conversation',
+  // Something might not arrive.
+  deviceFull: 'page',
+  folderQuestion: 'page',
+  filesMove: 'conversation',
+  filesMoveInList: 'list',
+  deliveryTrouble: 'conversation',
+  deliveryOffer: 'conversation',
+  onlyHere: 'conversation',
+  onlyHereInList: 'list',
+  storageFull: 'list',
+  folderChanges: 'conversation',
+  // What the person can do.
+  servers: 'page',
+  borrowed: 'page',
+  update: 'page',
+  saved: 'page',
+  newDevice: 'page',
+  reported: 'conversation',
+  staleLink: 'conversation',
+  secondOwner: 'conversation',
+  added: 'conversation',
+  notifications: 'conversation',
+  forgetful: 'page',
+  newFolder: 'conversation',
+  // What only explains.
+  waitsForKey: 'conversation',
+  backup: 'conversation',
+  historyMissing: 'conversation',
+  entriesMissing: 'conversation',
+  namesake: 'conversation',
+  unheard: 'conversation',
+  // What Settings has too.
+  restoreOffer: 'list',
+  notificationsInList: 'list',
+  install: 'list',
+  introduction: 'list',
+} as const;
+
+export type NoteTopic = keyof typeof NOTE_PANES;
+
+const TOPICS = Object.keys(NOTE_PANES);
+
+export interface PoolNote {
+  readonly topic: NoteTopic;
+  readonly content: ReactNode;
+}
+
+export function firstNote<Note extends { readonly topic: NoteTopic }>(
+  notes: readonly (Note | undefined)[],
+): Note | undefined {
+  return TOPICS.map((topic) => notes.find((note) => note?.topic === topic)).find(Boolean);
+}
