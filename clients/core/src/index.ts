@@ -175,6 +175,7 @@ export { Sender } from './net/sender.ts';
 export { type DeliveryMark, deliveryMark } from './pool/delivery/delivery-mark.ts';
 export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
 export type { LivePeer } from './pool/live/topic.ts';
+export { screenInSummary } from './pool/sleep/summary.ts';
 export { isUnread } from './pool/unread/is-unread.ts';
 export type { SendOptions } from './pool/write-message.ts';
 export { isStoreBefore040 } from './records/logs/record-index.ts';

@@ -70,7 +70,7 @@ async function befriend(me: TestClient, group: Id, poolsSleep: boolean): Promise
 
 /** Opens a device, and resolves at its first screen. */
 export async function openCounted(place: TestDevice) {
-  const counts = { reads: 0, requests: [] as string[], connections: 0 };
+  const counts = { reads: 0, readsBeforeSocket: 0, requests: [] as string[], connections: 0 };
   const tab = {};
   const given = place.platform('', tab);
   const read = () => counts.reads++;
@@ -87,7 +87,10 @@ export async function openCounted(place: TestDevice) {
     }),
     sockets: {
       ...given.sockets,
-      open: (...args) => watching(given.sockets.open(...args), { send: onFrame }),
+      open(...args) {
+        counts.readsBeforeSocket ||= counts.reads;
+        return watching(given.sockets.open(...args), { send: onFrame });
+      },
     },
   });
   const client = new TestClient(place.world, rockpoolOf(engine), tab, engine);

@@ -91,6 +91,7 @@ export class TestDevice {
   entriesShown: number | undefined;
   /** As in a browser. */
   poolsSleep = false;
+  firstScreen: Platform['firstScreen'];
   keys = new MemoryKeys();
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
@@ -133,6 +134,7 @@ export class TestDevice {
       passkeys: this.authenticator.port(FAKE_ORIGIN),
       deviceKind: this.kind,
       ...(this.poolsSleep && { poolsSleep: true }),
+      ...(this.firstScreen && { firstScreen: this.firstScreen }),
       ...(this.deviceName === undefined ? {} : { deviceName: this.deviceName }),
       arrivalFragment: fragment,
       clearArrival: () => {},

@@ -3,15 +3,12 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
-import { CodeNotLoaded, loadOnce } from '../base/load-once.ts';
-import type { LogPort } from '../base/log.ts';
-import { Log, logOf, RecentFailures } from '../base/log.ts';
+import { loadOnce } from '../base/load-once.ts';
+import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
-import { failed } from '../base/result.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
-import { isStorageFailure, watched } from '../base/store/watched.ts';
-import { type Text, textIn, worded } from '../base/text/wording.ts';
+import { type Text, worded } from '../base/text/wording.ts';
 import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
 import { type Account, saveAccount } from '../identity/account.ts';
@@ -36,8 +33,10 @@ import { clientView, INITIAL_VIEW } from './client-view.ts';
 import type { ActionCall, PoolSleep } from './context.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
+import { reasonOf, STORE_NEWER, withLog } from './failures.ts';
 import type { Acted, Feature } from './feature.ts';
 import { FeatureHost } from './feature-host.ts';
+import { HeldFrames } from './held-frames.ts';
 import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
 import { OwnNames } from './own-names.ts';
@@ -47,15 +46,6 @@ import { Retries } from './retries.ts';
 import type { SignedIn, SignedInHost } from './signed-in.ts';
 import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
-
-const STORE_BLOCKED = {
-  reason: say('storeBlocked.reason'),
-  remedy: say('storeBlocked.remedy'),
-};
-const STORE_NEWER = {
-  reason: say('storeNewer'),
-  remedy: textIn(failed('UPDATE_NEEDED').error, 'remedy'),
-};
 
 /** A person reads the first page for longer than this, and then needs the code for an account. */
 const ACCOUNT_CODE_DELAY_MS = 1_000;
@@ -93,6 +83,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly #notices: NoticeList;
   readonly #publisher: Publisher;
   readonly #log: Log;
+  readonly #frames = new HeldFrames((frame) => this.#stopped || this.#onServerFrame(frame));
   readonly #expiry = new DeviceExpiry(this);
   readonly names: OwnNames = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
@@ -109,6 +100,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
+  #seesPeers: Promise<unknown> = this.#watching;
   /** The functions that end the timers and subscriptions of `start`. */
   readonly #cancels: (() => void)[] = [];
 
@@ -143,10 +135,9 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       onNodeStopped: () => this.#onNodeStopped(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       isForgotten: (ask) => this.#follower.lost.isForgotten(ask),
-      onPush: (frame) => this.#onServerFrame(frame),
-      onServerTime: () => {
-        for (const room of this.rooms.values()) this.#background(room.onServerTime());
-      },
+      // What happens during the start is read when it has ended.
+      onPush: (frame) => this.isStarting || this.#frames.add(frame),
+      onServerTime: () => this.isStarting || this.#onServerTime(),
       onChange: () => this.#pathsChanged(),
       notify: (tone, text) => this.notify(tone, text),
     });
@@ -265,7 +256,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     }
   }
 
-  #block(why: typeof STORE_BLOCKED): void {
+  #block(why: typeof STORE_NEWER): void {
+    this.session.stop();
     const blockedBy = worded(why);
     this.#capabilities = { ...this.#capabilities, usable: false, blockedBy };
     this.#setStage('blocked');
@@ -276,24 +268,29 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     if (!this.#capabilities.usable) return this.#setStage('blocked');
     if (await isNewerStore(this.platform.store)) return this.#block(STORE_NEWER);
     const account = await loadUsableAccount(this.platform);
-    await this.names.load();
-    await Promise.all([this.paths.load(), this.relayQuota.load()]);
-    await this.chains.load();
-    if (account !== undefined && !(await hasExpired(this.platform, account))) {
-      this.#account = account;
-      await this.#signIn(account);
+    await Promise.all(
+      [this.names, this.paths, this.relayQuota, this.chains].map((it) => it.load()),
+    );
+    if (account && (await hasExpired(this.platform, account))) this.#showSignInEnded(account);
+    else this.#account = account;
+    if (this.#stopped) return;
+    const started = Promise.withResolvers<void>();
+    this.session.start(started.promise);
+    if (this.#account !== undefined) {
+      await this.#signIn(this.#account, this.platform.firstScreen?.poolId);
       for (const ref of this.chains.poolRefs()) await this.signedIn?.openStored(ref);
-    } else if (account !== undefined) this.#showSignInEnded(account);
+    }
     if (this.#stopped) return;
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
-    this.session.start();
-    this.signedIn?.sleep.checkDue();
+    started.resolve();
+    if (this.session.hello !== undefined) this.#onServerTime();
+    this.signedIn?.sleep.onStarted();
     const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
       this.platform.clock.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
     const unwatch = this.platform.network.watch(() => {
       this.relayQuota.check();
       // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
-      const ready = this.session.networkChanged().then(() => this.#watching);
+      const ready = this.session.networkChanged().then(() => this.#seesPeers);
       void ready.then(() => this.mesh.networkChanged());
     });
     const unwatchVisibility = this.platform.visibility?.watch(() => {
@@ -318,8 +315,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     return Promise.all([loadSignedIn(), loadHpke(), this.features.loadCode('withAccount')]);
   }
 
-  /** Starts all that needs an account, and opens the person's own pool. A borrowed computer has none. */
-  async #signIn(account: Account): Promise<PoolRoom | undefined> {
+  /** Starts all that needs an account, and opens `first` and the person's own pool. A borrowed computer has no own pool. */
+  async #signIn(account: Account, first?: Id): Promise<PoolRoom | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
     await this.#inTurn(async () => {
       if (this.#stopped) throw new Error('the engine was stopped');
@@ -332,8 +329,12 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       });
       this.signedIn = signedIn;
     });
-    const isListed = this.chains.user(account.user) !== undefined;
-    return isListed && !isTemporaryDevice(this) ? this.signedIn?.open(account.user) : undefined;
+    const hasOwn = this.chains.user(account.user) !== undefined && !isTemporaryDevice(this);
+    const [, own] = await Promise.all([
+      this.signedIn?.openFirst(first),
+      hasOwn ? this.signedIn?.open(account.user) : undefined,
+    ]);
+    return own;
   }
 
   /** Signing in, signing out and stopping never overlap, because each starts or stops the same parts. */
@@ -486,6 +487,10 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.signedIn?.mailbox.stop();
   }
 
+  #onServerTime(): void {
+    for (const room of this.rooms.values()) this.#background(room.onServerTime());
+  }
+
   #onOnline(): void {
     this.mesh.dropUnfinishedLists();
     for (const part of this.features.parts()) part.onOnline?.();
@@ -493,14 +498,17 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#hasCaughtUp = false;
     this.signedIn?.connected.onOnline();
     this.signedIn?.sleep.checkDue();
-    // Some peers are reachable only through a relay, so ask for relays before looking for peers.
-    this.#watching = this.paths.refresh().then(() => this.#watchList.sendAndWait());
+    // Some peers are reachable only through a relay, so news of peers waits for the relays.
+    const hasRelays = this.#frames.holdUntil(this.paths.refresh());
+    this.#watching = this.#watchList.sendAndWait();
+    this.#seesPeers = Promise.all([hasRelays, this.#watching]);
+    this.#background(hasRelays);
     this.#background(this.#retries.run('all', () => this.#catchUp()));
   }
 
   /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
   async #catchUp(): Promise<Tried> {
-    const refused = await this.#follower.readAll(this.#watching);
+    const refused = await this.#follower.readAll(this.#watching, this.signedIn?.mailbox);
     if (this.#stopped) return undefined;
     if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
     if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();
@@ -576,23 +584,4 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #background(work: Promise<unknown>): void {
     work.catch((cause: unknown) => this.fail('Work in the background has failed.', cause));
   }
-}
-
-/** The platform with this log, which also gets the failures of its storage. */
-function withLog(platform: Platform, write: LogPort['write']): Platform {
-  const log = { write };
-  return {
-    ...platform,
-    log,
-    store: watched(platform.store, new Log(log, 'store')),
-    blobs: watched(platform.blobs, new Log(log, 'blobs')),
-    keys: watched(platform.keys, new Log(log, 'keys')),
-  };
-}
-
-/** What the person is told of an exception. */
-function reasonOf(cause: unknown): typeof STORE_BLOCKED {
-  if (isStorageFailure(cause)) return STORE_BLOCKED;
-  const { error } = failed(cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : 'DEVICE_FAILED');
-  return { reason: textIn(error, 'message'), remedy: textIn(error, 'remedy') };
 }

@@ -39,6 +39,8 @@ export const NEEDS_DELAY_MS = 50;
 export const QUIET_MS = 3_000;
 export const SLEEP_CHECK_MS = 1_000;
 export const DUE_CHECK_MAX_MS = 60_000;
+/** After a start, due pools wait this long, in which the page draws the pool that it opens at, and takes its pushed messages. */
+export const FIRST_POOL_ALONE_MS = 1_000;
 export const ROOMS_OPENING_MAX = 4;
 /** No further pool opens for due work while this many rooms have opened within WOKEN_LATELY_MS. */
 export const WOKEN_LATELY_MAX = 32;

@@ -163,6 +163,15 @@ export class SignedIn implements SignIn {
     return this.#opening.get(id) ?? this.#openAfter(ref, prepare());
   }
 
+  /** Opens the pool that the page is about to show, if it is stored. */
+  async openFirst(id: Id | undefined): Promise<void> {
+    const { chains, pools } = this.#engine;
+    const ref = chains.poolRefs().find((it) => toHex(it[1]) === id);
+    if (id === undefined || ref === undefined) return;
+    await (pools.has(id) ? this.open(ref) : this.openStored(ref));
+    this.#engine.rooms.get(id)?.activate();
+  }
+
   /** Opens a pool unless it sleeps. Does not wait for one whose erasing an earlier run has begun, which may take minutes. */
   async openStored(ref: Ref): Promise<void> {
     const { platform, pools, chains } = this.#engine;

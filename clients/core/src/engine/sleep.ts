@@ -14,6 +14,7 @@ import { isFollowUpDue } from './follow-up.ts';
 import { isErasingDue } from './left-pools.ts';
 import {
   DUE_CHECK_MAX_MS,
+  FIRST_POOL_ALONE_MS,
   QUIET_MS,
   ROOMS_OPENING_MAX,
   SLEEP_CHECK_MS,
@@ -46,6 +47,8 @@ export class Sleep implements PoolSleep {
   /** The summaries of the rooms that close because the engine stops. */
   readonly #last = new Map<Id, Summary>();
   #opening = 0;
+  /** Set while the first pool has the page to itself. */
+  #endFirstTurn: (() => void) | undefined;
   #cancelDue: (() => void) | undefined;
 
   constructor(host: SleepHost) {
@@ -61,6 +64,7 @@ export class Sleep implements PoolSleep {
   stop(): void {
     this.#check.stop();
     this.#waking.stop();
+    this.#endFirstTurn?.();
     this.#cancelDue?.();
   }
 
@@ -132,7 +136,7 @@ export class Sleep implements PoolSleep {
     this.#keep(id, QUIET_MS);
   }
 
-  /** The shown pools have no summary, so that the next start opens them before its first screen. */
+  /** Unless the platform names its first pool, the shown ones have no summary, so that the next start opens them first. */
   onShown(id: Id): void {
     this.#rows.remove(id);
     this.outdate(id);
@@ -144,19 +148,30 @@ export class Sleep implements PoolSleep {
     this.#keep(room.id, QUIET_MS);
   }
 
-  /** To be called when the engine has started, and when it has learned the servers' time. */
+  onStarted(): void {
+    const { clock, firstScreen } = this.#engine.platform;
+    if (this.#engine.rooms.has(firstScreen?.poolId ?? '')) {
+      this.#endFirstTurn = clock.after(FIRST_POOL_ALONE_MS, () => {
+        this.#endFirstTurn = undefined;
+        this.checkDue();
+      });
+    } else this.checkDue();
+  }
+
+  /** To be called when the engine has learned the servers' time. */
   checkDue(): void {
     if (this.#engine.platform.poolsSleep) this.#waking.request();
   }
 
   /** The page may be stopped now, and the next start should not have to open these rooms first. */
   saveSummaries(): void {
-    for (const room of this.#mayClose()) if (this.#isRead(room)) this.#saveWhileOpen(room);
+    for (const room of [...this.#mayClose(), ...this.#shown()])
+      if (this.#isRead(room)) this.#saveWhileOpen(room);
   }
 
   /** Closes all rooms. That writes rows, so their summaries are saved afterwards. */
   async closeAll(): Promise<void> {
-    for (const room of this.#mayClose().filter((it) => this.#isRead(it)))
+    for (const room of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
       this.#last.set(room.id, { ...summarize(room, false), dueMs: 0 });
     await Promise.all([...this.#engine.rooms.values()].map((room) => room.close()));
     for (const [id, summary] of this.#last) this.#rows.save(id, summary);
@@ -181,6 +196,13 @@ export class Sleep implements PoolSleep {
     return all.filter(({ id, isOwn }) => !isOwn && !this.#host.connected.isShown(id));
   }
 
+  /** The shown rooms that get a summary. */
+  #shown(): readonly PoolRoom[] {
+    const { rooms, platform } = this.#engine;
+    const all = platform.firstScreen ? [...rooms.values()] : [];
+    return all.filter(({ id, isOwn }) => !isOwn && this.#host.connected.isShown(id));
+  }
+
   /** Whether the room shows all that its rows say. */
   #isRead(room: PoolRoom): boolean {
     return room.isRead && !this.#rows.isWriting(room.id);
@@ -188,6 +210,10 @@ export class Sleep implements PoolSleep {
 
   #checkRooms(): void {
     const { mesh } = this.#engine;
+    for (const room of this.#shown()) {
+      if (this.#isRead(room)) this.#saveWhileOpen(room);
+      else this.#check.request();
+    }
     const rooms = this.#mayClose();
     for (const room of rooms.filter((it) => this.#isRead(it))) {
       const { id } = room;
@@ -230,7 +256,7 @@ export class Sleep implements PoolSleep {
   /** After a long absence all pools may be due, so they open a few at a time, the most recently active first. */
   #wakeDue(): void {
     const { platform, session, rooms, isStarting } = this.#engine;
-    if (isStarting) return;
+    if (isStarting || this.#endFirstTurn) return;
     const nowMs = session.nowMs();
     const waiting = this.#sleeping;
     const newestMs = ({ summary }: SleepingPool) => summary.view.entries.at(-1)?.timeMs ?? 0;

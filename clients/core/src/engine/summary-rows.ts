@@ -7,11 +7,14 @@ import type { Id } from '../view/entries.ts';
 import type { EngineContext } from './context.ts';
 
 const POOL_ROW = /^(\w+)\/([0-9a-f]{64})/;
+const CHAIN_ROW = /^(?:chain|fork)\/pool\/([0-9a-f]{64})/;
 const RECORD_ROW = /^(record|loose|erasing)/;
 
 export class SummaryRows {
   readonly #engine: EngineContext;
   readonly #stored = new Map<Id, Summary>();
+  /** The pools whose summaries have lost their screens. */
+  readonly #outdated = new Set<Id>();
   /** By pool: its newest batch with records, until that is written. */
   readonly #writing = new Map<Id, Promise<void>>();
 
@@ -19,6 +22,9 @@ export class SummaryRows {
     this.#engine = engine;
     if (!engine.platform.poolsSleep) return;
     engine.writer.onPut = (key, written) => {
+      // The link may end this person's membership.
+      const [, linked] = CHAIN_ROW.exec(key) ?? [];
+      if (linked !== undefined) this.markDue(linked);
       const [, name = '', id = ''] = POOL_ROW.exec(key) ?? [];
       const isOfPool = this.#stored.has(id) || engine.pools.get(id)?.isOwn === false;
       if (!isOfPool || key.startsWith(rowKeys.summaries)) return;
@@ -48,7 +54,7 @@ export class SummaryRows {
   }
 
   has(id: Id): boolean {
-    return this.#stored.has(id);
+    return this.#stored.has(id) && !this.#outdated.has(id);
   }
 
   isWriting(id: Id): boolean {
@@ -57,12 +63,17 @@ export class SummaryRows {
 
   save(id: Id, summary: Summary): void {
     this.#stored.set(id, summary);
+    this.#outdated.delete(id);
     this.#engine.writer.putUnawaited(rowKeys.summaries + id, encodeSummary(summary));
   }
 
+  /** The cause may be one that hides messages, such as a block or a time limit, so the screen goes. */
   markDue(id: Id): void {
     const summary = this.#stored.get(id);
-    if (summary !== undefined && summary.dueMs > 0) this.save(id, { ...summary, dueMs: 0 });
+    if (summary === undefined) return;
+    if (summary.dueMs > 0 || summary.screen)
+      this.save(id, { ...summary, dueMs: 0, screen: undefined });
+    if (this.#engine.platform.firstScreen?.screenOf) this.#outdated.add(id);
   }
 
   remove(id: Id): void {

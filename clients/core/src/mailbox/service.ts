@@ -181,6 +181,7 @@ export class MailboxService {
 
   /** Only now does this device know who was removed while it was away. */
   onPoolsRead(): void {
+    if (this.#hasReadPools) return;
     this.#hasReadPools = true;
     this.#tellChange();
   }
@@ -274,6 +275,7 @@ export class MailboxService {
   async #watch(): Promise<void> {
     const { session, platform } = this.engine;
     if (!session.online) return;
+    this.#askForTicketsEarly();
     await this.readInfo();
     // Tickets and looks need not wait for the chains. Only taking in what is listed does.
     if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
@@ -293,6 +295,17 @@ export class MailboxService {
     else await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(boxes)));
     const pauseMs = hasList || boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
+  }
+
+  /** The first looks after a connection should not wait for the mailbox's description, and then for their tickets. */
+  #askForTicketsEarly(): void {
+    const { session, rooms } = this.engine;
+    // Nodes of earlier levels may not know tickets.
+    if (this.#infoMs > -Infinity || !this.mayExist || (session.hello?.level ?? 1) < 3) return;
+    const all = [...this.#members()];
+    const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || rooms.has(id));
+    // Whoever needs a ticket asks again. Servers without a mailbox refuse.
+    this.#ticketsFor(due.map(([, { ref }]) => ref)).catch(() => {});
   }
 
   /** By pool (hex). Of two for the same pool, the one that was added last counts. */

@@ -68,6 +68,7 @@ export class Session {
   readonly #host: SessionHost;
   readonly #serverClock: ServerClock;
   #connection: NodeConnection | undefined;
+  #ready: Promise<void> | undefined;
   #isAuthenticated = false;
   #isAdmin = false;
   #isBehind = false;
@@ -91,7 +92,9 @@ export class Session {
     this.#serverClock = new ServerClock(platform, () => host.onServerTime());
   }
 
-  start(): void {
+  /** The socket connects and authenticates at once, but counts as online only after `ready`. */
+  start(ready?: Promise<void>): void {
+    this.#ready = ready;
     this.#serverClock.start();
     this.#open('/ws');
   }
@@ -298,6 +301,7 @@ export class Session {
       nowMs: () => this.nowMs(),
       restoreLinks: notifies ? (ask) => this.#host.onDeviceUnknown(ask) : undefined,
     });
+    await this.#ready;
     if (connection !== this.#connection || connection.ended) return false;
     if (answer === 'closed' || !answer.ok) {
       if (answer !== 'closed' && notifies) await this.#onRefused(connection, answer, hello);

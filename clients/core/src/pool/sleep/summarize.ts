@@ -29,7 +29,15 @@ export function summarize(room: PoolRoom, isLacking: boolean): Summary {
       shortView(view, new Set(kept.map(({ id }) => id))),
     ),
     memos: Object.assign({}, ...parts.map(({ memos }) => memos)),
+    screen: screenOf(room, view),
   };
+}
+
+/** Without an engine, nothing would remove a message when its time is up. */
+function screenOf({ host, isMember, self }: PoolRoom, view: PoolView): Summary['screen'] {
+  if (!isMember || keptMsOf(view) < Infinity) return undefined;
+  const data = host.platform.firstScreen?.screenOf?.(view);
+  return data === undefined ? undefined : { data, untilMs: self.expiry };
 }
 
 /** The shorter of the pool's time limit and this device's. Infinite without any. */

@@ -7,6 +7,18 @@ import { newestState } from '../../identity/chains/held-chain.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 
+declare module '../../base/ports.ts' {
+  interface Platform {
+    /** For a page whose pools sleep, and which opens at one of them. */
+    readonly firstScreen?: {
+      /** This pool opens before any other. */
+      readonly poolId: Id | undefined;
+      /** What the page draws of a pool before the engine has loaded. It must show nothing of any other pool. */
+      readonly screenOf?: (pool: PoolView) => string | undefined;
+    };
+  }
+}
+
 /** What features remember of a sleeping pool. Each adds a field with its name, whose value must survive JSON. */
 export interface Memos {
   readonly [feature: string]: object;
@@ -37,6 +49,8 @@ export interface Summary {
   readonly isLacking: boolean;
   readonly view: PoolView;
   readonly memos: Partial<Memos>;
+  /** The answer of the platform's `screenOf`, and the time at which this device's sign-in ends. */
+  readonly screen?: { readonly data: string; readonly untilMs: number } | undefined;
 }
 
 /** The view's form changes with the program, so only the version that has written a summary reads it. */
@@ -72,4 +86,13 @@ export function decodeSummary(row: Bytes): Summary | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * What `screenOf` has said, from the row of a summary.
+ * @internal
+ */
+export function screenInSummary(row: Bytes, nowMs: number): string | undefined {
+  const screen = decodeSummary(row)?.screen;
+  return screen && nowMs < screen.untilMs ? screen.data : undefined;
 }

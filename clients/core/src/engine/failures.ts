@@ -1,0 +1,37 @@
+// How the engine logs its failures, and what it tells the person of them.
+
+import { CodeNotLoaded } from '../base/load-once.ts';
+import { Log, type LogPort } from '../base/log.ts';
+import type { Platform } from '../base/ports.ts';
+import { failed } from '../base/result.ts';
+import { isStorageFailure, watched } from '../base/store/watched.ts';
+import { textIn } from '../base/text/wording.ts';
+import { say } from './texts.ts';
+
+const STORE_BLOCKED = {
+  reason: say('storeBlocked.reason'),
+  remedy: say('storeBlocked.remedy'),
+};
+export const STORE_NEWER = {
+  reason: say('storeNewer'),
+  remedy: textIn(failed('UPDATE_NEEDED').error, 'remedy'),
+};
+
+/** The platform with this log, which also gets the failures of its storage. */
+export function withLog(platform: Platform, write: LogPort['write']): Platform {
+  const log = { write };
+  return {
+    ...platform,
+    log,
+    store: watched(platform.store, new Log(log, 'store')),
+    blobs: watched(platform.blobs, new Log(log, 'blobs')),
+    keys: watched(platform.keys, new Log(log, 'keys')),
+  };
+}
+
+/** What the person is told of an exception. */
+export function reasonOf(cause: unknown): typeof STORE_BLOCKED {
+  if (isStorageFailure(cause)) return STORE_BLOCKED;
+  const { error } = failed(cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : 'DEVICE_FAILED');
+  return { reason: textIn(error, 'message'), remedy: textIn(error, 'remedy') };
+}
