@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { advance, allowAdvancing, STEP_MS } from '../kit/browser/page-time.ts';
+import { openHeld, placesOfTexts, stopWithScreen } from '../kit/browser/stored-screen.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
@@ -43,6 +44,25 @@ async function imitateEarlierRelease(): Promise<void> {
   rows.put(new TextEncoder().encode(text.replaceAll('High tide', 'Low tide')), key);
   rows.put(new Uint8Array(16), 'OWNER');
   await new Promise((resolve) => transaction.addEventListener('complete', resolve));
+}
+
+async function opensFromStoredScreen(ada: Person): Promise<void> {
+  const { page } = ada;
+  const address = page.url();
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  await ada.say('Bring **boots**, @Ben, and see https://example.org/tides\n- a bucket\n- a net');
+  await stopWithScreen(page, 'a bucket');
+  const held = await openHeld(page, address);
+  await becomes(async () => /under the mat.*a bucket/s.test(await held.text()), true);
+  const places = await held.places();
+  await keepShot(ada, 'sleeping-pools-stored');
+  await page.keyboard.type('On my');
+  await held.release();
+  await expect(ada.messageField).toHaveValue('On my');
+  await page.keyboard.type(' way');
+  await expect(ada.messageField).toHaveValue('On my way');
+  await becomes(held.isShown, false);
+  await becomes(async () => (await page.evaluate(placesOfTexts, false)).join(), places.join());
 }
 
 journey(
@@ -101,5 +121,7 @@ journey(
       await expect(row(ada, 'Harbour').locator('.pool-rail-unread')).toHaveCount(0);
       await keepShot(ada, 'sleeping-pools-opened');
     });
+    await test.step('it opens from its stored screen, keeps early typing, and nothing moves', () =>
+      opensFromStoredScreen(ada));
   },
 );

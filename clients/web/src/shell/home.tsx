@@ -14,7 +14,7 @@ import { useAwake } from '../platform/use-awake.ts';
 import { Button, IconButton } from '../ui/button.tsx';
 import { useHeld } from '../ui/held.ts';
 import { poolName } from '../ui/pool-name.ts';
-import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
+import { ONE_PANE, useMediaQuery, usePageInUse, WIDE_SCREEN } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
 import { useKeepUnsent, useOutbox } from './composer/outbox.ts';
 import { useDrafts } from './composer/use-drafts.ts';
@@ -36,9 +36,6 @@ import '../ui/font.css';
 import './details.css';
 
 const t = texts('shell', english);
-
-/** Screens on which the details fit beside the conversation instead of covering it. */
-const WIDE_SCREEN = '(min-width: 1024px)';
 
 /** Further code is loaded after this time, by which the first screen has what it needs. */
 const BACKGROUND_DELAY_MS = 2_000;

@@ -3,13 +3,12 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { keepIfPossible, pageStorage } from '../platform/adapters/borrowed-computer.ts';
+import { OPEN_POOL } from '../platform/first-screen.ts';
 import { isSecretLink, OWN_POOL } from '../platform/place/place.ts';
 import { places, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
 import { ONE_PANE } from '../ui/use-screen.ts';
 import { poolTraits } from './traits.ts';
-
-export const OPEN_POOL = 'rockpool-open-pool';
 
 /**
  * The pool in the address, or else the one that was open last on this device, or else the first of `pools`. 'missing' if the

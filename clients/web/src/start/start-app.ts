@@ -33,6 +33,7 @@ import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { openStoreAsOwner } from '../platform/adapters/store.ts';
 import { forgetOriginals, storedOriginals } from '../platform/adapters/stored-originals.ts';
 import { answerWorker, pageVisibility, watchUnsent } from '../platform/adapters/unsent.ts';
+import { firstPoolId, screenOf } from '../platform/first-screen.ts';
 import { consoleLog, logged } from '../platform/log.ts';
 import { isSecretLink } from '../platform/place/place.ts';
 import { isTouchScreen } from '../ui/touch.ts';
@@ -78,6 +79,7 @@ export async function startStored(
   const files = await linkedBlobs(engine.blobs, unlocked ? undefined : storedOriginals);
   const rockpool = createRockpool({
     ...pagePlatform(),
+    firstScreen: { poolId: firstPoolId(), ...(!unlocked && { screenOf }) },
     store: { ...engine.store, write: (rows) => retryWhenFull(() => engine.store.write(rows)) },
     blobs: files,
     keys: createDeviceKeys(crypto.subtle, engine.keys, { exportable: unlocked !== undefined }),

@@ -17,6 +17,7 @@ import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
 import { ownError } from '../ui/own-error.ts';
 import { loadPanesEarly, type PageState } from './page.tsx';
+import { showStoredScreen } from './show-stored-screen.tsx';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
 
 const t = texts('page', english);
@@ -32,6 +33,7 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
     return show({ kind: 'opening', screen: visitorPage(pagePlatform(), location.hash.slice(1)) });
   }
   keepInstallOffer();
+  if (!isBorrowedComputer) await showStoredScreen();
   const by = await findMissingFeature();
   if (by !== undefined) return show({ kind: 'blocked', by });
   holdPageBuild();

@@ -37,3 +37,6 @@ function subscribeToFocus(notify: () => void): () => void {
     for (const type of ['focus', 'blur']) removeEventListener(type, notify);
   };
 }
+
+/** Screens on which the details fit beside the conversation instead of covering it. */
+export const WIDE_SCREEN = '(min-width: 1024px)';

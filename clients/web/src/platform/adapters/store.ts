@@ -1,13 +1,17 @@
 import { type StorePort, SUMMARY_ROWS } from '@rockpool/client-core';
-import type { Database, DatabaseConnection } from './database.ts';
+import { type Database, type DatabaseConnection, LOCK_ROW } from './database.ts';
 
 /** Sorts after every key with the same prefix, because keys are ASCII. */
 const KEY_RANGE_END = '\uffff';
 /** Key of the row that names the tab that may write. The engine's keys start with a lower-case letter. */
 const OWNER = 'OWNER';
 
-/** Releases up to 0.3.0 name an owner with this many bytes. They change pools without changing their summaries. */
-const EARLIER_OWNER_BYTES = 16;
+/**
+ * The byte after an owner's id. Releases up to 0.3.0 have none, and change pools without changing their summaries. 0.4.0 has
+ * a 1, and keeps the screen in a summary when the person blocks somebody or is removed.
+ */
+const OWNER_FORM = 2;
+const OWNER_ID_BYTES = 16;
 
 type Rows = Parameters<StorePort['write']>[0];
 
@@ -16,10 +20,10 @@ type Rows = Parameters<StorePort['write']>[0];
  * previous tab that has not noticed the change cannot write any more.
  */
 export async function openStoreAsOwner(database: Database, id: Uint8Array): Promise<StorePort> {
-  const owner = Uint8Array.of(...id, 1);
+  const owner = Uint8Array.of(...id, OWNER_FORM);
   await database.run(async (open) => {
     const { store, done } = beginTransaction(open, 'readwrite');
-    const isEarlier = (await store.get(OWNER))?.length === EARLIER_OWNER_BYTES;
+    const isEarlier = isEarlierOwner(await store.get(OWNER));
     const summaries = isEarlier && IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
     await Promise.all([summaries && store.delete(summaries), store.put(owner, OWNER), done]);
   });
@@ -56,6 +60,20 @@ export async function openStoreAsOwner(database: Database, id: Uint8Array): Prom
         return rows;
       }),
   };
+}
+
+function isEarlierOwner(owner: Uint8Array | undefined): boolean {
+  return owner !== undefined && (owner.length === OWNER_ID_BYTES || owner.at(-1) !== OWNER_FORM);
+}
+
+/** Reads a pool's summary without owning the store. A browser that is being locked may still have its unencrypted rows. */
+export function readSummary(database: Database, poolId: string): Promise<Uint8Array | undefined> {
+  return database.run(async (open) => {
+    const { store } = beginTransaction(open, 'readonly');
+    const keys = [OWNER, LOCK_ROW, SUMMARY_ROWS + poolId];
+    const [owner, lock, summary] = await Promise.all(keys.map((key) => store.get(key)));
+    return lock || isEarlierOwner(owner) ? undefined : summary;
+  });
 }
 
 async function writeAs(owner: Uint8Array, open: DatabaseConnection, rows: Rows): Promise<void> {

@@ -22,6 +22,9 @@ export const NEARBY_PAGE = '#nearby';
 /** Stands for the id of "My devices" where that is not known, as in the shortcuts of the manifest. */
 export const OWN_POOL = 'own';
 
+/** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
+export const THE_END = 'end';
+
 const ADDRESS =
   /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;
 

@@ -76,7 +76,7 @@ export function Conversation(props: {
   const isUpdating = awaits === 'fetching' || (hasMailbox && server.status === 'connecting');
   const detailsLabel = isOwn ? t('devicesAndFiles') : t('membersAndFiles');
   return (
-    <section className="conversation" aria-label={poolName(pool)}>
+    <section className="conversation" aria-label={poolName(pool)} data-pool={pool.id}>
       <header className="conversation-head">
         <span className="conversation-back">
           <IconButton label={t('allPools')} icon={<ArrowLeft />} onClick={props.onBack} />

@@ -58,7 +58,7 @@ function isUnconfirmed(entry: Entry | undefined): boolean {
   return (entry?.kind === 'text' || entry?.kind === 'file') && entry.isUnconfirmed === true;
 }
 
-function continues(entry: Message, before: Entry): boolean {
+export function continues(entry: Message, before: Entry): boolean {
   return (
     (before.kind === 'text' || before.kind === 'file') &&
     before.author.userId === entry.author.userId &&

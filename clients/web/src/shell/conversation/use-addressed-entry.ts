@@ -3,7 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { logged } from '../../platform/log.ts';
-import { type Place, placeOf } from '../../platform/place/place.ts';
+import { type Place, placeOf, THE_END } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
@@ -14,8 +14,6 @@ import { takeFoundWords } from './found-words.ts';
 const REMEMBER_DELAY_MS = 300;
 /** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
 const ARRIVAL_WAIT_MS = { push: 2_000, fetch: 10_000 };
-/** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
-export const THE_END = 'end';
 
 /** An entry to scroll to. */
 export interface Target {

@@ -15,13 +15,13 @@ import {
   useState,
 } from 'react';
 import { logged } from '../../platform/log.ts';
+import { THE_END } from '../../platform/place/place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
 import { rangeOfFound } from './found-words.ts';
 import { type KeyedRows, keyOf, withKeys } from './row-keys.ts';
 import {
   type Target,
-  THE_END,
   useAddressedEntry,
   useRememberedTop,
   useShowFrom,

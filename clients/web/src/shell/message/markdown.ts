@@ -5,17 +5,17 @@ export type Span =
   | { readonly kind: 'plain' | 'code'; readonly text: string }
   | { readonly kind: 'bold' | 'italic' | 'strike'; readonly spans: readonly Span[] };
 
-export interface ListItem {
+export interface ListItem<Part = Span> {
   /** As it was typed. Omitted for a bullet. */
   readonly number?: number;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly Block<Part>[];
 }
 
-export type Block =
-  | { readonly kind: 'lines'; readonly spans: readonly Span[] }
+export type Block<Part = Span> =
+  | { readonly kind: 'lines'; readonly spans: readonly Part[] }
   | { readonly kind: 'code'; readonly text: string; readonly language: string }
-  | { readonly kind: 'quote'; readonly blocks: readonly Block[] }
-  | { readonly kind: 'list'; readonly items: readonly ListItem[] };
+  | { readonly kind: 'quote'; readonly blocks: readonly Block<Part>[] }
+  | { readonly kind: 'list'; readonly items: readonly ListItem<Part>[] };
 
 /** Deeper quotes and lists are shown with their marks. */
 export const NESTING_MAX = 4;

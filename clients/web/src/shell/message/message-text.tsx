@@ -1,7 +1,8 @@
 import type { Id, MemberView } from '@rockpool/client-core';
-import { createElement, Fragment, memo, type ReactNode } from 'react';
+import { memo } from 'react';
 import { type Block, parseMarkdown, type Span } from './markdown.ts';
 import { splitAtTags } from './tags.ts';
+import { blocksOf, type ShownSpan } from './text-blocks.tsx';
 import { splitAtLinks, splitAtNumbers } from './text-links.ts';
 import './message-text.css';
 
@@ -13,81 +14,38 @@ interface Tags {
 
 /** A text with its Markdown, links and tags. Nothing in it becomes HTML, and nothing is fetched. */
 export const MessageText = memo(function MessageText(props: Tags & { readonly text: string }) {
-  return blocksOf(parseMarkdown(props.text), props);
+  return blocksOf(shownBlocks(props.text, props));
 });
 
-/** Separate children need no keys, unlike an array of them. */
-function each<T>(items: readonly T[], show: (item: T) => ReactNode): ReactNode {
-  return createElement(Fragment, null, ...items.map(show));
+export function shownBlocks(text: string, tags: Tags): readonly Block<ShownSpan>[] {
+  const shown = (block: Block): Block<ShownSpan> => {
+    if (block.kind === 'code') return block;
+    if (block.kind === 'lines') return { ...block, spans: shownSpans(block.spans, tags) };
+    if (block.kind === 'quote') return { ...block, blocks: block.blocks.map(shown) };
+    return { ...block, items: block.items.map((it) => ({ ...it, blocks: it.blocks.map(shown) })) };
+  };
+  return parseMarkdown(text).map(shown);
 }
 
-function blocksOf(blocks: readonly Block[], tags: Tags): ReactNode {
-  return each(blocks, (block) => {
-    switch (block.kind) {
-      case 'lines':
-        return <span className="entry-lines">{spansOf(block.spans, tags)}</span>;
-      case 'code':
-        return (
-          <pre dir="ltr" data-language={block.language || undefined}>
-            <code>{block.text}</code>
-          </pre>
-        );
-      case 'quote':
-        return <blockquote dir="auto">{blocksOf(block.blocks, tags)}</blockquote>;
-      case 'list': {
-        const List = block.items[0]?.number === undefined ? 'ul' : 'ol';
-        const items = each(block.items, (item) => (
-          <li value={item.number}>{blocksOf(item.blocks, tags)}</li>
-        ));
-        return <List dir="auto">{items}</List>;
-      }
-    }
+function shownSpans(spans: readonly Span[], tags: Tags): readonly ShownSpan[] {
+  return spans.flatMap((span): readonly ShownSpan[] => {
+    if ('spans' in span) return [{ ...span, spans: shownSpans(span.spans, tags) }];
+    if (span.kind === 'code') return [span];
+    return splitAtLinks(span.text).flatMap(({ text, href }) =>
+      href === undefined ? withNumbers(text, tags) : { kind: 'link', text, href },
+    );
   });
 }
 
-function spansOf(spans: readonly Span[], tags: Tags): ReactNode {
-  return each(spans, (span) => {
-    switch (span.kind) {
-      case 'plain':
-        return each(splitAtLinks(span.text), ({ text, href }) =>
-          href === undefined ? (
-            withNumbers(text, tags)
-          ) : (
-            <a href={href} dir="ltr" target="_blank" rel="noopener noreferrer">
-              {text}
-            </a>
-          ),
-        );
-      case 'code':
-        return <code>{span.text}</code>;
-      case 'bold':
-        return <strong>{spansOf(span.spans, tags)}</strong>;
-      case 'italic':
-        return <em>{spansOf(span.spans, tags)}</em>;
-      case 'strike':
-        return <s>{spansOf(span.spans, tags)}</s>;
-    }
-  });
-}
-
-function withNumbers(plain: string, tags: Tags): ReactNode {
-  return each(splitAtNumbers(plain), ({ text, href }) =>
-    href === undefined ? (
-      withTags(text, tags)
-    ) : (
-      <a className="entry-number" href={href} dir="ltr">
-        {text}
-      </a>
-    ),
+function withNumbers(plain: string, tags: Tags): readonly ShownSpan[] {
+  return splitAtNumbers(plain).flatMap(({ text, href }) =>
+    href === undefined ? withTags(text, tags) : { kind: 'number', text, href },
   );
 }
 
-function withTags(plain: string, { members, mentions }: Tags): ReactNode {
-  return each(splitAtTags(plain, members), ({ text, userIds = [] }) =>
-    userIds.some((id) => mentions?.includes(id) ?? true) ? (
-      <bdi className="message-tag">{text}</bdi>
-    ) : (
-      text
-    ),
-  );
+function withTags(plain: string, { members, mentions }: Tags): readonly ShownSpan[] {
+  return splitAtTags(plain, members).map(({ text, userIds = [] }) => ({
+    kind: userIds.some((id) => mentions?.includes(id) ?? true) ? 'tag' : 'plain',
+    text,
+  }));
 }

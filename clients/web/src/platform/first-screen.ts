@@ -1,0 +1,30 @@
+// The pool at which the page opens, and the data from which it is drawn before the engine has loaded
+// (docs/internals/sleeping-pools.md#the-first-screen).
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { pageStorage } from './adapters/borrowed-computer.ts';
+import { logged } from './log.ts';
+import { placeOf } from './place/place.ts';
+
+/** The key of the pool that was open last. */
+export const OPEN_POOL = 'rockpool-open-pool';
+
+export function firstPoolId(): Id | undefined {
+  return placeOf(location.hash).poolId ?? pageStorage().getItem(OPEN_POOL) ?? undefined;
+}
+
+let describe: ((pool: PoolView) => object | undefined) | undefined;
+
+/** Only the panes know how a pool looks, and they load after the engine has begun. */
+export function setScreenSource(source: typeof describe): void {
+  describe = source;
+}
+
+export function screenOf(pool: PoolView): string | undefined {
+  try {
+    const screen = describe?.(pool);
+    return screen && JSON.stringify(screen);
+  } catch (cause) {
+    return void logged('A screen was not stored.')(cause);
+  }
+}

@@ -1,0 +1,130 @@
+// Shows the stored screen of the pool at which the page opens, until the panes take its place.
+
+import { type Id, screenInSummary } from '@rockpool/client-core';
+import { flushSync } from 'react-dom';
+import { createRoot } from 'react-dom/client';
+import { openDatabase } from '../platform/adapters/database.ts';
+import { readSummary } from '../platform/adapters/store.ts';
+import { firstPoolId } from '../platform/first-screen.ts';
+import { language } from '../platform/language/language.ts';
+import { logged } from '../platform/log.ts';
+import { isSecretLink, THE_END } from '../platform/place/place.ts';
+import { places } from '../platform/place/use-place.ts';
+import { MESSAGE_FIELD } from '../shell/focus.ts';
+import { isTouchScreen } from '../ui/touch.ts';
+import { type Screen, StoredScreen } from './stored-screen.tsx';
+
+/** The engine waits no longer than this for the screen. A hidden page paints nothing. */
+const PAINT_WAIT_MAX_MS = 300;
+/** The screen covers the panes for at most this long, while their list is not yet as it was stored. */
+const SETTLE_MAX_MS = 1_000;
+/** All that the page shows, apart from its words that it is opening. */
+const PAGE_CONTENT = '#root > :not(.visually-hidden, .notices)';
+
+/** Resolves when the screen is painted, or there is none. */
+export function showStoredScreen(): Promise<unknown> {
+  // Without the service worker, the styles and the font might come from the network.
+  if (!navigator.serviceWorker?.controller || isSecretLink(location.hash)) return Promise.resolve();
+  return new Promise((resolve) => {
+    setTimeout(resolve, PAINT_WAIT_MAX_MS);
+    void paint().catch(logged('The stored screen was not shown.')).then(resolve);
+  });
+}
+
+async function paint(): Promise<void> {
+  const poolId = firstPoolId();
+  const screen = poolId !== undefined && opensAtEnd(poolId) && (await readScreen(poolId));
+  if (!screen || screen.language !== language().tag) return;
+  // In a closed tree, nothing that looks for the panes' elements finds these.
+  const host = document.body.appendChild(document.createElement('div'));
+  const tree = host.attachShadow({ mode: 'closed' });
+  const sheets = [...document.querySelectorAll('link[rel=stylesheet]')].map(
+    (link) =>
+      new Promise((onload, onerror) =>
+        tree.append(Object.assign(link.cloneNode(), { onload, onerror })),
+      ),
+  );
+  await Promise.all([document.fonts.load('1em Inter'), ...sheets]);
+  if (document.querySelector(PAGE_CONTENT)) return host.remove();
+  const cover = tree.appendChild(document.createElement('div'));
+  cover.className = 'signed-in stored-screen';
+  const onBack = () => {
+    places.replace({ pane: 'pools' });
+    host.remove();
+  };
+  flushSync(() => createRoot(cover).render(<StoredScreen {...{ screen, onBack }} />));
+  showEnd(cover);
+  const field = cover.querySelector('textarea');
+  if (field === null) throw new Error('the stored screen has no field');
+  if (!isTouchScreen()) field.focus();
+  handOver(poolId, { host, cover, field });
+  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+}
+
+/** A draft would make the field higher, and may be a whisper. It is encrypted, but its key names the pool. */
+function opensAtEnd(poolId: Id): boolean {
+  const { pane, dialog } = places.current();
+  const hasDraft = Object.keys(localStorage).some(
+    (key) => key.includes('rockpool-draft/') && key.includes(poolId),
+  );
+  return !pane && !dialog && !hasDraft && (places.topEntryIn(poolId) ?? THE_END) === THE_END;
+}
+
+async function readScreen(poolId: Id): Promise<Screen | undefined> {
+  const database = await openDatabase();
+  const row = await readSummary(database, poolId).finally(() => database.close());
+  const data = row && screenInSummary(row, Date.now());
+  return data === undefined ? undefined : JSON.parse(data);
+}
+
+function showEnd(cover: HTMLElement): void {
+  const list = cover.querySelector('.entry-list');
+  if (list === null) return;
+  // The panes' list gives each row a whole number of pixels.
+  const rows = [...list.querySelectorAll<HTMLElement>('.entry-list-item')];
+  const heights = rows.map(({ offsetHeight }) => offsetHeight);
+  for (const [at, { style }] of rows.entries()) style.height = `${heights[at]}px`;
+  list.scrollTop = list.scrollHeight;
+  const unread = list.querySelector('.entry-unread');
+  // The panes will scroll to that line, and its place then depends on the notes above the list.
+  if (unread && unread.getBoundingClientRect().top < list.getBoundingClientRect().top)
+    list.replaceChildren();
+}
+
+interface Drawn {
+  readonly host: HTMLElement;
+  readonly cover: HTMLElement;
+  readonly field: HTMLTextAreaElement;
+}
+
+/** An observer runs before the next frame and the next key, so the person sees no gap and loses no letter. */
+function handOver(poolId: Id, { host, cover, field }: Drawn): void {
+  const find = (selector: string) => document.querySelector(`[data-pool="${poolId}"] ${selector}`);
+  const hasUnread = cover.querySelector('.entry-unread') !== null;
+  const observer = new MutationObserver(() => {
+    if (!document.querySelector(PAGE_CONTENT)) return;
+    const real = find(MESSAGE_FIELD);
+    if (real instanceof HTMLTextAreaElement) moveTyping(field, real);
+    if (!cover.inert) setTimeout(() => host.remove(), SETTLE_MAX_MS);
+    cover.inert = true;
+    // In a second tab the pool may still sleep, and the line of unread messages comes a moment after the rows.
+    const lacksLine = hasUnread && real && !find('.entry-unread');
+    if (host.isConnected && (lacksLine || find('.entry-list-frame[aria-busy]'))) return;
+    host.remove();
+    // The person may have gone to another pool, and finds the text on coming back.
+    if (field.value === '') observer.disconnect();
+  });
+  observer.observe(document.body, { childList: true, subtree: true });
+}
+
+function moveTyping(from: HTMLTextAreaElement, to: HTMLTextAreaElement): void {
+  // On a phone, the keyboard stays open if the focus goes from one field to another.
+  if (from.matches(':focus') && !document.querySelector('dialog[open]')) to.focus();
+  const { value, selectionStart, selectionEnd } = from;
+  if (value === '') return;
+  from.value = '';
+  // A draft may have come from another tab meanwhile.
+  to.setRangeText(value, 0, 0);
+  to.setSelectionRange(selectionStart, selectionEnd);
+  to.dispatchEvent(new Event('input', { bubbles: true }));
+}

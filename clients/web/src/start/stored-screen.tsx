@@ -1,0 +1,158 @@
+// Draws a pool from stored data, with the classes of the panes. Each text is where the panes will put it. Only the message field,
+// links and the way back work, so other controls are empty spaces, which invite no press.
+
+import { ArrowLeft } from 'lucide-react';
+import type { CSSProperties } from 'react';
+import type { Block } from '../shell/message/markdown.ts';
+import { blocksOf, type ShownSpan } from '../shell/message/text-blocks.tsx';
+import { Avatar } from '../ui/avatar.tsx';
+import { IconButton } from '../ui/button.tsx';
+import { WIDE_SCREEN } from '../ui/use-screen.ts';
+import './stored-screen.css';
+
+/** It has words instead of times and ids of texts, because formatting them would take longer than drawing them. */
+export interface Screen {
+  readonly language: string;
+  /** The day on which "Today" was true. */
+  readonly date: string;
+  readonly name: string;
+  readonly hue: number;
+  readonly isPair: boolean;
+  readonly labels: { readonly back: string; readonly field: string };
+  /** The list has further rows above these. */
+  readonly hasMore: boolean;
+  readonly rows: readonly ScreenRow[];
+}
+
+export interface ScreenRow {
+  readonly day?: string;
+  readonly unread?: string;
+  readonly change?: string;
+  readonly message?: ScreenMessage;
+}
+
+export interface ScreenMessage {
+  readonly mine: boolean;
+  readonly startsGroup: boolean;
+  readonly time: string;
+  readonly blocks: readonly Block<ShownSpan>[];
+  readonly author?: readonly [name: string, hue: number];
+  readonly device?: string;
+  readonly quote?: readonly [author: string, text: string];
+  readonly edited?: string;
+  /** It has a mark of delivery, with these words below it, or none. */
+  readonly mark?: string;
+  readonly reactions?: readonly (readonly [emoji: string, count: number])[];
+}
+
+const EMPTY_LINE = '\u00a0';
+
+export function StoredScreen(props: { readonly screen: Screen; readonly onBack: () => void }) {
+  const { name, hue, isPair, labels, rows, hasMore, date } = props.screen;
+  const isWide = matchMedia(WIDE_SCREEN).matches;
+  const isToday = date === new Date().toDateString();
+  return (
+    <div className="home" data-pane={isWide ? 'details' : 'conversation'}>
+      <div className="pool-rail" />
+      <main className="home-main conversation">
+        <header className="conversation-head">
+          <span className="conversation-back">
+            <IconButton label={labels.back} icon={<ArrowLeft />} onClick={props.onBack} />
+          </span>
+          <div className="conversation-title">
+            <Avatar {...{ name, hue }} square={!isPair} />
+            <div>
+              <h1 dir="auto">{name}</h1>
+              <p className="soft small">{EMPTY_LINE}</p>
+            </div>
+          </div>
+        </header>
+        <div className="entry-list-frame">
+          <div className="entry-list">
+            <ol className="entry-list-space" data-more={hasMore}>
+              {[...rows.entries()].map(([key, { day, unread, change, message }]) => (
+                <li key={key} className="entry-list-item">
+                  {day && <p className="entry-day">{isToday ? day : EMPTY_LINE}</p>}
+                  {unread && <p className="entry-unread">{unread}</p>}
+                  {change && <p className="entry-joined soft small">{change}</p>}
+                  {message && <Message {...{ message, isPair }} />}
+                </li>
+              ))}
+            </ol>
+          </div>
+        </div>
+        <div className="composer">
+          <div className="composer-box">
+            <div className="composer-row">
+              <span className="icon-button" />
+              <textarea aria-label={labels.field} autoComplete="off" dir="auto" rows={1} />
+            </div>
+          </div>
+        </div>
+      </main>
+      {isWide && <div className="details" />}
+    </div>
+  );
+}
+
+function Message(props: { readonly message: ScreenMessage; readonly isPair: boolean }) {
+  const { mine, startsGroup, device, quote, reactions, edited, mark, time, blocks } = props.message;
+  const author = props.isPair ? undefined : props.message.author;
+  return (
+    <article className="entry" data-mine={mine} data-group={startsGroup}>
+      {!mine && !props.isPair && (
+        <span className="entry-margin">
+          {author && <Avatar name={author[0]} hue={author[1]} />}
+        </span>
+      )}
+      <div className="entry-content">
+        <div className="entry-bubble">
+          {(author || device) && (
+            <p className="entry-author small">
+              {author && (
+                <strong style={{ '--hue': author[1] } as CSSProperties}>{author[0]}</strong>
+              )}
+              {device && (
+                <span className="entry-device soft">
+                  <svg aria-hidden="true" />
+                  <bdi>{device}</bdi>
+                </span>
+              )}
+            </p>
+          )}
+          {quote && (
+            <span className="entry-quote small">
+              <svg aria-hidden="true" />
+              <span className="quoted-line">
+                <span>
+                  <bdi className="entry-quote-author">{quote[0]}</bdi>:
+                </span>{' '}
+                <bdi>{quote[1]}</bdi>
+              </span>
+            </span>
+          )}
+          <div className="entry-text">
+            {blocksOf(blocks)}
+            <span className="entry-stamp">
+              {edited && <span>{edited}</span>}
+              <span>{time}</span>
+              {mark !== undefined && <span className="entry-delivery" />}
+            </span>
+          </div>
+        </div>
+        {reactions && (
+          <p className="entry-reactions small">
+            {reactions.map(([emoji, count]) => (
+              <button key={emoji} type="button" disabled>
+                <span>
+                  <span className="entry-emoji">{emoji}</span> {count}
+                </span>
+              </button>
+            ))}
+          </p>
+        )}
+        {mark && <p className="entry-delivery-words soft small">{mark}</p>}
+      </div>
+    </article>
+  );
+}
