@@ -13,4 +13,8 @@ export const CHUNK_GROUPS: Rolldown.CodeSplittingGroup[] = [
   // Otherwise a visitor without an account would load the whole engine for what this screen shares with it.
   { name: 'visit', test: /start[\\/]visitor\.tsx$/ },
   { name: 'engine', test: (id) => ENGINE.test(id) },
+  // Otherwise these parts of the welcome page would load all panes for what they share with them.
+  { name: 'ways-in', test: /(join-form|carry-link|create-paper-key)\.tsx$/ },
+  // Otherwise all that the panes share with a dialog that is loaded on use would become a small file.
+  { name: 'home', test: /start[\\/]home\.tsx$/ },
 ];

@@ -20,7 +20,6 @@ import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
-import { ownPaperKey, signByPaperKey } from '../../identity/paper-signer.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
 import type { Id } from '../../view/entries.ts';
@@ -153,6 +152,8 @@ async function authorize(
   }
   const { crypto, passkeys } = engine.platform;
   if (paperKey !== undefined) {
+    // Its library for elliptic curves would otherwise be part of the first load.
+    const { ownPaperKey, signByPaperKey } = await import('../../identity/paper-signer.ts');
     const paper = ownPaperKey(crypto, state, paperKey);
     return paper ? succeeded(await signByPaperKey(paper, link)) : failed('PAPER_KEY_WRONG');
   }

@@ -4,7 +4,11 @@ import { Wifi } from 'lucide-react';
 import english from '../../../messages/en/doctor.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { ConnectionDialog } from './connection-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+
+const ConnectionDialog = dialogOnUse(
+  async () => (await import('./connection-dialog.tsx')).ConnectionDialog,
+);
 
 const t = texts('doctor', english);
 

@@ -6,7 +6,9 @@ import { texts } from '../../platform/language/texts.ts';
 import { ofFile } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
 import { isAlbum } from '../../shell/message/albums.ts';
-import { LinkDialog } from './link-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+
+const LinkDialog = dialogOnUse(async () => (await import('./link-dialog.tsx')).LinkDialog);
 
 const t = texts('file-links', english);
 

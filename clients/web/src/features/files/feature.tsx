@@ -26,7 +26,6 @@ import { QuotedPicture } from './albums/quoted-picture.tsx';
 import { canCopy, copyPicture } from './copy-picture.ts';
 import { FileBody } from './file-body.tsx';
 import { FileFacts } from './file-facts.tsx';
-import { FolderDialog } from './folders/folder-dialog.tsx';
 import { fileMenu, nextStep } from './next-step.ts';
 import { ViewerDialog } from './preview/viewer-dialog.tsx';
 import { SaveFiles, ShareFiles } from './save-files.tsx';
@@ -36,6 +35,10 @@ import { t } from './texts.ts';
 import { Transfers } from './transfers.tsx';
 import { PlayingPanel } from './voice/playing-panel.tsx';
 import { VoiceInComposer } from './voice/voice-button.tsx';
+
+const FolderDialog = dialogOnUse(
+  async () => (await import('./folders/folder-dialog.tsx')).FolderDialog,
+);
 
 // These two screens need PhotoSwipe.
 const SharedDialog = dialogOnUse(

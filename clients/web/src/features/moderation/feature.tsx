@@ -8,10 +8,14 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
-import { ReportsDialog } from './reports-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { UnconfirmedBar } from './unconfirmed-bar.tsx';
-import { UnconfirmedDialog } from './unconfirmed-dialog.tsx';
 import './reports-bar.css';
+
+const ReportsDialog = dialogOnUse(async () => (await import('./reports-dialog.tsx')).ReportsDialog);
+const UnconfirmedDialog = dialogOnUse(
+  async () => (await import('./unconfirmed-dialog.tsx')).UnconfirmedDialog,
+);
 
 const t = texts('reports', english);
 

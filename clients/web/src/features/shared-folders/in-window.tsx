@@ -6,13 +6,15 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { FolderDialog } from './folder-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { Row, StateIcon, usePoolName } from './parts.tsx';
-import { ShareDialog } from './share-and-join.tsx';
 import { t } from './texts.ts';
 import { useFolders, useFollowFolders } from './use-agent.tsx';
 import { facts, stateInWords } from './words.ts';
 import './shared-folders.css';
+
+const FolderDialog = dialogOnUse(async () => (await import('./folder-dialog.tsx')).FolderDialog);
+const ShareDialog = dialogOnUse(async () => (await import('./share-and-join.tsx')).ShareDialog);
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
 

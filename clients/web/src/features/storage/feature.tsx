@@ -4,9 +4,11 @@ import { HardDrive } from 'lucide-react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { StorageFullNote } from './last-copies.tsx';
 import { PoolLimit } from './pool-limit.tsx';
-import { StorageDialog } from './storage-dialog.tsx';
+
+const StorageDialog = dialogOnUse(async () => (await import('./storage-dialog.tsx')).StorageDialog);
 
 const t = texts('storage', english);
 

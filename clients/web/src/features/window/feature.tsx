@@ -3,11 +3,13 @@
 import { Gauge, Power, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { LimitsDialog } from './limits-dialog.tsx';
-import { NearbyDialog } from './nearby-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { QuitDialog } from './quit-dialog.tsx';
 import { SavedBar } from './saved-note.tsx';
 import { t, WindowNote } from './window-notes.tsx';
+
+const LimitsDialog = dialogOnUse(async () => (await import('./limits-dialog.tsx')).LimitsDialog);
+const NearbyDialog = dialogOnUse(async () => (await import('./nearby-dialog.tsx')).NearbyDialog);
 
 export const inWindow: Feature = {
   railFoot: [WindowNote],
