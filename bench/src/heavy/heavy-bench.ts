@@ -1,4 +1,5 @@
-// Measures what many pools and a long history cost a page that shows only one pool, beside a person with five small pools.
+// Measures what many pools and a long history cost a page that shows only one pool, beside a person with five small pools,
+// and beside the floor.
 
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,8 +8,9 @@ import { nativePeers } from '@rockpool/desktop/testing';
 import { NEWEST_TEXT, writeRows } from '../conversation/filled-browser.ts';
 import { type Bench, type Contestant, HEAVY_DEFAULTS, type PersonSize } from '../harness/bench.ts';
 import { missingBrowser, openMeasuredBrowser } from '../transfer/measured-browser.ts';
-import { backUpAll, LAST_TEXT, liveYear } from './lived-year.ts';
-import { measureOpening, openTab } from './opening.ts';
+import { floor } from './floor.ts';
+import { backUpAll, LAST_TEXT, leaveNews, liveYear } from './lived-year.ts';
+import { measureNotified, measureOpening, openTab } from './opening.ts';
 import { measureRestoring } from './restoring.ts';
 
 const SMALL = { pools: 5, chats: 0, messages: 300 };
@@ -17,20 +19,31 @@ const running = new AsyncDisposableStack();
 
 export const heavyBench: Bench = {
   name: 'heavy',
-  summary: 'opens the page of a person with 50 pools and chats, beside one with five small pools',
+  summary:
+    'opens the page of a person with 50 pools and chats, beside a small one and an empty page',
   missingRequirement: missingBrowser,
   async contestants({ size, profiles } = { size: HEAVY_DEFAULTS }) {
     if (profiles !== undefined) await mkdir(profiles, { recursive: true });
-    const both = [person('ours', size, profiles), person('small', { ...size, ...SMALL }, profiles)];
-    // If one fails, the other must not start anything after cleanUp().
-    await Promise.allSettled(both);
-    return Promise.all(both);
+    const all = [
+      person('ours', size, profiles),
+      person('small', { ...size, ...SMALL }, profiles),
+      floor(running),
+    ];
+    // If one fails, the others must not start anything after cleanUp().
+    await Promise.allSettled(all);
+    return Promise.all(all);
   },
   cleanUp: () => running.disposeAsync(),
   defaultRounds: 3,
   // A rest includes one renewal of the mailbox's `wait`.
   defaultSeconds: 25,
   ratios: [
+    { key: 'readableToFloor', figure: 'readableCpuMs', peer: 'floor' },
+    { key: 'usableToFloor', figure: 'usableCpuMs', peer: 'floor' },
+    { key: 'notifiedReadableToFloor', figure: 'notifiedReadableCpuMs', peer: 'floor' },
+    { key: 'notifiedUsableToFloor', figure: 'notifiedUsableCpuMs', peer: 'floor' },
+    { key: 'keyToFloor', figure: 'keyCpuMs', peer: 'floor' },
+    { key: 'idleToFloor', figure: 'aloneIdleCpuPercent', peer: 'floor' },
     { key: 'open', figure: 'openMs', peer: 'small' },
     { key: 'idleCpu', figure: 'idleCpuPercent', peer: 'small' },
     { key: 'memory', figure: 'memoryMiB', peer: 'small' },
@@ -57,11 +70,17 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
   // Another browser opens the profile, so that the memory which the move took is not counted.
   const browser = running.adopt(await openMeasuredBrowser([], profile), (it) => it.close());
   tell('the page opens for the first time');
-  const { page } = await openTab(browser, `${origin}/#/pools/${lastPool}`);
+  const [lastHash, newest] = [`#/pools/${lastPool}`, { readable: NEWEST_TEXT }];
+  const { page } = await openTab(browser, `${origin}/${lastHash}`, newest);
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await page.close();
+  // Chromium keeps compiled code only after it has run a script more than once.
+  await (await openTab(browser, origin, newest)).page.close();
   if (profiles !== undefined)
-    await (await openTab(browser, origin, join(profiles, `${key}.cpuprofile`))).page.close();
+    await (
+      await openTab(browser, origin, newest, join(profiles, `${key}.cpuprofile`))
+    ).page.close();
+  let round = 0;
   let backedUp: Promise<void> | undefined;
   return {
     key,
@@ -73,7 +92,12 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
           .map((it) => it.join(' '))
           .join(', ')}`,
       );
-      return figures;
+      const news = `${LAST_TEXT} (${++round})`;
+      const address = `${origin}/${await leaveNews(second, lastPool, news)}`;
+      const place = { address, lastHash, readable: LAST_TEXT, news };
+      const notified = await measureNotified(browser, place, seconds);
+      second.start({ peers });
+      return { ...figures, ...notified };
     },
     async measureLast() {
       backedUp ??= backUpAll(second);

@@ -5,7 +5,12 @@ import { copyFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { createDeviceKeys, type Platform, type PoolView } from '@rockpool/client-core';
+import {
+  createDeviceKeys,
+  deliveryMark,
+  type Platform,
+  type PoolView,
+} from '@rockpool/client-core';
 import {
   FakeAuthenticator,
   recordIn,
@@ -163,14 +168,32 @@ export async function liveYear(
   for (const { poolId } of [...chats, ...groups]) {
     succeed(await first.rockpool.setMailbox(poolId, true));
     succeed(await first.rockpool.sendText(poolId, poolId === lastPool ? NEWEST_TEXT : LAST_TEXT));
+    // A pool would open at its first unread message instead.
+    first.rockpool.markShown(poolId, 'all');
   }
   await settle(own);
   await stop(own);
   return { origin: cluster.origin, first, second, lastPool, passkey };
 }
 
+/** Leaves a text in the box of another pool than `lastPool`, and stops this running device. Resolves to the text's address. */
+export async function leaveNews(device: Device, lastPool: string, text: string): Promise<string> {
+  const others = device.rockpool.view().pools.filter(({ id }) => id !== lastPool);
+  const pool = others.find(({ chat }) => chat === undefined) ?? others[0];
+  if (pool === undefined) throw new Error('a notification needs a second pool or a chat');
+  const { entryId } = succeed(await device.rockpool.sendText(pool.id, text));
+  await untilIn(device, pool.id, 'the text is in the mailbox', (it) =>
+    it.entries.some(
+      (entry) => entry.kind === 'text' && entry.id === entryId && deliveryMark(entry, it)?.isLeft,
+    ),
+  );
+  await device.stop();
+  return `#/pools/${pool.id}/messages/${entryId}`;
+}
+
 /** Fills the backup of each pool from this running device, and stops it. */
 export async function backUpAll(device: Device): Promise<void> {
+  await device.until('the mailbox is known', ({ me }) => me?.mailbox !== undefined);
   for (const { id } of device.rockpool.view().pools) {
     succeed(await device.rockpool.setBackup(id, true));
     // A row of the list would show the newest unread message instead.

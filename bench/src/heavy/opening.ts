@@ -1,11 +1,10 @@
 // Opens the page in a new tab, and watches it from outside the engine: the screen, the network and the browser's interfaces.
 import { writeFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { NEWEST_TEXT } from '../conversation/filled-browser.ts';
 import type { Sample } from '../harness/bench.ts';
 import { processAnonymousKib } from '../harness/process-memory.ts';
-import { cpuSpent } from '../transfer/cpu-by-process.ts';
 import type { MeasuredBrowser } from '../transfer/measured-browser.ts';
+import { idleCpuPercent, keyCpuMs, traceMarks } from './main-thread.ts';
 import { Traffic, untilQuiet } from './quiet.ts';
 
 /** Longer than the 10 seconds after which the engine writes a status. */
@@ -16,13 +15,31 @@ declare global {
   /** Set in the page. */
   var opening: {
     readonly counts: { storeReads: number; storeWrites: number; connectionsMade: number };
-    readonly shown: { readableMs?: number; openMs?: number; storeReadsToOpen?: number };
+    readonly shown: {
+      readableMs?: number;
+      openMs?: number;
+      newsMs?: number;
+      storeReadsToOpen?: number;
+    };
     readonly connected: Set<RTCPeerConnection>;
+    /** Resolves when all of `shown` is known. */
+    readonly ended: Promise<unknown>;
   };
 }
 
-/** Resolves once the store and the network are quiet. A CPU profile of that time goes to `profilePath`. */
-export async function openTab({ context }: MeasuredBrowser, address: string, profilePath?: string) {
+/** The newest message that the device has, and one that waits for it. */
+interface Texts {
+  readonly readable: string;
+  readonly news?: string;
+}
+
+/** Resolves once the store and the network are quiet. A CPU profile of the time until the page is usable goes to `profilePath`. */
+export async function openTab(
+  { context }: MeasuredBrowser,
+  address: string,
+  texts: Texts,
+  profilePath?: string,
+) {
   // A new tab has a new process, as an installed app has.
   const page = await context.newPage();
   const traffic = new Traffic();
@@ -33,25 +50,30 @@ export async function openTab({ context }: MeasuredBrowser, address: string, pro
       traffic.onReceived(new Uint8Array(Buffer.from(payload))),
     );
   });
-  await page.addInitScript(watchOpening, NEWEST_TEXT);
+  await page.addInitScript(watchOpening, texts);
   const devTools = await context.newCDPSession(page);
   if (profilePath !== undefined) {
     await devTools.send('Profiler.enable');
     await devTools.send('Profiler.start');
   }
+  const endTrace = await traceMarks(devTools);
   await page.goto(address, { timeout: SHOWN_MAX_MS });
-  await page.waitForFunction(() => opening.shown.openMs, null, {
-    polling: 500,
-    timeout: SHOWN_MAX_MS,
-  });
+  // Playwright's own waiting would load its scripts into the page.
+  await page.evaluate(
+    (ms) => Promise.race([opening.ended, new Promise((resolve) => setTimeout(resolve, ms))]),
+    SHOWN_MAX_MS,
+  );
+  const cpuMsTo = await endTrace();
+  if (profilePath !== undefined)
+    await writeFile(profilePath, JSON.stringify((await devTools.send('Profiler.stop')).profile));
   const counts = async () => ({
     ...(await page.evaluate(() => opening.counts)),
     ...traffic.activity,
   });
-  await untilQuiet(counts, QUIET_MS);
-  if (profilePath !== undefined)
-    await writeFile(profilePath, JSON.stringify((await devTools.send('Profiler.stop')).profile));
-  return { page, traffic, devTools };
+  const settle = () => untilQuiet(counts, QUIET_MS);
+  await settle();
+  const cpuMs = { readable: cpuMsTo('readableMs'), usable: cpuMsTo('openMs') };
+  return { page, traffic, devTools, settle, cpuMs, cpuMsTo };
 }
 
 export async function measureOpening(
@@ -59,38 +81,59 @@ export async function measureOpening(
   origin: string,
   idleSeconds: number,
 ) {
-  const before = await browser.cpu();
-  const { page, traffic, devTools } = await openTab(browser, origin);
+  const tab = await openTab(browser, origin, { readable: NEWEST_TEXT });
+  const { page, traffic, devTools, cpuMs } = tab;
   const requests = { ...traffic.requests };
   if (!['node.', 'mailbox.'].every((to) => Object.keys(requests).some((it) => it.startsWith(to))))
     throw new Error('the page has not asked both the node and the mailbox');
   const opened = {
+    ...{ readableCpuMs: cpuMs.readable, usableCpuMs: cpuMs.usable },
     ...(await page.evaluate(() => ({ ...opening.shown, ...opening.counts }))),
     openRequests: Object.values(requests).reduce((sum, count) => sum + count),
     signals: traffic.signals,
     rateRefusals: traffic.rateRefusals,
+    idleCpuPercent: await idleCpuPercent(browser, page, idleSeconds),
   };
-  const [quiet, quietMs] = [await browser.cpu(), performance.now()];
-  await sleep(1000 * idleSeconds);
-  const [rested, restedMs] = [await browser.cpu(), performance.now()];
   await devTools.send('HeapProfiler.collectGarbage');
   const pids = [...(await browser.cpu()).keys()];
   const figures: Sample = {
     ...opened,
-    openCpuSeconds: cpuSpent(before, quiet),
-    idleCpuPercent: (100_000 * cpuSpent(quiet, rested)) / (restedMs - quietMs),
     memoryMiB: pids.reduce((sum, pid) => sum + processAnonymousKib(pid), 0) / 1024,
     heapMiB: (await devTools.send('Runtime.getHeapUsage')).usedSize / 2 ** 20,
     connections: await page.evaluate(() => opening.connected.size),
+    keyCpuMs: await keyCpuMs(page, devTools),
   };
+  await tab.settle();
   await page.close();
   return { figures, requests };
 }
 
+/** Opens the address that a notification has. No other device is online. `lastHash` is the place that the tab shows at its end. */
+export async function measureNotified(
+  browser: MeasuredBrowser,
+  { address, lastHash, ...texts }: Required<Texts> & Record<'address' | 'lastHash', string>,
+  idleSeconds: number,
+): Promise<Sample> {
+  const { page, cpuMs, cpuMsTo, settle } = await openTab(browser, address, texts);
+  const figures = {
+    notifiedReadableCpuMs: cpuMs.readable,
+    notifiedUsableCpuMs: cpuMs.usable,
+    notifiedNewsCpuMs: cpuMsTo('newsMs'),
+    aloneIdleCpuPercent: await idleCpuPercent(browser, page, idleSeconds),
+  };
+  await page.evaluate((hash) => location.assign(hash), lastHash);
+  await settle();
+  await page.close();
+  return figures;
+}
+
 /** Runs in the page, before its scripts. */
-function watchOpening(newest: string): void {
+function watchOpening({ readable, news }: Texts): void {
+  if (location.protocol === 'about:') return;
+  performance.mark('start');
+  const end = Promise.withResolvers<void>();
   const counts = { storeReads: 0, storeWrites: 0, connectionsMade: 0 };
-  globalThis.opening = { counts, shown: {}, connected: new Set() };
+  globalThis.opening = { counts, shown: {}, connected: new Set(), ended: end.promise };
   const { shown, connected } = opening;
   const { transaction } = IDBDatabase.prototype;
   IDBDatabase.prototype.transaction = function (names, mode, options) {
@@ -110,17 +153,36 @@ function watchOpening(newest: string): void {
       super.close();
     }
   };
-  // The timer fires after that frame is drawn.
-  const note = (name: 'readableMs' | 'openMs') =>
-    requestAnimationFrame(() => setTimeout(() => (shown[name] ??= performance.now())));
+  const awaited = new Set(['readableMs', 'openMs', ...(news ? ['newsMs'] : [])]);
+  const note = (name: 'readableMs' | 'openMs' | 'newsMs') => {
+    if (!awaited.delete(name)) return;
+    if (name === 'openMs') shown.storeReadsToOpen = counts.storeReads;
+    const isLast = awaited.size === 0;
+    if (isLast) observer.disconnect();
+    // The message arrives once that frame is drawn, and before any timer that the page has set.
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => {
+      shown[name] = performance.mark(name).startTime;
+      if (isLast) end.resolve();
+    };
+    requestAnimationFrame(() => port2.postMessage(0));
+  };
+  const trees: ParentNode[] = [document];
+  const has = (tree: ParentNode, text: string) =>
+    tree.querySelector('.entry-list')?.textContent.includes(text);
   const observer = new MutationObserver(() => {
-    const lists = [...document.querySelectorAll('.entry-list')];
-    if (!lists.some(({ textContent }) => textContent.includes(newest))) return;
-    note('readableMs');
-    if (document.querySelector('textarea:enabled:not([inert] *)') === null) return;
-    note('openMs');
-    shown.storeReadsToOpen = counts.storeReads;
-    observer.disconnect();
+    if (trees.some((tree) => has(tree, readable))) note('readableMs');
+    // The field of the stored screen does not count, because it cannot send.
+    if (has(document, readable) && document.querySelector('textarea:enabled')) note('openMs');
+    if (news && has(document, news)) note('newsMs');
   });
-  observer.observe(document, { childList: true, subtree: true, attributes: true });
+  const changes = { childList: true, subtree: true, attributes: true };
+  observer.observe(document, changes);
+  const { attachShadow } = Element.prototype;
+  Element.prototype.attachShadow = function (options) {
+    const tree = attachShadow.call(this, options);
+    trees.push(tree);
+    if (awaited.size > 0) observer.observe(tree, changes);
+    return tree;
+  };
 }

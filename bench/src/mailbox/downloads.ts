@@ -24,7 +24,7 @@ export async function mailboxDownloads(seconds: number): Promise<Sample> {
   await owner.say('welcome');
   await reader.untilPool('the pool has come', ({ mailbox }) => mailbox?.isOn === true);
   succeed(await reader.rockpool.setFileSettings({ askAboveBytes: 1 }));
-  return await overBothLinks(setting, seconds, async (origin, path) => {
+  return await overSlowLink(setting, seconds, async (origin, path) => {
     await reader.stop();
     // Each link gets another content, because a device does not fetch what it has.
     const content = await readFile(path);
@@ -51,7 +51,7 @@ export async function mailboxDownloads(seconds: number): Promise<Sample> {
 export async function plainDownloads(seconds: number): Promise<Sample> {
   await using running = new AsyncDisposableStack();
   const setting = await startSetting(running);
-  return await overBothLinks(setting, seconds, async (origin) => {
+  return await overSlowLink(setting, seconds, async (origin) => {
     const startMs = performance.now();
     const [answer] = await once(get(`${origin}/plain`), 'response');
     await pipeline(answer, createWriteStream(join(setting.directory, 'copy'), { flush: true }));
@@ -60,7 +60,7 @@ export async function plainDownloads(seconds: number): Promise<Sample> {
 }
 
 /** `download` resolves to its milliseconds. */
-async function overBothLinks(
+async function overSlowLink(
   { directory, link }: Setting,
   seconds: number,
   download: (origin: string, path: string) => Promise<number>,
@@ -68,10 +68,6 @@ async function overBothLinks(
   const mib = MIB_PER_SECOND_OF_BENCH * seconds;
   const path = await writeRandomFile(directory, mib * 2 ** 20);
   setDefaultCACertificates([link.certificate]);
-  const rateOver = async (port: number) =>
-    (1000 * mib) / (await download(`https://localhost:${port}`, path));
-  return {
-    downloadMiBPerSecond: await rateOver(link.slowPort),
-    loopbackMiBPerSecond: await rateOver(link.fastPort),
-  };
+  const ms = await download(`https://localhost:${link.slowPort}`, path);
+  return { downloadMiBPerSecond: (1000 * mib) / ms };
 }

@@ -18,8 +18,7 @@ const SOCKS_ACCEPTED = [Buffer.of(5, 0), Buffer.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0)
 
 export interface Link {
   readonly certificate: string;
-  /** HTTPS, without and with the slow link. `/plain` is the file; all other paths are the cluster's. */
-  readonly fastPort: number;
+  /** HTTPS over the slow link. `/plain` is the file; all other paths are the cluster's. */
   readonly slowPort: number;
   /** A SOCKS5 proxy for browsers. It leads to the cluster over the slow link, whatever it is asked for. */
   readonly socksPort: number;
@@ -59,7 +58,7 @@ serveCalls({
       socket.on('error', () => socket.destroy());
       accept(SOCKS_ACCEPTED);
     });
-    const link: Link = { certificate: cert, fastPort, slowPort, socksPort: await listen(socks) };
+    const link: Link = { certificate: cert, slowPort, socksPort: await listen(socks) };
     return JSON.stringify(link);
   },
 });

@@ -44,7 +44,6 @@ export const mailboxBench: Bench = {
   defaultRounds: 1,
   ratios: [
     { key: 'download', figure: 'downloadMiBPerSecond', peer: 'https' },
-    { key: 'loopbackDownload', figure: 'loopbackMiBPerSecond', peer: 'https' },
     { key: 'replicatedLeave', figure: 'depositMs', of: 'threeMachines', peer: 'oneMachine' },
   ],
 };

@@ -73,9 +73,14 @@ async function measure(start: Start, mib: number): Promise<Sample> {
   const write = async () => {
     for (let sent = 0; sent < MESSAGES; sent++) await device.say(`message ${sent}`);
   };
-  return {
+  const light = Object.entries({
     ...(await needsOf(device, 'idleMinute', IDLE_MS / 60_000, () => delay(IDLE_MS))),
     ...(await needsOf(device, 'message', MESSAGES, write)),
+  });
+  // In a browser, most of this CPU time would go to the caret and to Playwright's scripts.
+  const isTrue = ([name]: [string, number]) => start === startAgent || !name.endsWith('cpuSeconds');
+  return {
+    ...Object.fromEntries(light.filter(isTrue)),
     ...(await transfer('send', device, other)),
     ...(await transfer('receive', other, device)),
   };
