@@ -13,7 +13,6 @@ import { logOf } from '../base/log.ts';
 import { type FirstPages, readEach } from '../identity/chains/fetch-links.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
-import type { MailboxService } from '../mailbox/service.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { EngineContext } from './context.ts';
@@ -55,18 +54,14 @@ export class ChainFollower {
 
   /**
    * Reads all chains after a socket was authenticated, because pushes may have been missed. Nodes report only the links that
-   * come after `watching`, so the chains are compared after it. Mail need not wait for that.
+   * come after `watching`, so the chains are compared after it.
    */
-  async readAll(watching?: Promise<void>, mailbox?: MailboxService): Promise<Tried> {
+  async readAll(watching?: Promise<void>): Promise<Tried> {
     const { session, chains, platform } = this.#engine;
     this.#memberPages = new Map();
     const [answer, members] = await Promise.all([
       session.request({ type: 'pools' }),
-      this.#membersOfSmallPools().then(async (users) => {
-        if (platform.poolsSleep && mailbox?.mayExist && (await this.#hasNoNews()))
-          mailbox.onPoolsRead();
-        return users;
-      }),
+      this.#membersOfSmallPools(),
       watching,
     ]);
     if (answer === 'offline' || !answer.ok) return answer;
@@ -91,17 +86,6 @@ export class ChainFollower {
       await this.#retries.run('restore', () => this.#restoreAll());
     await this.lost.check();
     return undefined;
-  }
-
-  /** Whether the nodes have exactly the stored chains of this account and its pools. */
-  async #hasNoNews(): Promise<boolean> {
-    const { chains, pools } = this.#engine;
-    const me = this.#engine.account()?.user;
-    const refs = [...pools.values()].flatMap((it) => (it.isMember && !it.isOwn ? [it.ref] : []));
-    if (me === undefined || refs.length === 0) return false;
-    const pages = await chains.firstPages([me], refs);
-    if (!(pages instanceof Map)) return false;
-    return [me, ...refs].every(([, id]) => pages.get(toHex(id))?.links.length === 0);
   }
 
   /** The restored servers do not know this device. Sends them all links, so that they can learn it again. */

@@ -508,7 +508,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
   async #catchUp(): Promise<Tried> {
-    const refused = await this.#follower.readAll(this.#watching, this.signedIn?.mailbox);
+    const refused = await this.#follower.readAll(this.#watching);
     if (this.#stopped) return undefined;
     if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
     if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();

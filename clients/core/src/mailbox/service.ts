@@ -181,7 +181,6 @@ export class MailboxService {
 
   /** Only now does this device know who was removed while it was away. */
   onPoolsRead(): void {
-    if (this.#hasReadPools) return;
     this.#hasReadPools = true;
     this.#tellChange();
   }

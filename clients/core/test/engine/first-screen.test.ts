@@ -90,7 +90,7 @@ t.test('a pool loses its screen with a time limit, and when it is left', async (
   await stopAll(me, friend);
 });
 
-t.test('tickets, watch and chains go out together, and mail waits for nothing else', async (t) => {
+t.test('tickets go out with watch, and the look at a box with chains', async (t) => {
   const { world, place, friendPlace, chat } = await twoPeople(true);
   const friend = await reopen(friendPlace);
   await friend.succeeds(friend.rockpool.sendText(chat, 'waiting'));
@@ -99,7 +99,7 @@ t.test('tickets, watch and chains go out together, and mail waits for nothing el
   const trips = countRoundTrips(asPage(place, chat));
   const client = await reopen(place);
   await client.until('the mail comes', () => textsOf(poolOf(client, chat)).includes('waiting'));
-  t.match(trips.first, { auth: 0, tickets: 1, watch: 1, chains: 1, '/mailbox/look': 2 });
+  t.match(trips.first, { auth: 0, tickets: 1, watch: 1, chains: 2, '/mailbox/look': 2 });
   t.equal(trips.now(), 5, 'the keys and then the records are read');
   await client.stop();
 });
