@@ -152,7 +152,7 @@ export function installFileStandIn(): void {
       blobWorker.onmessage({ data: answer(asked) }),
     terminate: () => {},
   };
-  window.Worker = new Proxy(Worker, {
+  globalThis.Worker = new Proxy(Worker, {
     construct: (Real, [url, options]) =>
       String(url).includes('blob-worker') ? blobWorker : new Real(url, options),
   });

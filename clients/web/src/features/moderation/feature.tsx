@@ -9,10 +9,14 @@ import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
 import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
-import { ReportsDialog } from './reports-dialog.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { UnconfirmedBar } from './unconfirmed-bar.tsx';
-import { UnconfirmedDialog } from './unconfirmed-dialog.tsx';
 import './reports-bar.css';
+
+const ReportsDialog = dialogOnUse(async () => (await import('./reports-dialog.tsx')).ReportsDialog);
+const UnconfirmedDialog = dialogOnUse(
+  async () => (await import('./unconfirmed-dialog.tsx')).UnconfirmedDialog,
+);
 
 const t = texts('reports', english);
 

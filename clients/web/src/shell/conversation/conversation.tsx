@@ -46,8 +46,7 @@ export function Conversation(props: {
   readonly onDetails: () => void;
 }) {
   const { pool, draft } = props;
-  const { me, ownPool, server } = useView();
-  const knowsPresence = server.status === 'online';
+  const { me, ownPool } = useView();
   const isOwn = pool.id === ownPool?.id;
   const ownDevices = isOwn ? me?.devices : undefined;
   const unfinished = useHeld(unfinishedAlbums);
@@ -57,15 +56,13 @@ export function Conversation(props: {
   );
   const announced = useSettled(facts.newestMark, facts.newestMark);
   const isNarrow = useMediaQuery(NARROW_PHONE);
-  const isShort = useMediaQuery(NARROW);
   const placeholder =
     isNarrow || pool.hasInventedName
       ? t('message')
       : t('messagePlaceholder', { pool: poolName(pool) });
-  const { pair, awaits, mayLackEarlier } = poolTraits(pool);
+  const { pair, mayLackEarlier } = poolTraits(pool);
   const mayInvite = pool.role === 'owner' && !isOwn && pair === undefined;
   const { poolButtons, poolBars } = useSlots();
-  const hasMailbox = usesMailbox(pool);
   const invite = () => openDialog('invite');
   const isEmpty = (pair || pool.members.length === 1) && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
@@ -73,19 +70,9 @@ export function Conversation(props: {
     lacksHistory(pool) ||
     (mayLackEarlier === true && lacksEarlier(pool, me)) ||
     me?.firstSync?.poolIds.includes(pool.id) === true;
-  const summary = ownDevices
-    ? devicesSummary(ownDevices, knowsPresence)
-    : (pair?.summary(pool) ?? onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox }));
-  const isUpdating = awaits === 'fetching' || (hasMailbox && server.status === 'connecting');
-  // Devices that are connected with each other go on without servers.
-  const isCutOff =
-    server.status === 'offline' &&
-    !pool.members.some(({ devices }) =>
-      devices.some((it) => !it.isThis && ['direct', 'relayed'].includes(it.path)),
-    );
   const detailsLabel = isOwn ? t('devicesAndFiles') : t('membersAndFiles');
   return (
-    <section className="conversation" aria-label={poolName(pool)}>
+    <section className="conversation" aria-label={poolName(pool)} data-pool={pool.id}>
       <header className="conversation-head">
         <span className="conversation-back">
           <IconButton label={t('allPools')} icon={<ArrowLeft />} onClick={props.onBack} />
@@ -94,10 +81,7 @@ export function Conversation(props: {
           <PoolAvatar pool={pool} isOwn={isOwn} />
           <div>
             <h1 dir="auto">{poolName(pool)}</h1>
-            <p className="soft small">
-              <span aria-live="polite">{isCutOff && t('noConnection')}</span>
-              {!isCutOff && (isUpdating ? t('updating') : summary)}
-            </p>
+            <Subtitle pool={pool} />
           </div>
           <button
             type="button"
@@ -150,6 +134,31 @@ export function Conversation(props: {
         onDrop={(dropped) => draft.to(draft.whisperTo).attach(dropped)}
       />
     </section>
+  );
+}
+
+function Subtitle({ pool }: { readonly pool: PoolView }) {
+  const { me, ownPool, server } = useView();
+  const knowsPresence = server.status === 'online';
+  const ownDevices = pool.id === ownPool?.id ? me?.devices : undefined;
+  const isShort = useMediaQuery(NARROW);
+  const { pair, awaits } = poolTraits(pool);
+  const hasMailbox = usesMailbox(pool);
+  const summary = ownDevices
+    ? devicesSummary(ownDevices, knowsPresence)
+    : (pair?.summary(pool) ?? onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox }));
+  const isUpdating = awaits === 'fetching' || (hasMailbox && server.status === 'connecting');
+  // Devices that are connected with each other go on without servers.
+  const isCutOff =
+    server.status === 'offline' &&
+    !pool.members.some(({ devices }) =>
+      devices.some((it) => !it.isThis && ['direct', 'relayed'].includes(it.path)),
+    );
+  return (
+    <p className="soft small">
+      <span aria-live="polite">{isCutOff && t('noConnection')}</span>
+      {!isCutOff && (isUpdating ? t('updating') : summary)}
+    </p>
   );
 }
 
