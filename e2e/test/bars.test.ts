@@ -90,6 +90,24 @@ t.test('a phone shows one explanation at a time, and a note moves no message', a
   t.same(await moved.evaluate((find) => find()), []);
 });
 
+t.test('a reader at the end stays there when one note replaces another', async (t) => {
+  const viewport = { ...PHONE, height: 500 };
+  const appearance = { name: 'phone', colorScheme: 'light', viewport, isTouch: true } as const;
+  const visit = await gallery.visit(browser, appearance);
+  t.teardown(() => visit.close());
+  const list = visit.page.locator('.entry-list');
+  await visit.show('note-filesMove');
+  await list.press('End');
+  await visit.settle();
+  for (const topic of ['namesake', 'filesMove']) {
+    await visit.changeTo(`note-${topic}`);
+    await visit.page.locator(`[data-note=${topic}]`).waitFor();
+    await visit.settle();
+    const restPx = await list.evaluate((it) => it.scrollHeight - it.clientHeight - it.scrollTop);
+    t.ok(restPx < 2, `${restPx} px from the end under ${topic}`);
+  }
+});
+
 /** Runs in the page. */
 function bringBar() {
   // Waiting for a device would also take the always-on switch out of the details.

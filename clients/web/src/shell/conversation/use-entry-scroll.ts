@@ -225,23 +225,27 @@ function useStayAtEnd(
 ) {
   const [atEnd, setAtEnd] = useState(true);
   // A ref, because state changes only with the next render: until then a reader who scrolls up would be pulled back to the end.
-  const latest = useRef({ atEnd: true, scrollTop: 0, clientWidth: 0 });
+  const latest = useRef({ atEnd: true, scrollTop: 0, clientWidth: 0, clientHeight: 0 });
 
   const updateAtEnd = useCallback(() => {
     if (scroller.current === null) return;
-    const { scrollTop, clientWidth } = scroller.current;
+    const { scrollTop, clientWidth, clientHeight } = scroller.current;
     // A row that grows moves the end away, but leaves scrollTop as it is. A reader who scrolls up lowers it, and so may
     // another width.
     const before = latest.current;
     const isResized = before.clientWidth !== 0 && clientWidth !== before.clientWidth;
-    const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized);
-    latest.current = { atEnd: stays || isAtEnd(scroller.current), scrollTop, clientWidth };
+    // Between two notes the list is taller for a moment, and the browser lowers scrollTop by the height of the first.
+    const isNudged =
+      clientHeight !== before.clientHeight && before.scrollTop - scrollTop < before.clientHeight;
+    const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized || isNudged);
+    const atEnd = stays || isAtEnd(scroller.current);
+    latest.current = { atEnd, scrollTop, clientWidth, clientHeight };
     setAtEnd(latest.current.atEnd);
   }, [scroller]);
 
   const stayAtEnd = useCallback(() => {
-    if (scroller.current === null || !latest.current.atEnd || isAtEnd(scroller.current)) return;
-    virtualizer.scrollToEnd();
+    if (scroller.current === null || !latest.current.atEnd) return;
+    if (!isAtEnd(scroller.current)) virtualizer.scrollToEnd();
     latest.current.scrollTop = scroller.current.scrollTop;
   }, [scroller, virtualizer]);
 
