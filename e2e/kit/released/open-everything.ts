@@ -7,6 +7,7 @@ import type { Browser, BrowserContext } from 'playwright-core';
 import type { PoolMembers } from '../../../clients/desktop/src/agent/pool-facts.ts';
 import { connect } from '../../../clients/desktop/src/connect.ts';
 import { openProfile } from '../browser/browser.ts';
+import { unfolded } from '../browser/unfolded.ts';
 import { choosePool, hasDraft } from '../browser/web-app.ts';
 import { BoardPage } from '../live/board-page.ts';
 import { message, messageSays } from '../messages/message-actions.ts';
@@ -136,7 +137,8 @@ export class Everything {
     await choosePool(ada, NOTICES);
     await inSettings(ada, async (dialog) => {
       for (const value of ['owners', 'sinceJoining', '30', '7']) {
-        await dialog.locator(`select:has(option:checked[value="${value}"])`).waitFor();
+        const field = dialog.locator(`select:has(option:checked[value="${value}"])`);
+        await (await unfolded(field)).waitFor();
       }
     });
     await choosePool(ada, HARBOUR);
@@ -202,7 +204,7 @@ export class Everything {
 
   async #importFrom(ada: Person, field: string, path: string): Promise<void> {
     // An import leaves out the pools that a new device has not learned of yet.
-    const pools = ada.page.locator('.pool-rail-item');
+    const pools = ada.page.locator('.pool-rail-item', { hasNotText: 'Updating…' });
     await pools.nth(this.#data.facts.hasMailbox ? 5 : 4).waitFor();
     await ada.openSetting('Account');
     await ada.press('Export or import everything');
