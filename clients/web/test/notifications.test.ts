@@ -6,6 +6,7 @@ import {
   unreadCount,
   withdrawnIds,
 } from '@rockpool/client-core/news';
+import { encodeRecordHeader, joinRecord } from '@rockpool/protocol';
 import t from 'tap';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
 import { takePushed } from '../src/features/notifications/pushed-records.ts';
@@ -19,6 +20,7 @@ import {
   withPush,
 } from '../src/platform/service-worker/notifications.ts';
 import { callNow, withPushedRing } from '../src/platform/service-worker/pushed-call.ts';
+import { hasRevision } from '../src/platform/service-worker/pushed-revisions.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
@@ -274,6 +276,19 @@ t.test('[PUSH-10] the worker keeps the newest pushes, and none while locked', as
   let state: State = { ...STATE, pushed: [] };
   for (let at = 0; at < 300; at++) state = withPush(state, 1, pushOf(`${at}`));
   t.same([state.unread, state.pushed?.length, state.pushed?.at(-1)?.id], [300, 256, '299']);
+});
+
+t.test('the worker finds the deletions and edits among pushed records', async (t) => {
+  const [id, incarnation] = [new Uint8Array(32), new Uint8Array(16)];
+  const fields = {
+    ...{ pool: id, device: id, incarnation, seq: 0, previous: id, ms: START_MS, counter: 0 },
+    ...{ poolSeq: 0, poolHead: id, content: id },
+  };
+  const wire = (header: Uint8Array) => ({ record: joinRecord(header, new Uint8Array(64)) });
+  const text = wire(encodeRecordHeader({ ...fields, kind: 'text' }));
+  const after = (kind: string) => [text, wire(encodeRecordHeader({ ...fields, kind, flags: 0 }))];
+  const pushes = [after('retract'), after('edit'), after('reaction'), pushOf('garbled').records];
+  t.same(pushes.map(hasRevision), [true, true, false, false]);
 });
 
 t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (t) => {

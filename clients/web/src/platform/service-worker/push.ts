@@ -14,6 +14,7 @@ import {
   withPush,
 } from './notifications.ts';
 import { callNow, withPushedRing } from './pushed-call.ts';
+import { hasRevision, removeSummary } from './pushed-revisions.ts';
 import { openPlace } from './windows.ts';
 
 /** A frozen page may keep the stored state locked for many minutes (WebKit bug 315804). */
@@ -57,6 +58,8 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await inTime(counted);
+  // This comes first, because the notification may be tapped at once. A locked browser keeps neither records nor screens.
+  if (state?.pushed && hasRevision(records)) await inTime(removeSummary(push.pool));
   const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
   if (subject?.is === 'test') {
