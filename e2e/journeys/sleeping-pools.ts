@@ -78,12 +78,22 @@ function countDrawings(): void {
   });
 }
 
+/** No engine starts here, so the screen stays stored. */
+async function leavesStoredScreen({ page }: Person, address: string): Promise<void> {
+  const held = await openHeld(page, address);
+  await becomes(async () => (await held.text()).includes('a bucket'), true);
+  await page.goto(new URL('#/pools', address).href);
+  await becomes(held.isShown, false);
+  await page.goto(new URL('/icon.svg', address).href);
+}
+
 async function opensFromStoredScreen(ada: Person): Promise<void> {
   const { page } = ada;
   const address = page.url();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await ada.say('Bring **boots**, @Ben, and see https://example.org/tides\n- a bucket\n- a net');
   await stopWithScreen(page, 'a bucket');
+  await leavesStoredScreen(ada, address);
   const held = await openHeld(page, address);
   await becomes(async () => /under the mat.*a bucket/s.test(await held.text()), true);
   const places = await held.places();

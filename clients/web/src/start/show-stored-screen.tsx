@@ -52,6 +52,10 @@ async function paint(): Promise<void> {
     places.replace({ pane: 'pools' });
     host.remove();
   };
+  // The browser's Back, or a notification of another pool.
+  addEventListener('popstate', () => {
+    if (places.current().pane || firstPoolId() !== poolId) host.remove();
+  });
   flushSync(() => createRoot(cover).render(<StoredScreen {...{ screen, onBack }} />));
   showEnd(cover);
   const field = cover.querySelector('textarea');
