@@ -12,6 +12,8 @@ const POOLS_DONE_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
+/** In `done`, where released versions ignore it: the backup has opened. Only the run that opened it is told so. */
+const RESTORED = 'restored';
 
 type Host = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
 
@@ -113,7 +115,8 @@ export class FirstSyncState {
       if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
       if (isLocked && wasGivenKeys(room)) this.#done.add(id);
     }
-    for (const pool of isRestored ? this.#host.pools.values() : []) {
+    if (isRestored) this.#done.add(RESTORED);
+    for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#host.pools.values() : []) {
       // What its mailbox lacks comes there with the next member, and the conversation says so.
       if (pool.isOwn || pool.view().mailbox?.isOn) this.#done.add(pool.id);
     }

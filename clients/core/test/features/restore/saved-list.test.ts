@@ -109,3 +109,15 @@ t.test('a phone that is locked meanwhile starts with its list, and goes on', asy
   await client.until('all are filled', () => isDone(client), 20 * ASLEEP_MS);
   await client.stop();
 });
+
+t.test('a phone that starts again before its last pools waits for no device', async (t) => {
+  const { place, phone } = await newPhone();
+  await phone.until('its list is saved', () => phone.view.me?.restore?.state === 'saved');
+  t.ok(phone.view.me?.firstSync?.poolIds.length, 'pools are left');
+  await phone.stop();
+  const { client } = await openCounted(place);
+  await client.until('all are filled', () => isDone(client), 20 * ASLEEP_MS);
+  await world.time.pass(ASLEEP_MS);
+  t.equal(client.view.me?.firstSync, undefined);
+  await client.stop();
+});
