@@ -138,7 +138,7 @@ journey(
       await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       // The details are the last part of the page to ask the engine for something.
-      await ada.page.locator('.storage-pool-limit').waitFor();
+      await ada.page.getByRole('complementary').getByRole('heading').first().waitFor();
       assert.equal(await row(ada, 'Harbour').getAttribute('data-asleep'), 'true');
       await keepShot(ada, 'sleeping-pools-list');
     });
