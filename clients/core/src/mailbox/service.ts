@@ -422,6 +422,8 @@ export class MailboxService {
       });
       for (const [at, pool] of due.entries()) {
         const bytes = answered.then((all) => all[at] ?? new Uint8Array(0));
+        // The caller gets the failure. Nobody waits for the ticket of an unopened pool yet.
+        bytes.catch(() => {});
         tickets.set(toHex(pool[1]), { sinceMs: nowMs, bytes });
       }
     }
