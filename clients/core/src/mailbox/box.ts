@@ -210,7 +210,7 @@ export class Box {
 
   /**
    * Asks together for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
-   * of the grants and statuses, including those that were stored.
+   * of the grants and statuses, including those that were stored. `read` has the stored ones at once.
    */
   async readAhead(stored: {
     has(stream: Stream): boolean;
@@ -229,11 +229,13 @@ export class Box {
       return items ? [{ part, items, isComplete: true }] : [];
     });
     const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends];
-    for (const answer of [...known, ...(await this.#firstAnswersTo(parts))]) {
+    const keep = (answer: PartAnswer<Part>) => {
       const { part, items, isComplete } = answer;
-      if (isComplete) this.#ahead.set(part.stream, answer);
+      if (isComplete) this.#ahead?.set(part.stream, answer);
       if (isComplete && part.stream.kind !== 'records') whole.set(part.stream, items);
-    }
+    };
+    for (const answer of known) keep(answer);
+    for (const answer of await this.#firstAnswersTo(parts)) keep(answer);
     return whole;
   }
 

@@ -50,12 +50,16 @@ export class RecordFetcher {
 
   /**
    * [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. The first
-   * request of `fetch` is sent meanwhile, which spares a round trip.
+   * request of `fetch` is sent meanwhile, which spares a round trip. `readingEnds`: the box is reading the ends ahead.
    */
-  async compareOwnLogs(wasCompared = (_: Stream) => false): Promise<void> {
+  async compareOwnLogs(
+    wasCompared = (_: Stream) => false,
+    readingEnds?: Promise<unknown>,
+  ): Promise<void> {
     this.#ahead = this.#readNext();
     // `fetch` gets the failure.
     this.#ahead?.catch(() => {});
+    await readingEnds;
     const ownIds = this.#room.logs.idsOf(this.#room.deviceId);
     let parts = this.#index
       .logKeys()

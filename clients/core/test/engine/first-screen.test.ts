@@ -2,12 +2,14 @@
 
 import { decodeClientFrame } from '@rockpool/protocol';
 import t from 'tap';
+import { WOKEN_LATELY_MAX } from '../../src/engine/limits.ts';
 import { type Id, type PoolView, SUMMARY_ROWS, screenInSummary } from '../../src/index.ts';
 import { ASLEEP_MS, awakeIds, busyPerson, openCounted, poolOf } from '../../testing/busy-person.ts';
 import { reopen, stopAll, type TestDevice, textsOf } from '../../testing/index.ts';
 
 const ROUND_TRIP_MS = 200;
-const YEAR_MS = 365 * 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
+const YEAR_MS = 365 * DAY_MS;
 
 function asPage(place: TestDevice, poolId: Id | undefined): TestDevice {
   const screenOf = (pool: PoolView) =>
@@ -100,7 +102,30 @@ t.test('tickets go out with watch, and the look at a box with chains', async (t)
   const client = await reopen(place);
   await client.until('the mail comes', () => textsOf(poolOf(client, chat)).includes('waiting'));
   t.match(trips.first, { auth: 0, tickets: 1, watch: 1, chains: 2, '/mailbox/look': 2 });
-  t.equal(trips.now(), 5, 'the keys and then the records are read');
+  t.equal(trips.now(), 4, 'with a stored key, the statuses and the records are read together');
+  await client.stop();
+});
+
+t.test('after 15 days all pools wake, a few at a time, and fall asleep again', async (t) => {
+  const { world, place, groupIds } = await busyPerson({
+    groups: WOKEN_LATELY_MAX + 8,
+    chats: 0,
+    hasMailbox: true,
+  });
+  const [first] = groupIds;
+  await world.time.pass(15 * DAY_MS);
+  const { client } = await openCounted(asPage(place, first));
+  client.rockpool.setActivePool(first);
+  const woken = new Set<Id>();
+  let most = 0;
+  client.rockpool.subscribe(() => {
+    for (const id of awakeIds(client)) woken.add(id);
+    most = Math.max(most, awakeIds(client).length);
+  });
+  await world.time.pass(2 * ASLEEP_MS);
+  t.equal(woken.size, groupIds.length);
+  t.ok(most <= WOKEN_LATELY_MAX, `${most} were open at once`);
+  t.same(awakeIds(client), [first]);
   await client.stop();
 });
 

@@ -55,12 +55,17 @@ export class Reader {
     const isSwitchRead = await this.#parts.switch.read();
     for (const user of this.#parts.users) await user.fetch();
     const store = this.#stored.noteListing();
-    const ahead = await box.readAhead(this.#stored);
+    const reading = box.readAhead(this.#stored);
+    // Its failure is thrown below.
+    reading.catch(() => {});
+    // With the stored grants, the request for the records need not wait for the statuses.
+    if (!box.ofKind('key').every(this.#stored.itemsOf)) await reading;
     await keys.read();
     await index.update();
-    const [hasStatuses] = await Promise.all([
-      this.#readStatuses(),
-      recordFetcher.compareOwnLogs(this.#stored.has),
+    const [ahead, hasStatuses] = await Promise.all([
+      reading,
+      reading.then(() => this.#readStatuses()),
+      recordFetcher.compareOwnLogs(this.#stored.has, reading),
     ]);
     if (
       ahead.size > 0 &&
