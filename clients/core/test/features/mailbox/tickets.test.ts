@@ -21,7 +21,7 @@ t.test('a lost connection leaves no unhandled failure for a pool that waits', as
   const service = new MailboxService(host as unknown as MailboxService['engine'], scope);
   const unopened = { isMember: true, isUnopened: true, needsLook: false, cursor: undefined };
   service.add({ ...unopened, ref: refOf(2), look: async () => {} });
-  await t.rejects(service.ask(refOf(1), 'look', { v: 1 }), { reason: 'later' });
+  await t.rejects(service.ask(refOf(1), 'look', { v: 1 }), { message: /later/ });
   t.same(asked, [{ type: 'tickets', pools: [refOf(1), refOf(2)] }]);
   // An unhandled rejection would fail this test meanwhile.
   await world.time.pass(1_000);
