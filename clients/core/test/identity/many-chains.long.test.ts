@@ -41,7 +41,7 @@ t.test(
     const first = await visit();
     t.equal(first.chains.poolRefs().length, 40);
     t.notOk(first.requests.includes('fetch'), 'a new device fetches no chain by itself');
-    const opening = ['auth', 'relays', 'pools', 'watch', 'chains'];
+    const opening = ['auth', 'relays', 'pools', 'tickets', 'watch', 'chains'];
     t.same((await visit()).requests, opening);
 
     const friend = friends[30]!;

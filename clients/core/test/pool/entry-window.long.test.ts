@@ -99,7 +99,9 @@ t.test('devices that serve and receive a long history keep only the window', asy
     const newcomer = to.open(invites[1]);
     await newcomer.succeeds(newcomer.rockpool.createAccount());
     await world.time.pass(10_000);
-    t.equal(newcomer.pool.unread, count, 'all are counted');
+    const { logs, values } = newcomer.room;
+    const read = [...logs.logs()].reduce((sum, { key }) => sum + values.readLength(key), 0);
+    t.same([read, newcomer.pool.unread], [count, 0], 'all have come, and are read as history');
     t.ok(newcomer.pool.entries.length === SHOWN && newcomer.pool.hasOlder);
     // Each row of a store is an array and its buffer.
     const rows = from.store.rows.size + to.store.rows.size;
