@@ -13,8 +13,9 @@ function member(userId: string, name: string, more: Partial<MemberView> = {}): M
 }
 const me = member('me', 'Mia', { isMe: true });
 const owner = member('owner', 'Zoë Lee', { role: 'owner' });
-const ann = member('ann', 'Ann');
-const members = [me, owner, ann, member('ann2', 'ann'), member('lee', 'Ann Lee')];
+const ann = member('ann', 'Ann', { distinctName: 'Ann ANN' });
+const namesake = member('ann2', 'ann', { distinctName: 'ann ANN2' });
+const members = [me, owner, ann, namesake, member('lee', 'Ann Lee')];
 
 function message(author: MemberView, more: object = {}): Message {
   return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as unknown as Message;
