@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
+import { hasSecondCopy } from '../src/features/shared-folders/folder-facts.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { Tree } from '../src/features/shared-folders/tree.ts';
 import { holds, pair } from './kit/folder-pair.ts';
@@ -103,4 +104,23 @@ t.test('rules work as editors save them, or pause the folder', async (t) => {
   await holds(b, { other: '' });
   await until('a rule brings litter in', () => !!b.folder.parts.ledger.index.target('desktop.ini'));
   t.equal(b.folder.parts.ledger.index.target('.DS_Store'), undefined);
+});
+
+t.test("Word's temporary files stay where they are, also those that were shared", async (t) => {
+  const { network, a, b } = await pair(t, { plan: 'first' });
+  // So did 0.4.0, to which these are ordinary files.
+  for (const it of [a, b]) it.folder.parts.tree.ignoresLitter = false;
+  a.write('~WRL0001.tmp', 'shared');
+  const before = { plan: 'first', '~WRL0001.tmp': 'shared' };
+  await holds(b, before);
+  await a.start();
+  network.connect(a, b);
+  a.write('~WRD0002.TMP', 'private');
+  b.write('~WRL0003.tmp', 'by b');
+  a.write('notes.tmp', 'notes');
+  const { index } = a.folder.parts.ledger;
+  await until('a rests', () => a.state === 'upToDate' && !!index.target('~WRL0003.tmp'));
+  await holds(b, { ...before, '~WRL0003.tmp': 'by b', 'notes.tmp': 'notes' });
+  t.strictSame(a.tree(), { ...before, '~WRD0002.TMP': 'private', 'notes.tmp': 'notes' });
+  await until('a is a second copy', () => hasSecondCopy(b.folders, b.folder));
 });

@@ -2,7 +2,7 @@
 
 /** What macOS, Windows, Linux desktops and office programs leave in directories for their own use. */
 const LITTER =
-  /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|\.~lock\.[^/]*#)(?:\/|$)/i;
+  /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|~[^/]*\.tmp|\.~lock\.[^/]*#)(?:\/|$)/i;
 /** The settings, old versions, unfinished files and placeholders of Dropbox, Syncthing, Nextcloud, Google Drive and iCloud. */
 const OF_SYNC_TOOLS =
   /(?:^|\/)(?:\.dropbox(?:\.attr|\.cache)?|\.stfolder(?:\.removed-[^/]*)?|\.stignore|\.stversions|[.~]syncthing[.~][^/]*\.tmp|\.sync_[0-9a-f]+\.db(?:-shm|-wal)?|\.(?:next|own)cloudsync\.log|\.tmp\.drive(?:down|up)load|\.[^/]+\.icloud)(?:\/|$)/;
