@@ -132,5 +132,10 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
     folder: { path: join(dir, 'moved') },
   });
   t.match(await ofB.folders.paths('Papers', 'large'), [{ kind: 'folder' }, { isHere: false }]);
+  t.equal(await b.end('SIGTERM'), 0);
+  await until('a is alone', async () => (await ofA.folders.list())[0]?.state === 'alone');
+  writeFileSync(join(here, 'note'), 'the last save');
+  const staying = a.event('warning', ({ message }) => /Papers .* runs again/.test(`${message}`));
   t.equal(await a.end('SIGTERM'), 0);
+  t.ok(await staying, 'the agent says what stays behind');
 });

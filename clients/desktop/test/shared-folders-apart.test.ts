@@ -162,20 +162,31 @@ t.test('two computers that agree are not up to date while a parcel is missing', 
   t.strictSame([b.tree(), c.tree()], [{ news: 'news' }, { news: 'news' }]);
 });
 
-t.test('a computer that confirms by mail counts as a second copy', async (t) => {
+t.test('changes are a trouble only while neither mailbox nor computer has them', async (t) => {
   const { pool, a, b } = await met(t, { one: '1' });
+  const troublesAfterDays = async () => {
+    await pool.only();
+    pool.world.time.jump(4 * 86_400_000);
+    await pool.only(a);
+    await pool.until('a rests', () => a.state === 'alone');
+    return troublesOf(a.folders).map(({ kind }) => kind);
+  };
+  pool.mailbox.state = 'down';
   a.write('two', '2');
+  await pool.until(
+    'it is read',
+    () => a.folder.parts.ledger.counts.files === 2 && !a.folder.isBusy,
+  );
+  t.strictSame(await troublesAfterDays(), ['noSecondCopy']);
+  pool.mailbox.state = 'up';
   await a.leavesChanges();
-  await pool.only();
-  pool.world.time.jump(4 * 86_400_000);
-  await pool.only(a);
-  await pool.pass(3_000);
-  t.match(troublesOf(a.folders), [{ kind: 'noSecondCopy' }]);
+  t.strictSame(await troublesAfterDays(), []);
   await pool.only(b);
   await b.holds({ one: '1', two: '2' });
   await pool.pass(5_000);
   await pool.only(a);
-  await pool.until('the trouble ends', () => troublesOf(a.folders).length === 0);
+  await pool.until('the mailbox is empty', () => pool.fileBytes === 0);
+  t.strictSame(await troublesAfterDays(), []);
 });
 
 t.test('[FOLD-17] an always-on device keeps a folder only while a writer allows it', async (t) => {

@@ -1,6 +1,7 @@
 // What a device knows of the others, and what it does when they are away, behind or gone.
 import { randomBytes } from 'node:crypto';
 import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import type { ProgramTopic } from '@rockpool/client-core';
 import { readFolderFrame } from '@rockpool/protocol/live';
 import { until } from '@rockpool/system/testing';
@@ -33,10 +34,12 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
     t.ok(isCopied(a));
     await hinder(b, true);
     a.write('new', '12345');
-    await until('a knows', () => othersOf(a)[0]?.lacks?.files === 1 && a.state === 'waiting');
-    t.match(othersOf(a), [
-      { name: 'device 2', isConnected: true, lacks: { bytes: 5 }, inStepMs: Number },
-    ]);
+    // A paused device cannot tell what it lacks, and nobody guesses it.
+    const lacks = name === 'a pause' ? undefined : { files: 1, bytes: 5 };
+    const isTold = () =>
+      a.folder.parts.ledger.held('new') && isDeepStrictEqual(othersOf(a)[0]?.lacks, lacks);
+    await until('a knows', () => isTold() === true && a.state === 'waiting');
+    t.match(othersOf(a), [{ name: 'device 2', isConnected: true, inStepMs: Number }]);
     t.notOk(isCopied(a));
     const waiting = waitForSecondCopy(taskOf(a)).then(() => b.tree());
     await hinder(b, false);
@@ -120,7 +123,7 @@ t.test('[FOLD-13] a lost file is lacked once, and only while the folder has it',
   t.equal(othersOf(a)[0]?.lacks?.files, 2);
 });
 
-t.test('a device that is away lacks what has come since, also after a restart', async (t) => {
+t.test('the report of a device that is away holds until a file changes here', async (t) => {
   const { network, a, b } = await pair(t, { stays: '' });
   network.cut(a, b);
   await until('a rests', () => a.state === 'alone');
@@ -129,7 +132,11 @@ t.test('a device that is away lacks what has come since, also after a restart', 
   t.match(othersOf(a), [{ isConnected: false, lacks: { files: 0 }, inStepMs: Number }]);
   t.notOk(isCopied(a), 'nobody knows whether it still has its disk');
   a.write('new', '123');
-  await until('it counts', () => othersOf(a)[0]?.lacks?.bytes === 3);
+  await until('a has read it', () => a.folder.parts.ledger.held('new') !== undefined);
+  t.strictSame(
+    othersOf(a).map(({ lacks }) => lacks),
+    [undefined],
+  );
   b.isRemoved = true;
   t.strictSame(othersOf(a), []);
 });

@@ -7,7 +7,7 @@ import { Log } from '@rockpool/client-core';
 import { twoInAPool } from '@rockpool/client-core/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
-import type { FolderState } from '../src/features/shared-folders/folder-rows.ts';
+import type { OverallFolderState } from '../src/features/shared-folders/folder-rows.ts';
 import { drawIcon } from '../src/features/tray/draw-icon.ts';
 import { IconProcess } from '../src/features/tray/icon-process.ts';
 import { menuOf } from '../src/features/tray/menu.ts';
@@ -125,7 +125,8 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
 });
 
 t.test('the most urgent state of any folder is shown, each by its own icon', async (t) => {
-  const folders = (...states: FolderState[]) => states.map((state) => ({ id: state, state }));
+  const folders = (...states: OverallFolderState[]) =>
+    states.map((state) => ({ id: state, state }));
   const conflict = { id: 'upToDate', name: '', kind: 'conflicts', count: 1 } as const;
   const all = [
     syncOf([], [], true),
@@ -137,6 +138,8 @@ t.test('the most urgent state of any folder is shown, each by its own icon', asy
   ].map((it) => it?.state);
   t.strictSame(all, [undefined, 'upToDate', 'waiting', 'syncing', 'paused', 'needsYou']);
   t.equal(new Set(all.map((sync) => drawIcon({ ...LOOK, sync }).toString('hex'))).size, all.length);
+  for (const state of ['sending', 'unsent', 'notBackedUp'] as const)
+    t.equal(syncOf(folders('upToDate', state), [], false)?.state, state);
   t.strictSame(syncOf(folders('working', 'upToDate'), [conflict], false), {
     id: 'upToDate',
     state: 'needsYou',

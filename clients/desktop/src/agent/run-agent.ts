@@ -97,6 +97,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
       checkWarnings = warn;
       releaseMemorySoon();
       await showNews(rockpool, { sinceMs, services: features.services, warn }, options);
+      for (const it of await features.beforeStop(rockpool)) screen.warning?.(it);
     } finally {
       checkWarnings = undefined;
       await control.close();

@@ -57,6 +57,8 @@ export interface Service {
   onWarnings?(warnings: readonly PoolWarning[]): void;
   /** What it keeps in the data directory beside the store and the engine's files. That counts for the disk limit. */
   diskBytes?(): number;
+  /** Called when the agent is asked to stop, while all still runs. It may take a few seconds, and resolves to what is left undone. */
+  beforeStop?(rockpool: Rockpool): Promise<readonly PoolWarning[]>;
   stop?(): unknown;
 }
 
@@ -187,6 +189,14 @@ export class RunningFeatures {
 
   warnings(view: ClientView): readonly PoolWarning[] {
     return [...poolAlarms(view), ...this.services.flatMap((it) => it.warnings?.(view) ?? [])];
+  }
+
+  async beforeStop(rockpool: Rockpool): Promise<readonly PoolWarning[]> {
+    const log = new Log(this.#host.platform.log, 'agent');
+    const finishing = this.services.map((it) =>
+      it.beforeStop?.(rockpool).catch((cause) => log.error('A service did not finish.', cause)),
+    );
+    return (await Promise.all(finishing)).flatMap((it) => it ?? []);
   }
 
   /**

@@ -3,6 +3,7 @@ import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
+import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
 import { FolderRecords } from './folder-records.ts';
@@ -19,6 +20,16 @@ export interface FolderMail {
   fileBytesMax(): number | undefined;
   /** Whether a member has a device that cannot keep a directory. */
   hasGuests(): boolean;
+  mailbox(): MailboxFacts;
+}
+
+interface MailboxFacts extends Pick<PoolMailbox, 'files'> {
+  /** It may have parcels of which this device does not know yet. */
+  readonly isUnread: boolean;
+  /** Why it takes no parcel now. */
+  readonly obstacle: 'unreachable' | 'noRoom' | undefined;
+  /** Its limit for a file, also while it has no room. Undefined until it has answered. */
+  readonly limitBytes: number | undefined;
 }
 
 export interface PlatformWithFolders extends Platform {
@@ -37,6 +48,19 @@ export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
   return { pool: (room) => (topics?.['folders'] ? forAgent(engine, room) : new Guest(room)) };
 }
 
+function mailboxFacts(engine: FeatureContext, room: Room): MailboxFacts {
+  const offer = engine.view().me?.mailbox;
+  const { files = {}, isFetching, trouble } = room.view().mailbox ?? {};
+  const isReached = room.host.session.online && trouble !== 'down' && !offer?.isDown;
+  const isFull = (offer?.usedPercent ?? 0) >= MAILBOX_USED_PERCENT_MAX;
+  return {
+    files,
+    isUnread: isReached && isFetching === true,
+    obstacle: isReached ? (isFull ? 'noRoom' : undefined) : 'unreachable',
+    limitBytes: offer?.fileBytesMax || undefined,
+  };
+}
+
 function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedFolders> {
   const platform: PlatformWithFolders = engine.platform;
   const changing = new Soon(room.scope, GATHER_MS, () => onChanged?.());
@@ -51,7 +75,8 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
     [...room.members.all().values()].some(({ devices }) =>
       [...devices.values()].some(({ kind }) => kind === 'browser' || kind === 'phone'),
     );
-  const mail = { pool: room.id, records, parcels, fileBytesMax, hasGuests };
+  const mailbox = () => mailboxFacts(engine, room);
+  const mail = { pool: room.id, records, parcels, fileBytesMax, hasGuests, mailbox };
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {

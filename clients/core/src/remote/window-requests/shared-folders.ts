@@ -28,6 +28,14 @@ export interface FolderSummary {
   readonly name: string;
   readonly poolId: string;
   readonly state: FolderState;
+  /** What is shown. The first three stand for a folder that rests with `unsent` changes. */
+  readonly overall: 'sending' | 'unsent' | 'notBackedUp' | FolderState;
+  readonly unsent?: {
+    readonly changes: number;
+    /** Omitted while they are being sent. */
+    readonly reason?: 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
+    readonly isForBackup?: true;
+  };
   /** The people whose devices have the folder and are online, apart from this device. */
   readonly people: readonly string[];
   /** Omitted if all members may write. A former member has an empty name. */
@@ -187,6 +195,8 @@ export interface FolderRequests extends ListRequests {
     readonly digest: string;
     readonly folders: readonly FolderSummary[];
   };
+  /** The folders with changes that would stay behind if the agent stopped now. With `waits`, it first sends for a few seconds. */
+  unsentFolders(input: { readonly waits: boolean }): readonly FolderSummary[];
   folderDetails(input: Of): FolderDetails;
   /** Where a folder of this name would lie, and how many files are there. With `hasMore`, counting has stopped early. */
   folderPlace(input: FolderPlace & { readonly name: string }): {

@@ -60,18 +60,8 @@ export class DeviceRecords {
     }
   }
 
-  /**
-   * Estimates what the device lacks now, by adding the files that have arrived here since the record was made. A file that it
-   * lacked then and that has changed again counts twice.
-   */
-  lackedNow({ files, bytes, generation }: DeviceRecord): Lacked {
-    const lacked = { files, bytes };
-    if (generation === this.#ledger.generation.number) return lacked;
-    for (const { kind, size, since = 0 } of this.#ledger.allHeld().values()) {
-      if (kind === 'folder' || since <= generation) continue;
-      lacked.files++;
-      lacked.bytes += size;
-    }
-    return lacked;
+  /** What the device has reported, unless files have changed here since. They may have come from that very device. */
+  stillLacked(record: DeviceRecord): Lacked | undefined {
+    return this.#ledger.generation.isAt(record.generation) ? record : undefined;
   }
 }

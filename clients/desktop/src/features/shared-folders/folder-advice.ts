@@ -1,6 +1,7 @@
 // The sentences about a shared folder that both the agent's warnings and `rockpool folders` use.
 
-import type { FolderState } from './folder-rows.ts';
+import { countInWords } from '@rockpool/client-core';
+import type { FolderState, UnsentChanges } from './folder-rows.ts';
 
 const command = (words: string) => `\`rockpool folders ${words}\``;
 
@@ -41,6 +42,27 @@ const REASONS: Readonly<Record<string, string>> = {
 
 export function reasonInWords(reason: string): string {
   return REASONS[reason] ?? reason;
+}
+
+/** Why changes stay, and what helps. */
+export function obstacleInWords({ reason, isForBackup }: UnsentChanges): string {
+  const place = isForBackup ? 'backup' : 'mailbox';
+  if (reason === 'noRoom')
+    return `The ${place} is full. Whoever runs the servers can give it more room.`;
+  if (reason === 'unreachable') return `The ${place} cannot be reached.`;
+  if (reason === 'tooLarge')
+    return `A file is too large for the ${place}, and goes only to a computer that is on.`;
+  return 'Another computer with the folder must be on.';
+}
+
+export function unsentInWords(unsent: UnsentChanges): string {
+  const { changes, reason, isForBackup } = unsent;
+  if (reason === undefined) {
+    const count = countInWords(changes, 'change', 'changes');
+    return `${isForBackup ? 'Backing up' : 'Sending'} ${count}.`;
+  }
+  const count = countInWords(changes, 'change is', 'changes are');
+  return `${count} not ${isForBackup ? 'backed up' : 'sent'}. ${obstacleInWords(unsent)}`;
 }
 
 export const NEEDS_WRITER =

@@ -6,12 +6,32 @@ import { isSameContent } from '@rockpool/client-core/folders';
 import { toHex } from '@rockpool/protocol';
 import type { Folder } from './folder.ts';
 import { isConflictCopy } from './folder-index/conflict-names.ts';
-import type { FolderCounts, FolderDevice, FolderRow, FolderState } from './folder-rows.ts';
+import type {
+  FolderCounts,
+  FolderDevice,
+  FolderRow,
+  FolderState,
+  SharedFolder,
+} from './folder-rows.ts';
 import { isOnDemand } from './folder-settings.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
+import { unsentOf } from './unsent.ts';
 
 /** How long the status offers to undo losses sent before a pause. Any later, that would undo too much other work. */
 const TOLD_SHOWN_MS = 3_600_000;
+
+export const STOPPED: readonly FolderState[] = [
+  'missing',
+  'emptied',
+  'setBack',
+  'paused',
+  'noPool',
+  'failed',
+];
+const AT_REST: readonly FolderState[] = ['upToDate', 'waiting', 'alone'];
+
+export type Standing = Required<Pick<SharedFolder, 'state' | 'overall'>> &
+  Pick<SharedFolder, 'unsent'>;
 
 export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
   return ownPool?.id === id ? ownPool : pools.find((pool) => pool.id === id);
@@ -37,7 +57,7 @@ export function joinedRow(view: ClientView, folders: SharedFolders, folder: Fold
   const devices = folders.offered().find(({ id }) => id === settings.id)?.devices ?? [];
   return {
     ...offeredRow(view, { ...settings, devices }),
-    state: stateOf(folders, folder),
+    ...standingOf(folders, folder),
     path: settings.root,
     isReadOnly: !parts.mayWrite(),
     isOnDemand: isOnDemand(settings),
@@ -51,6 +71,16 @@ export function joinedRow(view: ClientView, folders: SharedFolders, folder: Fold
   };
 }
 
+/** The one state that window, tray and commands show. `state` leaves out what has not left this device, as programs expect of it. */
+export function standingOf(folders: SharedFolders, folder: Folder): Standing {
+  const state = stateOf(folders, folder);
+  const [unsent] = STOPPED.includes(state) ? [] : unsentOf(folders, folder);
+  if (unsent === undefined) return { state, overall: state };
+  if (!AT_REST.includes(state)) return { state, overall: state, unsent };
+  const stuck = unsent.isForBackup ? 'notBackedUp' : 'unsent';
+  return { state, overall: unsent.reason === undefined ? 'sending' : stuck, unsent };
+}
+
 export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
   const { halt, failure, settings, puller, scanner } = folder;
   if (!folder.hasPool) return 'noPool';
@@ -62,7 +92,7 @@ export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
   const isInterrupted = failure !== undefined || halt !== undefined;
   if (isInterrupted || folder.isBusy || others.some((it) => !it.hasCaughtUp)) return 'working';
   const parcels = awaitedParcels(folders, folder);
-  if (parcels === 'coming') return 'working';
+  if (parcels === 'coming' || isMailUnread(folders, folder)) return 'working';
   if (parcels || folders.hasNewerChanges(folder) || needsWriter(folders, folder))
     return 'incomplete';
   if (puller.problems.size + scanner.problems.size > 0) return 'incomplete';
@@ -70,6 +100,11 @@ export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
   return others.some((it) => it.isReporting && it.progress?.isBehind !== 0)
     ? 'waiting'
     : 'upToDate';
+}
+
+function isMailUnread(folders: SharedFolders, { settings }: Folder): boolean {
+  const mail = folders.mailOf(settings.pool);
+  return mail !== undefined && (!mail.parcels.isRead || mail.mailbox().isUnread);
 }
 
 /** [FOLD-19] Whether there are changes in parcels that this device lacks. `away`: they come only when their senders are on. */
@@ -114,9 +149,9 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
     if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];
     const { progress, isReporting = true, isStopped } = following ?? {};
-    const reckoned = record && isReporting ? folder.devices.lackedNow(record) : undefined;
+    const reported = record && isReporting ? folder.devices.stillLacked(record) : undefined;
     // A connected device is shown as lacking nothing only if it has reported that itself.
-    const lacks = progress ?? (following && reckoned?.files === 0 ? undefined : reckoned);
+    const lacks = progress ?? (following && reported?.files === 0 ? undefined : reported);
     const nowMs = Math.floor(folder.parts.clock.nowMs());
     const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
     return {

@@ -14,11 +14,36 @@ export type FolderState =
   | 'noPool'
   | 'failed';
 
+/**
+ * @public
+ * `sending`, `unsent` and `notBackedUp` take the place of `upToDate`, `waiting` and `alone` while there are unsent changes.
+ */
+export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp';
+
+/**
+ * @public
+ * `noRoom`, `tooLarge` and `unreachable` are about the mailbox or the backup. `needsComputer`: another computer must be on.
+ */
+export type UnsentReason = 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
+
+/** @public */
+export interface UnsentChanges {
+  /** The files and directories that were added, changed or deleted. */
+  readonly changes: number;
+  /** Omitted while they are being sent. */
+  readonly reason?: UnsentReason;
+  /** It is the pool's backup that lacks them. */
+  readonly isForBackup?: true;
+}
+
 export interface SharedFolder {
   readonly id: string;
   readonly name: string;
   readonly pool: { readonly id: string; readonly name: string };
   readonly state: FolderState;
+  /** The state that the app shows, which also counts what has not left this device. Agents up to 0.4.0 omit it. */
+  readonly overall?: OverallFolderState;
+  readonly unsent?: UnsentChanges;
   /** Other devices of the folder that are online. */
   readonly devices: number;
   /** Omitted if all members may write. */
@@ -68,7 +93,7 @@ export interface FolderDevice {
   readonly name?: string;
   readonly person: string;
   readonly isConnected: boolean;
-  /** Omitted if unknown, as for an agent of an older version. */
+  /** Omitted if unknown, as for an agent of an older version, or for one that is away while files change here. */
   readonly lacks?: { readonly files: number; readonly bytes: number };
   /** When it last lacked nothing. */
   readonly inStepMs?: number;

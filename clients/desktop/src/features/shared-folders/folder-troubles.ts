@@ -3,8 +3,10 @@
 import type { FolderQuestion } from '@rockpool/client-core/window';
 import type { Folder } from './folder.ts';
 import { stateOf } from './folder-facts.ts';
+import type { UnsentChanges } from './folder-rows.ts';
 import { OUT_OF_STEP_MS } from './limits.ts';
 import type { SharedFolders } from './shared-folders.ts';
+import { inStepMsOf, onlyHere, unsentOf } from './unsent.ts';
 
 interface Subject {
   readonly folders: SharedFolders;
@@ -27,7 +29,7 @@ export function troublesOf(folders: SharedFolders): readonly FolderTrouble[] {
     const counts = [
       [isFull ? 'diskFull' : 'stopped', Number(question !== undefined)],
       ['conflicts', folder.parts.ledger.counts.conflicts],
-      ['noSecondCopy', Number(isLongOutOfStep({ folders, folder }))],
+      ['noSecondCopy', Number(hasLongUnsent({ folders, folder }))],
       ['otherTool', Number(folder.upkeep.hasOtherTool)],
     ] as const;
     return counts.flatMap(([kind, count]) =>
@@ -44,15 +46,19 @@ export function questionOf({ folders, folder }: Subject): FolderQuestion | undef
   return (['diskFull', 'binFull'] as const).find((it) => folder.upkeep.lasting.has(it));
 }
 
-/** No other device is known to have all that is here, and none has had it for days. */
-function isLongOutOfStep({ folders, folder }: Subject): boolean {
-  const { settings, devices, parts } = folder;
+/** This device has changes that have not left it, and no other one has had all its files for days. */
+function hasLongUnsent({ folders, folder }: Subject): boolean {
+  const { settings, parts } = folder;
   const { ledger, clock } = parts;
   if (settings.isPaused || !folder.hasPool || !parts.mayWrite()) return false;
   if (ledger.counts.files === 0 || folders.followings(folder).length > 0) return false;
-  const records = devices.all().map(([, record]) => record);
-  if (records.some((it) => it.files === 0 && it.generation === ledger.generation.number))
-    return false;
-  const times = records.map(({ inStepMs = 0 }) => inStepMs);
-  return clock.nowMs() - Math.max(settings.historySinceMs ?? Infinity, ...times) > OUT_OF_STEP_MS;
+  const isLongAgo = (ms: number) => clock.nowMs() - ms > OUT_OF_STEP_MS;
+  const inStepMs = Math.max(settings.historySinceMs ?? Infinity, inStepMsOf(folders, folder));
+  if (!isLongAgo(inStepMs)) return false;
+  const batches = onlyHere(folders, folder);
+  if (batches.length === 0) return false;
+  // The next pause ends, and the next network comes, long before a person could do anything.
+  const isPassing = ({ reason }: UnsentChanges) => reason === undefined || reason === 'unreachable';
+  if (!unsentOf(folders, folder).some(isPassing)) return true;
+  return batches.some((id) => isLongAgo(ledger.batches.madeMsOf(id)));
 }

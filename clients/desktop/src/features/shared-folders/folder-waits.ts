@@ -6,7 +6,7 @@ import { shortId } from '../../agent/choose.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { Folder } from './folder.ts';
 import { PAUSE_ADVICE, reasonInWords } from './folder-advice.ts';
-import { hasSecondCopy, needsWriter, problemsOf, stateOf } from './folder-facts.ts';
+import { hasSecondCopy, needsWriter, problemsOf, STOPPED, stateOf } from './folder-facts.ts';
 import { withWanted } from './folder-settings.ts';
 import type { Following } from './following.ts';
 import { free } from './free.ts';
@@ -20,7 +20,6 @@ const TELLING_WAIT_MS = 5_000;
 const CONFIRMATION_WAIT_MS = 120_000;
 /** Problems that go away without the person doing anything. */
 const PASSING = ['unavailable', 'changing', 'inUse'];
-const STOPPED = ['missing', 'emptied', 'setBack', 'paused', 'noPool', 'failed'];
 
 export interface FolderTask {
   readonly folders: SharedFolders;

@@ -1,19 +1,25 @@
 // Warnings about a shared folder. A warning is printed whenever its text changes, so none contains a count or a path.
 
-import type { ClientView, PoolView } from '@rockpool/client-core';
+import { type ClientView, countInWords, type PoolView } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import { warningAbout } from '../../agent/pool-warnings.ts';
 import type { Folder } from './folder.ts';
-import { NEEDS_WRITER, PAUSE_ADVICE, PROBLEM_ADVICE, reasonInWords } from './folder-advice.ts';
-import { offeredRow, poolWith, stateOf } from './folder-facts.ts';
+import {
+  NEEDS_WRITER,
+  obstacleInWords,
+  PAUSE_ADVICE,
+  PROBLEM_ADVICE,
+  reasonInWords,
+} from './folder-advice.ts';
+import { offeredRow, poolWith, standingOf } from './folder-facts.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 export function folderWarnings(folders: SharedFolders, folder: Folder): readonly string[] {
   const { settings, failure = '', upkeep, parts } = folder;
   const [id, subject] = [shortId(settings.id), `The shared folder ${settings.definition.name}`];
-  const state = stateOf(folders, folder);
+  const { state, unsent } = standingOf(folders, folder);
   const pause = state === 'failed' ? reasonInWords(failure) : PAUSE_ADVICE[state]?.(id);
   if (pause !== undefined) return [`${subject} is paused. ${pause}`];
   const more = `\`rockpool folders status ${id}\` says more.`;
@@ -22,6 +28,8 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
     return `${subject} has a file that is not in step: ${reasonInWords(reason)}. ${advice}`;
   });
   const others = [
+    unsent?.reason === 'noRoom' &&
+      `${subject} has changes that are not ${unsent.isForBackup ? 'backed up' : 'sent'}. ${obstacleInWords(unsent)}`,
     folders.followings(folder).some((it) => it.hasLongRefused) &&
       `${subject} is incomplete. ${NEEDS_WRITER}`,
     parts.ledger.counts.conflicts > 0 && `${subject} has conflict copies. ${more}`,
@@ -31,6 +39,21 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
       `${subject} has lost files from its bin before their 30 days, for lack of room. ${more}`,
   ];
   return [...problems, ...others.filter((it) => it !== false)];
+}
+
+/** For a folder whose changes stay behind as the agent stops. */
+export function stayingWarning(
+  view: ClientView,
+  folders: SharedFolders,
+  folder: Folder,
+): PoolWarning {
+  const { name, pool } = offeredRow(view, { ...folder.settings, devices: [] });
+  const { unsent } = standingOf(folders, folder);
+  const count = unsent && countInWords(unsent.changes, 'change', 'changes');
+  const has = unsent ? `has ${count}` : 'may have changes';
+  const why = unsent?.reason ? ` ${obstacleInWords(unsent)}` : '';
+  const message = `The shared folder ${name} ${has} that this device can send only when its agent runs again.${why}`;
+  return { pool, message, needsUpdate: false };
 }
 
 /** For all shared folders, and for what only a newer version can read. */

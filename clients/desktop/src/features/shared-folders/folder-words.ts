@@ -5,13 +5,19 @@ import { shortId } from '../../agent/choose.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { plainLine } from '../../platform/plain-text.ts';
-import { NEEDS_WRITER, PAUSE_ADVICE, PROBLEM_ADVICE, reasonInWords } from './folder-advice.ts';
+import {
+  NEEDS_WRITER,
+  PAUSE_ADVICE,
+  PROBLEM_ADVICE,
+  reasonInWords,
+  unsentInWords,
+} from './folder-advice.ts';
 import {
   type FolderCounts,
   type FolderDevice,
   type FolderRow,
-  type FolderState,
   type FreedFiles,
+  type OverallFolderState,
   rowsOf,
   type SharedFolder,
 } from './folder-rows.ts';
@@ -19,12 +25,15 @@ import {
 const PATHS_SHOWN = 20;
 const CHANGES_SHOWN = 50;
 
-const STATES: Readonly<Record<FolderState, string>> = {
+const STATES: Readonly<Record<OverallFolderState, string>> = {
   offered: 'offered',
   upToDate: 'up to date',
   waiting: 'waiting for other devices',
   alone: 'no other device connected',
   working: 'working',
+  sending: 'sending',
+  unsent: 'some changes are not sent',
+  notBackedUp: 'some changes are not backed up',
   incomplete: 'some files are left out',
   paused: 'paused',
   emptied: 'paused: many files gone or overwritten',
@@ -43,8 +52,8 @@ function exactTime(timeMs: number): string {
 }
 
 export function folderTable(rows: readonly FolderRow[]): string {
-  const cells = rowsOf(rows, 'folder').map(({ name, id, pool, state, path = '' }) => {
-    return [name, shortId(id), pool.name, STATES[state], path];
+  const cells = rowsOf(rows, 'folder').map(({ name, id, pool, state, overall, path = '' }) => {
+    return [name, shortId(id), pool.name, STATES[overall ?? state], path];
   });
   return textTable(['folder', 'id', 'pool', 'state', 'directory'], cells);
 }
@@ -143,8 +152,9 @@ function headOf(row: SharedFolder): readonly string[] {
   ];
   const trouble = state === 'failed' ? reasonInWords(failure ?? '') : undefined;
   return [
-    `${name} (${shortId(id)})${pool.name && ` of ${pool.name}`}, in ${path}: ${STATES[state]}`,
+    `${name} (${shortId(id)})${pool.name && ` of ${pool.name}`}, in ${path}: ${STATES[row.overall ?? state]}`,
     PAUSE_ADVICE[state]?.(shortId(id)) ?? trouble ?? notes.join('; '),
+    ...(row.unsent ? [unsentInWords(row.unsent)] : []),
     ...(row.needsUpdate
       ? ['It has changes that this version cannot read. Update Rockpool on this device.']
       : []),
@@ -201,9 +211,10 @@ function progressInWords(device: FolderDevice): string {
     ? 'not connected; changes wait for it in the mailbox'
     : 'not connected';
   const connection = isConnected ? connected : away;
-  if (lacks === undefined) return `${connection}; its progress is unknown`;
-  if (lacks.files === 0 && isConnected) return 'connected; has everything';
   const last = inStepMs === undefined ? 'never in step' : `last in step ${localTime(inStepMs)}`;
+  if (lacks === undefined)
+    return `${connection}; ${isConnected || inStepMs === undefined ? 'its progress is unknown' : last}`;
+  if (lacks.files === 0 && isConnected) return 'connected; has everything';
   if (lacks.files === 0) return `${connection}; ${last}, and nothing has come since`;
   const size = lacks.bytes > 0 ? ` (${bytesInWords(lacks.bytes)})` : '';
   const lacked = `lacks ${filesInWords(lacks.files)}${size}`;

@@ -51,6 +51,11 @@ export class Generation {
     return this.#mark.generation;
   }
 
+  /** Whether nothing has changed since this generation, stored or not. */
+  isAt(number: number): boolean {
+    return this.number === number && this.#step === 0;
+  }
+
   continuity(): Continuity {
     return continuityOf(this.#mark, this.#ownMarks());
   }

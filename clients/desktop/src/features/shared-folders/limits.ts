@@ -104,7 +104,7 @@ export const WANTED_DEVICES_MAX = 8;
 
 /**
  * Limits for the parcels of one folder on this device. All together have at most `bytesMax`, and at most twice the mailbox's largest
- * file. Batches are packed together up to `usualBytes`. After `burst` parcels in `burst` times `pauseMs`, each waits for `pauseMs`.
+ * file; outdated ones that wait for their successors have as much again. Batches are packed together up to `usualBytes`. After `burst` parcels in `burst` times `pauseMs`, each waits for `pauseMs`.
  */
 export const PARCELS = {
   bytesMax: 512 * 2 ** 20,
@@ -113,6 +113,11 @@ export const PARCELS = {
   burst: 10,
   pauseMs: 120_000,
 };
+/**
+ * Before the agent stops, it sends for up to `waitMs`. Docker kills a program after ten seconds. A folder with more files than
+ * `scannedFilesMax` relies on its watcher, because comparing them all would use up that time.
+ */
+export const LAST_CHANGES = { waitMs: 7_000, pollMs: 100, scannedFilesMax: 20_000 };
 /** The share of its disk limit that an always-on device gives to shared folders, and to the bin of each. */
 export const KEPT_SHARE = { folders: 0.5, bin: 0.05 };
 /** How often an always-on device checks its folders, and how long it keeps one whose pool it is not in. */

@@ -1,22 +1,26 @@
 // Keeps the shared folders of the agent. They speak with other devices through a topic that the engine opens in each pool.
 
 import { type ClientView, Log, type Rockpool } from '@rockpool/client-core';
+import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import type { Services } from '../../agent/request.ts';
 import type { AgentHost } from '../../agent/running-features.ts';
 import { rowsFor } from './folder-actions.ts';
-import { stateOf } from './folder-facts.ts';
+import { standingOf } from './folder-facts.ts';
 import type { FolderRequest } from './folder-request.ts';
-import type { FolderRow, FolderState } from './folder-rows.ts';
+import type { FolderRow, OverallFolderState } from './folder-rows.ts';
 import { type FolderTrouble, troublesOf } from './folder-troubles.ts';
-import { allFolderWarnings } from './folder-warnings.ts';
+import { allFolderWarnings, stayingWarning } from './folder-warnings.ts';
 import { KeptFolders } from './kept-folders.ts';
+import { sendLastChanges } from './last-changes.ts';
 import { SharedFolders } from './shared-folders.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
     readonly sharedFolders: SharedFolders;
-    folderStates(): readonly { readonly id: string; readonly state: FolderState }[];
+    folderStates(): readonly { readonly id: string; readonly state: OverallFolderState }[];
     folderTroubles(): readonly FolderTrouble[];
+    /** Sends for a few seconds at most. Resolves to a warning for each folder with changes that stay behind. */
+    sendLastChanges(rockpool: Rockpool): Promise<readonly PoolWarning[]>;
     /** Provided as a service, because commands load requests.ts and should not load all the code behind this function. */
     folderRows(
       rockpool: Rockpool,
@@ -46,7 +50,12 @@ export async function beforeEngine({
   const folderRows: Services['folderRows'] = (rockpool, request, gone) =>
     rowsFor({ rockpool, folders }, request, gone);
   const folderStates = () =>
-    Array.from(folders.joined, ([id, folder]) => ({ id, state: stateOf(folders, folder) }));
+    Array.from(folders.joined, ([id, folder]) => ({
+      id,
+      state: standingOf(folders, folder).overall,
+    }));
+  const sendLast: Services['sendLastChanges'] = async (rockpool) =>
+    (await sendLastChanges(folders)).map((it) => stayingWarning(rockpool.view(), folders, it));
   return {
     ports: { topics: folders.topics, onFolderMail: folders.onFolderMail },
     diskBytes: () => kept?.bytes ?? 0,
@@ -54,9 +63,11 @@ export async function beforeEngine({
       folderRows,
       folderStates,
       sharedFolders: folders,
+      sendLastChanges: sendLast,
       folderTroubles: () => troublesOf(folders),
     },
     warnings: (view: ClientView) => allFolderWarnings(view, folders),
+    beforeStop: sendLast,
     async stop() {
       await kept?.stop();
       await folders.close();

@@ -39,11 +39,16 @@ const openRing: Shape = (x, y) =>
 type Badge = readonly [Colour, ...Shape[]];
 
 const EXCLAMATION: Badge = [AMBER, stroke(46, 37, 46, 47), circle(46, 54, 2.6)];
+const ROUND_ARROW: Badge = [BLUE, openRing, stroke(46, 34, 51, 38), stroke(51, 38, 46, 42)];
+const CLOCK: Badge = [GREY, stroke(45, 37, 45, 47), stroke(45, 47, 53, 50)];
 /** Each has a shape of its own, for those who cannot tell the colours apart. */
 const BADGES: Readonly<Record<SyncState, Badge>> = {
   upToDate: [GREEN, stroke(38, 47, 44, 52), stroke(44, 52, 54, 40)],
-  syncing: [BLUE, openRing, stroke(46, 34, 51, 38), stroke(51, 38, 46, 42)],
-  waiting: [GREY, stroke(45, 37, 45, 47), stroke(45, 47, 53, 50)],
+  syncing: ROUND_ARROW,
+  sending: ROUND_ARROW,
+  waiting: CLOCK,
+  unsent: CLOCK,
+  notBackedUp: EXCLAMATION,
   paused: [GREY, stroke(41, 40, 41, 52), stroke(51, 40, 51, 52)],
   incomplete: EXCLAMATION,
   needsYou: EXCLAMATION,

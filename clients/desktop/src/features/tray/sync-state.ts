@@ -1,10 +1,20 @@
 // Sums up all shared folders in one state.
 
-import type { FolderState } from '../shared-folders/folder-rows.ts';
+import type { OverallFolderState } from '../shared-folders/folder-rows.ts';
 import type { FolderTrouble } from '../shared-folders/folder-troubles.ts';
 
 /** The first one that any folder has counts. */
-const BY_URGENCY = ['needsYou', 'syncing', 'incomplete', 'paused', 'waiting', 'upToDate'] as const;
+const BY_URGENCY = [
+  'needsYou',
+  'syncing',
+  'sending',
+  'notBackedUp',
+  'incomplete',
+  'unsent',
+  'paused',
+  'waiting',
+  'upToDate',
+] as const;
 
 export type SyncState = (typeof BY_URGENCY)[number];
 
@@ -14,9 +24,12 @@ export interface Sync {
   readonly id: string;
 }
 
-const SYNC_STATES: Readonly<Record<FolderState, SyncState>> = {
+const SYNC_STATES: Readonly<Record<OverallFolderState, SyncState>> = {
   upToDate: 'upToDate',
   working: 'syncing',
+  sending: 'sending',
+  unsent: 'unsent',
+  notBackedUp: 'notBackedUp',
   offered: 'waiting',
   waiting: 'waiting',
   alone: 'waiting',
@@ -31,7 +44,7 @@ const SYNC_STATES: Readonly<Record<FolderState, SyncState>> = {
 
 /** Undefined without folders. `isHeldBack`: transfers are paused, by hand or by the limits. */
 export function syncOf(
-  folders: readonly { readonly id: string; readonly state: FolderState }[],
+  folders: readonly { readonly id: string; readonly state: OverallFolderState }[],
   troubles: readonly FolderTrouble[],
   isHeldBack: boolean,
 ): Sync | undefined {

@@ -22,6 +22,7 @@ const LANGUAGE_CHOICE = 'rockpool-language';
 const CRASHES_TOLD = 3;
 /** Folders do not report when they begin or end their work, and asking them is cheap. */
 const SYNC_POLL_MS = 2_000;
+const QUIT_ASKED_MS = 60_000;
 
 export class Tray {
   readonly #host: RunningHost;
@@ -36,6 +37,7 @@ export class Tray {
   #warning: PoolWarning | undefined;
   #sync: Sync | undefined;
   #menu: Menu;
+  #quitAskedMs = -Infinity;
   #cancelPoll: (() => void) | undefined;
 
   private constructor(host: RunningHost, rockpool: Rockpool, wishes: Wishes, openIcon: OpenIcon) {
@@ -128,7 +130,7 @@ export class Tray {
   }
 
   #do(action: Action): void {
-    if (action === 'quit') askSelfToStop();
+    if (action === 'quit') this.#log.spawn(this.#quit(), 'The last changes were not sent.');
     else if (action === 'open') this.#open(undefined);
     else if (action === 'attention') this.#open(this.#placeOfAttention());
     else if (action === 'call' || action === 'decline') this.#answer(action);
@@ -136,6 +138,21 @@ export class Tray {
       this.#services.transferLimits.pauseInTray(action === 'pause');
       this.update();
     }
+  }
+
+  /** If changes would stay behind, the window asks. A second Quit soon after needs no window, which may not have opened. */
+  async #quit(): Promise<void> {
+    const { clock } = this.#host.platform;
+    let asks = false;
+    try {
+      if (clock.nowMs() < this.#quitAskedMs + QUIT_ASKED_MS) return;
+      asks = (await this.#services.sendLastChanges(this.#rockpool)).length > 0;
+    } finally {
+      if (!asks) askSelfToStop();
+    }
+    if (!asks) return;
+    this.#quitAskedMs = clock.nowMs();
+    this.#open('/?dialog=quit');
   }
 
   /** Sound and microphone need a window, so the call is accepted there. */

@@ -8,6 +8,7 @@ import { canShowWindows } from '@rockpool/system/browsers';
 import { EXIT, showFailure, withAgent } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
+import { plainLine } from '../../platform/plain-text.ts';
 import { accountDirectory, originOf, savedServer } from '../../platform/settings.ts';
 import { install, notify, startAtLogin, uninstall } from './desktop-entries.ts';
 import { WINDOW } from './requests.ts';
@@ -136,7 +137,8 @@ function asksInWindow({ terminal, env }: CommandContext, options: Options, code 
 async function quitAgent(context: CommandContext, { data, server }: Options): Promise<number> {
   await endWaitAtLogin(await accountDirectory({ data, server }, context.env));
   return withAgent(context, { data, server }, async ({ agent, signal }) => {
-    await agent.request(WINDOW.quit, {});
+    const staying = await agent.request(WINDOW.quit, {});
+    for (const line of staying === true ? [] : staying) context.terminal.error(plainLine(line));
     const directory = agent.dataDirectory;
     const { isInUse } = await import('../../agent/directory-state.ts');
     const pause = () => setTimeout(QUIT_POLL_MS, null, { signal });

@@ -2,6 +2,7 @@
 
 import { map } from '@rockpool/protocol';
 import { askSelfToStop } from '@rockpool/system/stopping';
+import { warningInWords } from '../../agent/pool-warnings.ts';
 import {
   noInput,
   request,
@@ -18,9 +19,12 @@ export const WINDOW = requestTable({
   ),
   /** Waits until a browser has opened the address that this connection got. Returns false if none did in time. */
   windowOpened: request(noInput, (_, { windows, gone }) => windows.wasOpened(gone)),
-  /** Stops the agent. The command cannot send the signal: in another container, the same process id means another process. */
-  quit: request(noInput, () => {
-    askSelfToStop();
-    return true;
+  /**
+   * Stops the agent. The command cannot send the signal: in another container, the same process id means another process.
+   * Returns what stays behind. Agents up to 0.4.0 return true.
+   */
+  quit: request(noInput, async (_, { sendLastChanges, rockpool }): Promise<true | string[]> => {
+    const staying = await sendLastChanges(rockpool).finally(askSelfToStop);
+    return staying.map(warningInWords);
   }),
 });

@@ -1,20 +1,18 @@
 // Where the agent's window leads to shared folders. The dialog's address is `shared-folders`, or that with `/new` or an id.
 
-import type { FolderSummary } from '@rockpool/client-core/window';
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
 import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-import { Row, StateIcon, usePoolName } from './parts.tsx';
+import { contentOnUse, dialogOnUse } from '../../ui/on-use.tsx';
 import { t } from './texts.ts';
 import { useFolders, useFollowFolders } from './use-agent.tsx';
-import { facts, stateInWords } from './words.ts';
 import './shared-folders.css';
 
 const FolderDialog = dialogOnUse(async () => (await import('./folder-dialog.tsx')).FolderDialog);
+const FolderList = contentOnUse(async () => (await import('./folder-list.tsx')).FolderList);
 const ShareDialog = dialogOnUse(async () => (await import('./share-and-join.tsx')).ShareDialog);
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
@@ -55,7 +53,7 @@ export function Section({ pool }: PoolProps) {
     <section>
       <h3>{t('title')}</h3>
       <div className="synced-card">
-        <Folders folders={folders} />
+        {folders.length > 0 && <FolderList folders={folders} onOpen={open} />}
         {pool.chat === undefined && <ShareButton />}
       </div>
     </section>
@@ -69,7 +67,7 @@ export function FoldersDialog({ id, pool, pools, onClose }: DialogProps) {
   return (
     <Dialog title={t('title')} onClose={onClose}>
       {folders.length === 0 && <p>{t('what')}</p>}
-      <Folders folders={folders} namesPools />
+      {folders.length > 0 && <FolderList folders={folders} onOpen={open} namesPools />}
       <div className="dialog-actions">
         <ShareButton look="primary" />
       </div>
@@ -82,40 +80,5 @@ function ShareButton({ look }: { readonly look?: 'primary' }) {
     <Button look={look} icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
       {t('shareFolder')}
     </Button>
-  );
-}
-
-function Folders(props: {
-  readonly folders: readonly FolderSummary[];
-  readonly namesPools?: true;
-}) {
-  return (
-    props.folders.length > 0 && (
-      <ul aria-label={t('title')}>
-        {props.folders.map((folder) => (
-          <FolderRow key={folder.id} folder={folder} namesPool={props.namesPools === true} />
-        ))}
-      </ul>
-    )
-  );
-}
-
-function FolderRow(props: { readonly folder: FolderSummary; readonly namesPool: boolean }) {
-  const { id, name, poolId, here } = props.folder;
-  const pool = usePoolName(poolId);
-  const conflicts = here?.conflicts ? t('conflictCount', { count: here.conflicts }) : undefined;
-  return (
-    <Row
-      icon={<StateIcon folder={props.folder} />}
-      name={name}
-      facts={facts(props.namesPool && pool, stateInWords(props.folder), conflicts)}
-      onOpen={here && (() => open(id))}
-    >
-      {here === undefined && (
-        <Button look="primary" aria-label={t('joinNamed', { name })} onClick={() => open(id)}>
-          {t('join')}
-        </Button>
-      )}
-    </Row>
   );
 }

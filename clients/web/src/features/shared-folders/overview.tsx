@@ -8,13 +8,15 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
-import { Note, StateIcon, usePoolName } from './parts.tsx';
+import { StateIcon } from './folder-list.tsx';
+import { Note, usePoolName } from './parts.tsx';
 import { Question } from './questions.tsx';
 import type { ScreenProps } from './screen.ts';
+import { obstacleInWords, stateInWords } from './state-words.ts';
 import { type BrowsingProps, Tabs } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useRequest } from './use-agent.tsx';
-import { facts, stateInWords } from './words.ts';
+import { facts } from './words.ts';
 
 const RUNNING = ['upToDate', 'waiting', 'alone', 'working', 'incomplete'];
 
@@ -28,6 +30,7 @@ export function Overview(props: ScreenProps & BrowsingProps) {
   const { request, failure } = useRequest();
   const [isRunning, isPaused] = [RUNNING.includes(state), state === 'paused'];
   const told = isRunning ? details?.toldBefore : undefined;
+  const obstacle = obstacleInWords(folder);
   const size = t('size', { count: here.files, size: bytesInWords(here.bytes) });
   return (
     <>
@@ -47,7 +50,8 @@ export function Overview(props: ScreenProps & BrowsingProps) {
           max={here.bytes + here.neededBytes}
         />
       )}
-      {isRunning && state !== 'upToDate' && <HeldBack />}
+      {isRunning && folder.overall !== 'upToDate' && <HeldBack />}
+      {obstacle && <Note text={obstacle} />}
       <Question {...{ folder, show, details }} />
       {state === 'noPool' && <Note text={t('noPool')} />}
       {here.needsUpdate && <Note text={t('needsUpdate')} />}

@@ -1,16 +1,8 @@
 // What several screens of shared folders are made of.
 
 import type { ActionError } from '@rockpool/client-core';
-import { FOLDER_ROWS_MAX, type FolderPage, type FolderSummary } from '@rockpool/client-core/window';
-import {
-  CircleCheck,
-  CirclePause,
-  CloudOff,
-  FolderPlus,
-  type LucideIcon,
-  RefreshCw,
-  TriangleAlert,
-} from 'lucide-react';
+import { FOLDER_ROWS_MAX, type FolderPage } from '@rockpool/client-core/window';
+import { CircleCheck } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -19,21 +11,6 @@ import { poolName } from '../../ui/pool-name.ts';
 import { t } from './texts.ts';
 
 const ROWS_AT_ONCE = 50;
-
-const STATE_ICONS: Partial<Record<FolderSummary['state'], LucideIcon>> = {
-  offered: FolderPlus,
-  upToDate: CircleCheck,
-  waiting: CircleCheck,
-  working: RefreshCw,
-  alone: CloudOff,
-  paused: CirclePause,
-};
-
-export function StateIcon({ folder: { state } }: { readonly folder: FolderSummary }) {
-  const Icon = STATE_ICONS[state] ?? TriangleAlert;
-  const tone = Icon === CircleCheck ? 'good' : Icon === TriangleAlert ? 'warn' : undefined;
-  return <Icon aria-hidden="true" data-tone={tone} />;
-}
 
 /** Undefined if this person is not in the pool any more. */
 export function usePool(poolId: string) {

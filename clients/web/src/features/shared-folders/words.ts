@@ -56,17 +56,6 @@ export function reasonInWords(reason: string): string {
   return /^E[A-Z]+$/.test(reason) ? t('systemError', { code: reason }) : t('unexpectedError');
 }
 
-export function stateInWords({ state, people, here }: FolderSummary): string {
-  if (state === 'offered' && people.length === 0) return t('allOff');
-  if (state === 'offered') return t('offeredBy', { names: listInWords(people) });
-  if (state === 'working' && here?.neededFiles)
-    return t('fetching', {
-      count: here.neededFiles,
-      size: bytesInWords(here.neededBytes - here.arrivedBytes),
-    });
-  return t(`state.${state}`);
-}
-
 export function writersInWords({ writers }: FolderSummary): string {
   if (writers === undefined) return t('allWrite');
   const names = listInWords(writers.map((it) => it || t('formerMember')));

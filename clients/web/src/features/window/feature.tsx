@@ -4,11 +4,11 @@ import { Gauge, Power, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
-import { QuitDialog } from './quit-dialog.tsx';
 import { SavedBar } from './saved-note.tsx';
 import { t, WindowNote } from './window-notes.tsx';
 
 const LimitsDialog = dialogOnUse(async () => (await import('./limits-dialog.tsx')).LimitsDialog);
+const QuitDialog = dialogOnUse(async () => (await import('./quit-dialog.tsx')).QuitDialog);
 const NearbyDialog = dialogOnUse(async () => (await import('./nearby-dialog.tsx')).NearbyDialog);
 
 export const inWindow: Feature = {

@@ -1,29 +1,55 @@
 // Stops the agent from its window, because not every desktop shows the tray.
 
+import { useCallback, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { usePolled } from '../../ui/use-polled.ts';
+import { FolderList } from '../shared-folders/folder-list.tsx';
+import { t as ofFolders } from '../shared-folders/state-words.ts';
 import { useAgent } from './agent-work.ts';
 import { quitting, t } from './window-notes.tsx';
+
+const UNSENT_POLL_MS = 500;
 
 export function QuitDialog({ onClose }: { readonly onClose: () => void }) {
   const askAgent = useAgent();
   const { busy, error, run } = useAction();
-  const quit = () => {
+  const [isStopping, setStopping] = useState(false);
+  const read = useCallback(() => askAgent('unsentFolders', { waits: false }), [askAgent]);
+  const { value: unsent = [], refresh } = usePolled(read, UNSENT_POLL_MS);
+  const quit = async () => {
+    // A person who has not seen that changes stay behind is asked first.
+    if (unsent.length === 0) {
+      const staying = await run(() => askAgent('unsentFolders', { waits: true }));
+      if (!staying.ok || staying.value.length > 0) return refresh();
+    }
     quitting.isAsked = true;
-    return run(() => askAgent('quit', {}));
+    setStopping((await run(() => askAgent('quit', {}))).ok);
   };
   return (
     <Dialog title={t('quit.title')} onClose={onClose}>
       <p data-first tabIndex={-1}>
         {t('quit.text')}
       </p>
+      <div role="status" className="synced-status">
+        {unsent.length > 0 && (
+          <>
+            <p>{ofFolders('quit.staying')}</p>
+            <FolderList folders={unsent} />
+          </>
+        )}
+      </div>
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('quit.cancel')}</Button>
-        <Button look="primary" busy={busy} onClick={quit}>
-          {t('quit.action')}
+        <Button
+          look={unsent.length > 0 ? 'danger' : 'primary'}
+          busy={busy || isStopping}
+          onClick={quit}
+        >
+          {unsent.length > 0 ? ofFolders('quit.anyway') : t('quit.action')}
         </Button>
       </div>
     </Dialog>

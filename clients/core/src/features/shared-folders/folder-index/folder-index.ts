@@ -65,6 +65,11 @@ export class FolderIndex {
     return this.#versions.get(path) ?? [];
   }
 
+  /** How many versions of the batch are in the index. */
+  usesOf(batch: string): number {
+    return this.#uses.get(batch) ?? 0;
+  }
+
   /** What should be at this path. As long as anything exists below the path, the target is a folder. */
   target(path: string): FolderChange | undefined {
     const [first] = this.versions(path);

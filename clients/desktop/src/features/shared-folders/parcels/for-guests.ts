@@ -9,14 +9,24 @@ import type { ParcelsHost } from './sender.ts';
 const FILE_OVERHEAD_BYTES = 600;
 
 export class GuestParcelSender {
+  readonly pace: ParcelPace;
   readonly #host: ParcelsHost;
-  readonly #pace: ParcelPace;
   /** Own parcels whose current batches are to go again. */
   readonly #retired = new WeakSet<Parcel>();
 
   constructor(host: ParcelsHost) {
     this.#host = host;
-    this.#pace = new ParcelPace(host.folder, FOR_GUESTS.pauseMs);
+    this.pace = new ParcelPace(host.folder, FOR_GUESTS.pauseMs);
+  }
+
+  /** Whether the mailbox is about to get something. */
+  get isSending(): boolean {
+    const { folder, mail } = this.#host;
+    const { obstacle, files } = mail.mailbox();
+    if (obstacle !== undefined || mail.fileBytesMax() === undefined) return false;
+    const isOnItsWay = (it: Parcel) =>
+      !this.#retired.has(it) && !this.#isLeft(it) && files[it.id]?.state !== 'noRoom';
+    return this.pace.isWaiting || mail.parcels.forGuests(folder.settings.id).some(isOnItsWay);
   }
 
   async send(): Promise<void> {
@@ -35,8 +45,8 @@ export class GuestParcelSender {
     const left = new Set(usable.flatMap(({ batches }) => batches));
     // With 0 the mailbox is nearly full, or has not answered yet.
     const due = bytesMax ? this.#ownShareOf([...current.difference(left)].reverse()) : [];
-    if (due.length === 0) this.#pace.onNothingDue();
-    else if (bytesMax && this.#pace.isTime()) return this.#leave(due, bytesMax);
+    if (due.length === 0) this.pace.onNothingDue();
+    else if (bytesMax && this.pace.isTime()) return this.#leave(due, bytesMax);
     // Until their successors are in the mailbox, guests are better off with an old list than with none.
     const isReplaced = bytesMax !== 0 && due.length === 0 && usable.every(this.#isLeft);
     const isMuch = bytesOf(own) >= 2 * FOR_GUESTS.bytesMax || own.length >= 2 * FOR_GUESTS.countMax;
@@ -89,7 +99,7 @@ export class GuestParcelSender {
     const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));
     const had = { has: (hash: string) => !chosen.has(hash) };
     const packed = await pack(ledger, { ids, stop, had, bytesMax, roomFor: () => bytesMax });
-    this.#pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
+    this.pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
     if (packed.batches.length === 0) return;
     await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), { to: [] });
     wake();

@@ -64,11 +64,27 @@ export function contentOf(parts: FolderParts, packed: Packed): ParcelContent {
   return { ...packed, get };
 }
 
-/** Whether a parcel of this size cannot have all content of the batch. */
-export function isTooLarge(ledger: Ledger, id: string, bytesMax: number): boolean {
+/** How many files of the batch a parcel of this size cannot have. */
+export function tooLargeFiles(ledger: Ledger, id: string, bytesMax: number): number {
   const [batch, had] = [ledger.batches.get(id), new Set<string>()];
-  const count = (max: number) => batch && filesOf(ledger, id, batch, { had, bytesMax: max }).size;
-  return count(bytesMax) !== count(Infinity);
+  if (batch === undefined || wholeBytesOf(batch) <= bytesMax) return 0;
+  const count = (max: number) => filesOf(ledger, id, batch, { had, bytesMax: max }).size;
+  return count(Infinity) - count(bytesMax);
+}
+
+/** A window asks for the state several times a second, which must not decode all batches each time. */
+const wholeBytes = new WeakMap<Bytes, number>();
+
+/** The size of a parcel with this batch and all content that it names. */
+function wholeBytesOf(batch: Bytes): number {
+  const bytes =
+    wholeBytes.get(batch) ??
+    decoded(batch).changes.reduce(
+      (sum, { size }) => sum + LINE_BYTES + packedBytesOf(size),
+      batch.length + 2 * LINE_BYTES,
+    );
+  wholeBytes.set(batch, bytes);
+  return bytes;
 }
 
 /** The smallest files come first, so that one which is too large keeps out no other. */

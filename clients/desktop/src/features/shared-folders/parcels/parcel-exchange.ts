@@ -31,6 +31,17 @@ export class ParcelExchange {
     if (!this.#isRunning && performance.now() >= this.#restsUntilMs) void this.#run();
   }
 
+  /** Whether a parcel is being packed, or guests still wait for one. */
+  get isBusy(): boolean {
+    return this.#isRunning || this.#forGuests.isSending;
+  }
+
+  /** What waits for a pause goes now. */
+  hurry(): void {
+    this.sender.pace.hurry();
+    this.#forGuests.pace.hurry();
+  }
+
   /** The pool has closed. Its next opening reads the parcels again. */
   close(): void {
     this.#restsUntilMs = Infinity;

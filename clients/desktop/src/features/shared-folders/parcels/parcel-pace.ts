@@ -14,6 +14,11 @@ export class ParcelPace {
     this.#pauseMs = pauseMs;
   }
 
+  /** Whether something is due, and has not gone yet. */
+  get isWaiting(): boolean {
+    return this.#dueMs !== undefined;
+  }
+
   /** If it is too early, the folder is woken at the right time. */
   isTime(): boolean {
     const { parts, puller } = this.#folder;
@@ -24,6 +29,13 @@ export class ParcelPace {
     if (nowMs < this.#dueMs) parts.wake(this.#dueMs - nowMs);
     // The content of other devices' batches may still be on its way.
     return nowMs >= this.#dueMs && !puller.isBusy;
+  }
+
+  /** Ends the present pause. */
+  hurry(): void {
+    if (this.#dueMs === undefined || this.#dueMs <= performance.now()) return;
+    this.#dueMs = 0;
+    this.#folder.parts.wake();
   }
 
   onNothingDue(): void {

@@ -32,12 +32,15 @@ export class ParcelReceiver {
     this.#host = host;
   }
 
-  /** The parcels with changes that the index lacks. Those of a lost phone count only as long as the mailbox may have them. */
+  /** The parcels with changes that the index lacks. One that the mailbox has dropped counts while its sender may still return. */
   awaited(): readonly Parcel[] {
-    const [{ batches }, { parcels }] = [this.#host.folder.parts.ledger, this.#host.mail];
+    const { folder, mail, topic } = this.#host;
+    const { batches } = folder.parts.ledger;
+    const mayCome = (it: Parcel) =>
+      !mail.parcels.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
     const isHere = (it: Parcel) =>
       this.#taking.get(it)?.files || it.batches.every((id) => batches.get(id));
-    return this.#forThisCopy().filter((it) => !isHere(it) && !parcels.isOld(it));
+    return this.#forThisCopy().filter((it) => !isHere(it) && mayCome(it));
   }
 
   async receive(): Promise<void> {

@@ -3,9 +3,10 @@
 import type { Computer, FolderMail, isWriter, Parcel } from '@rockpool/client-core/folders';
 import { PARCEL_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
 import type { Folder } from '../folder.ts';
+import type { UnsentReason } from '../folder-rows.ts';
 import type { Following } from '../following.ts';
 import { PARCELS } from '../limits.ts';
-import { contentOf, isTooLarge, movedContent, pack } from './packing.ts';
+import { contentOf, movedContent, pack, tooLargeFiles } from './packing.ts';
 import { ParcelPace } from './parcel-pace.ts';
 
 export interface ParcelsHost {
@@ -19,26 +20,63 @@ export interface ParcelsHost {
   onNewer(): void;
 }
 
+/** Where a batch is on its way to a computer, or why it does not get there. */
+export type Delivery = 'left' | 'sending' | UnsentReason;
+
 export class ParcelSender {
+  readonly pace: ParcelPace;
   readonly #host: ParcelsHost;
-  readonly #pace: ParcelPace;
-  /** What the last attempt that found no room has depended on. */
-  #withoutRoom = '';
+  /** What the last attempt that found no room has depended on, and the revision of the debts then. */
+  #withoutRoom: { readonly basis: string; readonly revision: number } | undefined;
+  /** Own parcels whose batches are to go again, together. */
+  readonly #merged = new WeakSet<Parcel>();
 
   constructor(host: ParcelsHost) {
     this.#host = host;
-    this.#pace = new ParcelPace(host.folder, PARCELS.pauseMs);
+    this.pace = new ParcelPace(host.folder, PARCELS.pauseMs);
   }
 
   /** Whether the mailbox has all that this device owes to the computer. */
-  hasLeftAllFor({ number }: Computer): boolean {
+  hasLeftAllFor(computer: Computer): boolean {
+    const deliveries = this.#deliveriesTo(computer);
+    return deliveries.size > 0 && deliveries.values().every((it) => it === 'left');
+  }
+
+  /** For each other computer (hex): the batches that are owed to it, by id. */
+  deliveries(): ReadonlyMap<string, ReadonlyMap<string, Delivery>> {
+    const copies = this.#host.folder.parts.ledger.owed.copies();
+    const known = this.#others().filter(({ number }) => copies.includes(number));
+    return new Map(known.map((it) => [it.device, this.#deliveriesTo(it)]));
+  }
+
+  /** How many files of the batch are too large for any parcel. None while the mailbox is off. */
+  tooLargeFiles(id: string): number {
     const { folder, mail } = this.#host;
-    const { ledger } = folder.parts;
-    const left = this.#addressedTo(number).filter((it) => mail.parcels.isLeft(it));
-    const [owed, bytesMax] = [ledger.owed.to(number), largestParcel(mail.fileBytesMax() ?? 0)];
-    if (owed.size === 0 || !owed.isSubsetOf(new Set(left.flatMap((it) => it.batches))))
-      return false;
-    return !Iterator.from(owed).some((id) => isTooLarge(ledger, id, bytesMax));
+    const bytesMax = largestParcel(mail.mailbox().limitBytes ?? Infinity);
+    const count = tooLargeFiles(folder.parts.ledger, id, bytesMax);
+    return count > 0 && mail.fileBytesMax() !== undefined ? count : 0;
+  }
+
+  #deliveriesTo({ device, number }: Computer): ReadonlyMap<string, Delivery> {
+    const { folder, mail } = this.#host;
+    const { owed } = folder.parts.ledger;
+    if (owed.to(number).size === 0) return new Map();
+    const { obstacle, files } = mail.mailbox();
+    const isByMail = mail.fileBytesMax() !== undefined && mail.parcels.isAway(device);
+    const packed = isByMail ? (obstacle ?? 'sending') : 'needsComputer';
+    // The computer must first fetch what waits for it.
+    const isOverBudget = this.#withoutRoom?.revision === owed.revision;
+    const unpacked = packed === 'sending' && isOverBudget ? 'needsComputer' : packed;
+    const all = new Map<string, Delivery>([...owed.to(number)].map((id) => [id, unpacked]));
+    for (const parcel of this.#addressedTo(number)) {
+      const isLeft = mail.parcels.isLeft(parcel);
+      const isRefused = isByMail && files[parcel.id]?.state === 'noRoom';
+      for (const id of parcel.batches.filter((it) => all.has(it) && all.get(it) !== 'left'))
+        all.set(id, isLeft ? 'left' : isRefused ? 'noRoom' : packed);
+    }
+    for (const [id, it] of all)
+      if (it === 'left' && this.tooLargeFiles(id) > 0) all.set(id, 'tooLarge');
+    return all;
   }
 
   /** Learns what is owed to whom. It does not wait, because a connection may close at any moment. */
@@ -59,17 +97,19 @@ export class ParcelSender {
   async send(): Promise<void> {
     const { folder, mail } = this.#host;
     const fileBytesMax = mail.fileBytesMax();
+    this.#mergeIfMany();
     const unneeded = fileBytesMax === undefined ? this.#own() : this.#unneeded();
     await Promise.all(unneeded.map((it) => mail.parcels.withdraw(it)));
     const due = fileBytesMax ? this.#due() : new Map<Computer, readonly string[]>();
-    if (due.size === 0) this.#pace.onNothingDue();
-    if (!fileBytesMax || due.size === 0 || !this.#pace.isTime()) return;
+    if (due.size === 0) this.pace.onNothingDue();
+    if (!fileBytesMax || due.size === 0 || !this.pace.isTime()) return;
     const budget = 2 * largestParcel(fileBytesMax);
-    const room = this.#own().reduce((left, { size }) => left - size, budget);
+    const room = this.#current().reduce((left, { size }) => left - size, budget);
     const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.parts];
     const to = computers.map(({ number }) => number);
-    const basis = [ledger.owed.revision, room, fileBytesMax, ...to].join();
-    if (basis === this.#withoutRoom) return;
+    const { revision } = ledger.owed;
+    const basis = [revision, room, fileBytesMax, ...to].join();
+    if (basis === this.#withoutRoom?.basis) return;
     const madeMsOf = (id: string) => ledger.batches.madeMsOf(id);
     const ids = [...new Set([...due.values()].flat())].sort((a, b) => madeMsOf(b) - madeMsOf(a));
     const joinedMs = Math.max(...computers.map(({ ms }) => ms));
@@ -81,9 +121,9 @@ export class ParcelSender {
       // What a new computer lacks from before its time must leave room for new changes.
       roomFor: (id) => (madeMsOf(id) < joinedMs ? room - budget / 2 : room),
     });
-    this.#withoutRoom = packed.batches.length === 0 ? basis : '';
+    this.#withoutRoom = packed.batches.length === 0 ? { basis, revision } : undefined;
     if (packed.batches.length === 0) return;
-    this.#pace.onSending(packed.batches.length < ids.length);
+    this.pace.onSending(packed.batches.length < ids.length);
     await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), {
       to,
       ...(had.size > 0 && { thin: 1 }),
@@ -147,30 +187,64 @@ export class ParcelSender {
   }
 
   /** The own parcels that bring something to this copy. */
-  #addressedTo(copy: number): readonly Parcel[] {
-    return this.#own().filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
+  #addressedTo(copy: number, parcels = this.#own()): readonly Parcel[] {
+    return parcels.filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
   }
 
-  /** With too many parcels, the smaller half goes too, and is sent again as one. */
-  #unneeded(): readonly Parcel[] {
+  /** The own parcels that bring an owed batch, and need no successor. */
+  #current(): readonly Parcel[] {
     const [{ owed }, { parcels }] = [this.#host.folder.parts.ledger, this.#host.mail];
-    const isNeeded = (parcel: Parcel) =>
-      !parcels.isOld(parcel) &&
-      parcel.to?.some((copy) => parcel.batches.some((id) => owed.to(copy).has(id)));
-    const own = this.#own();
-    const needed = own.filter(isNeeded).sort((a, b) => b.size - a.size);
-    const kept = needed.length < PARCELS.countMax ? needed : needed.slice(0, PARCELS.countMax / 2);
-    return own.filter((it) => !kept.includes(it));
+    const isOwed = ({ to, batches }: Parcel) =>
+      to?.some((copy) => batches.some((id) => owed.to(copy).has(id)));
+    return this.#own().filter((it) => !this.#merged.has(it) && !parcels.isOld(it) && isOwed(it));
+  }
+
+  /** With too many parcels, the smaller half is sent again as one. */
+  #mergeIfMany(): void {
+    const current = this.#current().toSorted((a, b) => b.size - a.size);
+    if (current.length < PARCELS.countMax) return;
+    for (const it of current.slice(PARCELS.countMax / 2)) this.#merged.add(it);
+  }
+
+  /**
+   * Until its successor is in the mailbox, a computer is better off with an outdated parcel than with none. Such parcels have
+   * limits of their own, so that they never keep their successors out. Beyond those, the oldest go.
+   */
+  #unneeded(): readonly Parcel[] {
+    const { folder, mail } = this.#host;
+    const current = this.#current();
+    const outdated = this.#own().filter((it) => !current.includes(it));
+    if (outdated.length === 0) return [];
+    const left = current.filter((it) => mail.parcels.isLeft(it));
+    const waits = (copy: number) => {
+      const brought = new Set(this.#addressedTo(copy, left).flatMap((it) => it.batches));
+      return !folder.parts.ledger.owed.to(copy).isSubsetOf(brought);
+    };
+    const waiting = folder.parts.ledger.owed.copies().filter(waits);
+    // One that is old tells its recipients that they lack something, even if the mailbox has dropped its file.
+    const isOfUse = (it: Parcel) =>
+      (mail.parcels.isLeft(it) || mail.parcels.isOld(it)) &&
+      waiting.some((copy) => it.to?.includes(copy) && !mail.parcels.receiptsOf(it).has(copy));
+    let room = 2 * largestParcel(mail.mailbox().limitBytes ?? Infinity);
+    const kept = outdated
+      .filter(isOfUse)
+      .reverse()
+      .filter(({ size }, at) => {
+        room -= size;
+        return room >= 0 && at < PARCELS.countMax;
+      });
+    return outdated.filter((it) => !kept.includes(it));
   }
 
   /** The computers that are off, each with the batches that it lacks and that no parcel brings it. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
     const { folder, mail } = this.#host;
     const { owed, batches } = folder.parts.ledger;
+    const current = this.#current();
     const due = this.#others().flatMap((computer) => {
       const { device, number } = computer;
       if (owed.to(number).size === 0 || !mail.parcels.isAway(device)) return [];
-      const sent = new Set(this.#addressedTo(number).flatMap((it) => it.batches));
+      const sent = new Set(this.#addressedTo(number, current).flatMap((it) => it.batches));
       const ids = [...owed.to(number)].filter((id) => !sent.has(id) && batches.isStored(id));
       return ids.length > 0 ? [[computer, ids] as const] : [];
     });

@@ -12,7 +12,7 @@ import {
   isKept,
   needsWriter,
   offeredRow,
-  stateOf,
+  standingOf,
   toldBeforeOf,
 } from '../folder-facts.ts';
 import { isOnDemand } from '../folder-settings.ts';
@@ -33,7 +33,7 @@ export async function nextSummaries(context: RequestContext, known: string | und
   }
 }
 
-function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderSummary[] {
+export function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderSummary[] {
   const all = new Map<string, OfferedFolder>();
   for (const [id, { settings }] of folders.joined) all.set(id, { ...settings, devices: [] });
   for (const offered of folders.offered()) all.set(offered.id, offered);
@@ -43,7 +43,7 @@ function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderS
     const people = offered.devices.flatMap((device) => host?.describe(device).person ?? []);
     return {
       ...{ id, name, poolId: pool.id, people: [...new Set(people)] },
-      state: folder ? stateOf(folders, folder) : 'offered',
+      ...(folder ? standingOf(folders, folder) : { state: 'offered', overall: 'offered' }),
       ...(writers && { writers: writers.map((it) => it.name) }),
       ...(folder && { here: hereOf({ folders, folder }) }),
     };

@@ -28,6 +28,7 @@ import type { FolderRequest } from '../folder-request.ts';
 import { type FolderRow, rowsOf } from '../folder-rows.ts';
 import { questionOf } from '../folder-troubles.ts';
 import { type FolderTask, freeFiles, want } from '../folder-waits.ts';
+import { hurry, sendLastChanges, withStayingChanges } from '../last-changes.ts';
 import { NAMED_FILES_MAX, PREVIEWED_DIRECTORIES_MAX, WANTED_PATHS_MAX } from '../limits.ts';
 import { reasonOf } from '../problem.ts';
 import { countExistingFiles, EXISTING_FILES_MAX } from '../requests.ts';
@@ -36,7 +37,7 @@ import { conflictsIn, filesIn, problemsIn, spaceOf } from './file-lists.ts';
 import type { Lister } from './page.ts';
 import { changeList, deletedList, momentList, versionList } from './past-lists.ts';
 import { directoryFor, nearestOnDisk } from './places.ts';
-import { detailsOf, nextSummaries } from './summaries.ts';
+import { detailsOf, nextSummaries, summariesOf } from './summaries.ts';
 
 const path: Shape<string> = (value) =>
   typeof value === 'string' && isFolderPath(value) ? undefined : 'must be a path in the folder';
@@ -46,6 +47,15 @@ const place = { choice: anyId, isInside: flag };
 export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   sharedFolders: request(map({}, { digest: anyId }), ({ digest }, context) =>
     nextSummaries(context, digest),
+  ),
+  unsentFolders: request(
+    map({ waits: flag }),
+    async ({ waits }, { sharedFolders: folders, rockpool }) => {
+      hurry(folders);
+      const staying = waits ? await sendLastChanges(folders) : withStayingChanges(folders);
+      const ids = staying.map(({ settings }) => settings.id);
+      return summariesOf(rockpool.view(), folders).filter(({ id }) => ids.includes(id));
+    },
   ),
   folderDetails: request(map({ folder }), (input, context) => detailsOf(taskOf(context, input))),
   folderChanges: list(changeList),

@@ -1,0 +1,97 @@
+// Which changes of a shared folder have not left this device, and why.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { Folder } from './folder.ts';
+import type { UnsentChanges } from './folder-rows.ts';
+import type { Following } from './following.ts';
+import type { Delivery } from './parcels/sender.ts';
+import type { SharedFolders } from './shared-folders.ts';
+
+type Deliveries = ReadonlyMap<string, ReadonlyMap<string, Delivery>>;
+
+/** If changes stay for several reasons, the first of these is named. */
+const REASONS = ['unreachable', 'noRoom', 'needsComputer', 'tooLarge'] as const;
+
+/** By a batch's bytes, because reading its author decodes it. */
+const authors = new WeakMap<Bytes, string>();
+
+export function unsentOf(folders: SharedFolders, folder: Folder): readonly UnsentChanges[] {
+  return [unsentToComputers(folders, folder)].filter((it) => it !== undefined);
+}
+
+/**
+ * What is on its way to any computer, or else what has reached none. A change that one computer has, and another one lacks, is no
+ * reason to worry the person.
+ */
+function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChanges | undefined {
+  const sender = folders.parcelsOf(folder)?.sender;
+  const [deliveries, followings] = [deliveriesOf(folders, folder), folders.followings(folder)];
+  if (deliveries.size + followings.length === 0) return undefined;
+  const [all, here] = [[...deliveries.values()], onlyHere(folders, folder, deliveries)];
+  const countOf = (ids: Iterable<string>) =>
+    Iterator.from(ids).reduce((sum, id) => sum + folder.parts.ledger.index.usesOf(id), 0);
+  const sending = new Set([
+    ...(followings.some(isFetching) ? here : []),
+    ...all.flatMap((each) => [...each.keys().filter((id) => each.get(id) === 'sending')]),
+  ]);
+  if (sending.size > 0) return { changes: countOf(sending) };
+  // A connected computer that rests has all that it wants.
+  if (followings.some((it) => it.progress !== undefined && !isFetching(it))) return undefined;
+  const stuck = here.map((id) => {
+    const reasons = all.map((each) => each.get(id));
+    const isPacked = reasons.some((it) => it === undefined || it === 'tooLarge');
+    if (!isPacked) return { reasons, changes: countOf([id]) };
+    const changes = sender?.tooLargeFiles(id) ?? 0;
+    return { reasons: changes > 0 ? ['tooLarge'] : [], changes };
+  });
+  const reason = REASONS.find((it) => stuck.some(({ reasons }) => reasons.includes(it)));
+  return reason && { changes: stuck.reduce((sum, { changes }) => sum + changes, 0), reason };
+}
+
+/** The batches of this device, or of a guest who has handed them to it, that no other computer and no mailbox is known to have. */
+export function onlyHere(
+  folders: SharedFolders,
+  folder: Folder,
+  deliveries = deliveriesOf(folders, folder),
+): readonly string[] {
+  const [host, { batches }] = [folders.hostOf(folder), folder.parts.ledger];
+  if (host === undefined || folders.followings(folder).some((it) => it.progress?.files === 0))
+    return [];
+  const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
+  const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
+  const isOwn = (id: string) => host.describe(authorOf(folder, id)).id === host.self;
+  const isOwedToAll = (id: string) => all.length > 0 && all.every(([, each]) => each.has(id));
+  // A computer also confirms changes whose content it has not got, or does not want.
+  const hasLeft = (id: string) =>
+    all.some(([device, each]) =>
+      each.has(id) ? each.get(id) === 'left' : !records.get(device)?.files,
+    );
+  const recent = batches.ids().filter((id) => batches.madeMsOf(id) >= sinceMs);
+  return recent.filter((id) => !hasLeft(id) && (isOwedToAll(id) || isOwn(id)));
+}
+
+/** When a device that is still in the pool last had all files of this one; 0 if never. */
+export function inStepMsOf(folders: SharedFolders, folder: Folder): number {
+  const host = folders.hostOf(folder);
+  const records = folder.devices.all().filter(([id]) => !host?.describe(id).isRemoved);
+  return Math.max(0, ...records.map(([, { inStepMs = 0 }]) => inStepMs));
+}
+
+function deliveriesOf(folders: SharedFolders, folder: Folder): Deliveries {
+  return folders.parcelsOf(folder)?.sender.deliveries() ?? new Map();
+}
+
+/** A computer that only lacks what this one cannot get either has nothing to fetch from here. */
+function isFetching({ isReporting, isStopped, progress, folder }: Following): boolean {
+  if (!isReporting || isStopped) return false;
+  if (progress === undefined) return true;
+  return progress.isBehind === 1 && progress.files > folder.puller.problems.size;
+}
+
+function authorOf({ parts: { ledger } }: Folder, id: string): string {
+  const bytes = ledger.batches.get(id);
+  if (bytes === undefined) return '';
+  const author = authors.get(bytes) ?? ledger.batches.authorOf(id) ?? '';
+  authors.set(bytes, author);
+  return author;
+}

@@ -1,0 +1,156 @@
+// What a computer says about a folder is true, and it sends before it stops.
+import { randomBytes } from 'node:crypto';
+import t from 'tap';
+import { rowsOf } from '../src/features/shared-folders/folder-rows.ts';
+import { troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
+import { stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
+import { sendLastChanges } from '../src/features/shared-folders/last-changes.ts';
+import { DAY_MS, PARCELS } from '../src/features/shared-folders/limits.ts';
+import { FolderPool, type Member } from './kit/folder-pool.ts';
+
+const rowOf = async (it: Member) => rowsOf(await it.ask({ action: 'status' }), 'folder')[0];
+
+/** Two computers that have met once. Only `a` is on. */
+async function met(test: Parameters<typeof FolderPool.of>[0], { hasMailbox = true } = {}) {
+  const all = await FolderPool.of(test, ['a', 'b'], { hasMailbox });
+  const { pool, a, b } = all;
+  a.write('minutes', 'yesterday');
+  await a.share();
+  await b.join();
+  await pool.until('both are up to date', () => a.state === 'upToDate' && b.state === 'upToDate');
+  await pool.pass(2_000);
+  await pool.only(a);
+  return all;
+}
+
+async function save(pool: FolderPool, member: Member, content: string | Uint8Array) {
+  const { ledger } = member.folder.parts;
+  const before = ledger.held('minutes')?.data;
+  member.write('minutes', content);
+  const isRead = () => ledger.held('minutes')?.data !== before && !member.folder.isBusy;
+  await pool.until('the save is read', isRead);
+  await pool.pass(3_000);
+}
+
+/** The next parcel has to wait for the pause. */
+async function saveOften(pool: FolderPool, member: Member) {
+  for (let count = 1; count <= PARCELS.burst; count++) {
+    await save(pool, member, `save ${count}`);
+    await pool.until('it has left', () => member.others[0]?.isInMailbox === true);
+  }
+}
+
+t.test('[FOLD-19] a parcel stays in the mailbox until its successor is there', async (t) => {
+  const { pool, a, b } = await met(t);
+  await saveOften(pool, a);
+  await save(pool, a, 'the last save');
+  t.match(await rowOf(a), { state: 'alone', overall: 'sending', unsent: { changes: 1 } });
+  await pool.only(b);
+  await b.holds({ minutes: `save ${PARCELS.burst}` });
+});
+
+/** The time does not run out, however slow the machine is. Resolves to the warnings. */
+async function sendLast(pool: FolderPool, { folders, client }: Member) {
+  const staying = await pool.during(sendLastChanges(folders, Infinity));
+  return staying.map((it) => stayingWarning(client.view, folders, it).message);
+}
+
+t.test('[FOLD-19] before it stops, a computer sends its last save without the pause', async (t) => {
+  const { pool, a, b } = await met(t);
+  await saveOften(pool, a);
+  a.folder.scanner.watcher.close();
+  a.write('minutes', 'the last save');
+  t.strictSame(await sendLast(pool, a), []);
+  await pool.only(b);
+  await b.holds({ minutes: 'the last save' });
+  await pool.pass(3_000);
+  await pool.only(a);
+  await pool.until('the mailbox is empty', () => pool.fileBytes === 0);
+});
+
+t.test('without a mailbox, a computer sends to one that is on, or says what stays', async (t) => {
+  const { pool, a, b } = await met(t, { hasMailbox: false });
+  t.strictSame(await sendLast(pool, a), []);
+  a.write('minutes', 'new');
+  t.match(await sendLast(pool, a), [/Club has 1 change that .* Another computer .* must be on/]);
+  t.match(await rowOf(a), { overall: 'unsent', unsent: { reason: 'needsComputer' } });
+  await pool.only(a, b);
+  await pool.until('they agree', () => a.state === 'upToDate');
+  a.write('minutes', 'newer');
+  t.strictSame(await sendLast(pool, a), []);
+  t.strictSame(b.tree(), { minutes: 'newer' });
+  await a.ask({ action: 'pause', folder: 'Club' });
+  t.match(await sendLast(pool, a), [/Club may have changes/]);
+});
+
+t.test('changes that the mailbox does not take are named, with the reason', async (t) => {
+  const { pool, a, b } = await met(t);
+  const says = async (reason: string) => {
+    await pool.until(reason, async () => (await rowOf(a))?.unsent?.reason === reason);
+    t.match(await rowOf(a), { overall: 'unsent', unsent: { changes: 1 } }, reason);
+  };
+  const restartWith = async (mailbox: Partial<typeof pool.mailbox>) => {
+    await pool.only();
+    Object.assign(pool.mailbox, mailbox);
+    await pool.only(a);
+  };
+  await restartWith({ state: 'full' });
+  await save(pool, a, 'new');
+  await says('noRoom');
+  await restartWith({ state: 'down' });
+  await says('unreachable');
+  await restartWith({ state: 'up', fileBytesMax: 300_000 });
+  await pool.until('it has left', async () => (await rowOf(a))?.overall === 'alone');
+  await save(pool, a, randomBytes(400_000));
+  await says('tooLarge');
+  await pool.only(b);
+  await pool.until('b knows of it', () => b.state === 'incomplete');
+  await pool.pass(5_000);
+  await pool.only(a);
+  await pool.until('a has the receipt', () => a.others[0]?.lacks?.files === 1);
+  await says('tooLarge');
+  await pool.only(a, b);
+  await pool.until('b has it', async () => (await rowOf(a))?.overall === 'upToDate');
+});
+
+t.test('computers that lack a change are not up to date after a long break', async (t) => {
+  const { pool, a, b, c } = await FolderPool.of(t, ['a', 'b', 'c']);
+  a.write('minutes', 'old');
+  await a.share();
+  for (const member of [b, c]) await member.join();
+  await pool.until('all know each other', () => a.others.length === 2 && b.state === 'upToDate');
+  await c.holds({ minutes: 'old' });
+  await pool.pass(3_000);
+  await pool.only(a);
+  await save(pool, a, 'new');
+  await a.leavesChanges();
+  await a.stop();
+  // They learn of the parcel and do not get it, as from a backup, which keeps its record.
+  const { disk } = pool.mailbox;
+  pool.mailbox.restore({ ...disk, items: disk.items.filter(({ kind }) => kind !== 'file') });
+  await pool.only(b, c);
+  await pool.until('they miss it', () => b.state === 'incomplete' && c.state === 'incomplete');
+  await pool.only();
+  pool.world.time.jump(60 * DAY_MS);
+  await pool.only(b, c);
+  await pool.until('they meet', () => b.others.some((it) => it.isConnected));
+  await pool.until('b rests', () => b.state !== 'working' && b.state !== 'waiting');
+  t.match(await rowOf(b), { state: 'incomplete', needsSender: true, hasSecondCopy: false });
+  await pool.only(a, b);
+  await b.holds({ minutes: 'new' });
+});
+
+t.test('a computer that only receives raises no alarm, and blames nobody', async (t) => {
+  const { pool, a, b } = await met(t);
+  await save(pool, a, 'by a');
+  await a.leavesChanges();
+  await pool.only(b);
+  await b.holds({ minutes: 'by a' });
+  await pool.pass(3_000);
+  t.equal(b.others[0]?.lacks, undefined, 'the sender does not lack what it has sent');
+  await pool.only();
+  pool.world.time.jump(4 * DAY_MS);
+  await pool.only(b);
+  await pool.until('b rests', () => b.state === 'alone');
+  t.strictSame(troublesOf(b.folders), []);
+});

@@ -1,0 +1,31 @@
+// Words for the state of a folder and for its backup. Only a window needs them, so they are not in the page's first load.
+
+import type { FolderSummary } from '@rockpool/client-core/window';
+import english from '../../../messages/en/folder-state.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { bytesInWords, listInWords } from '../../ui/words.ts';
+import { t as common } from './texts.ts';
+
+export const t = texts('folder-state', english);
+
+export function stateInWords({ overall, unsent, people, here }: FolderSummary): string {
+  const count = unsent?.changes ?? 0;
+  if (overall === 'sending') return t(unsent?.isForBackup ? 'backingUp' : 'sending', { count });
+  if (overall === 'unsent' || overall === 'notBackedUp') return t(overall, { count });
+  if (overall === 'offered' && people.length === 0) return common('allOff');
+  if (overall === 'offered') return common('offeredBy', { names: listInWords(people) });
+  if (overall === 'working' && here?.neededFiles)
+    return common('fetching', {
+      count: here.neededFiles,
+      size: bytesInWords(here.neededBytes - here.arrivedBytes),
+    });
+  return common(`state.${overall}`);
+}
+
+/** Why changes stay on this computer. Undefined if none does. */
+export function obstacleInWords({ unsent }: FolderSummary): string | undefined {
+  if (unsent?.reason === undefined) return undefined;
+  const { reason, isForBackup } = unsent;
+  if (reason === 'needsComputer') return t(reason);
+  return t(`${isForBackup ? 'backup' : 'mailbox'}.${reason}`);
+}
