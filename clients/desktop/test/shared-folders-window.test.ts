@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync }
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
+import { namesOfConflict } from '@rockpool/client-core/folders';
 import type { FolderRequests } from '@rockpool/client-core/window';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { keepChosen } from '../src/agent/chosen-paths.ts';
 import type { RequestContext } from '../src/agent/request.ts';
-import { namesOfConflict } from '../src/features/shared-folders/folder-index/conflict-names.ts';
 import { countExistingFiles } from '../src/features/shared-folders/requests.ts';
 import { nearestOnDisk } from '../src/features/shared-folders/window/places.ts';
 import { FOLDER_SCREENS } from '../src/features/shared-folders/window/window-requests.ts';

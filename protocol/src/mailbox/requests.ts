@@ -166,6 +166,8 @@ export const BACKUP_REQUESTS = {
         more: oneOf(1),
         /** [BKP-14] The mailbox has read its index anew since the cursor, and may have lost what was put after that. */
         reloaded: oneOf(1),
+        /** [BKP-19] The bytes that the asker's shared folders may still add. Only for a paged `look` at files. */
+        room: uint(),
       },
     ),
   },

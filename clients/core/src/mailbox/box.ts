@@ -77,6 +77,8 @@ export class Box {
   streams = new Map<string, Stream>();
   switch: MailboxAnswer<'look'>['switch'];
   limit: BackupAnswer<'look'>['limit'];
+  /** [BKP-19] As of the last look. A mailbox of 0.4.0 does not say. */
+  room: number | undefined;
   /** Undefined until the first look. */
   cursor: Bytes | undefined;
   /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
@@ -199,6 +201,7 @@ export class Box {
     this.#list(meanwhile);
     this.switch = last.switch;
     this.limit = 'limit' in last ? last.limit : undefined;
+    this.room = 'room' in last ? last.room : undefined;
     this.#onLooked();
   }
 

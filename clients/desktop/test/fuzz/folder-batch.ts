@@ -2,7 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
-import { acceptedChanges, DELETED, FOLDER, FolderIndex } from '@rockpool/client-core/folders';
+import {
+  acceptedChanges,
+  conflictPath,
+  DELETED,
+  FOLDER,
+  FolderIndex,
+} from '@rockpool/client-core/folders';
 import { encodeCbor } from '@rockpool/protocol';
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
 import {
@@ -10,7 +16,6 @@ import {
   FOLDER_BATCH_BYTES_MAX,
   type FolderChange,
 } from '@rockpool/protocol/live';
-import { conflictPath } from '../../src/features/shared-folders/folder-index/conflict-names.ts';
 
 const FILE = {
   kind: 'file',

@@ -2,8 +2,8 @@
 // another device is compared with that device's disk at the end of its last turn, of which it must have sent word.
 
 import { isWithin } from '@rockpool/client-core/folder-paths';
+import { isConflictCopy } from '@rockpool/client-core/folders';
 import { devicesOf, hasSecondCopy } from '../../src/features/shared-folders/folder-facts.ts';
-import { isConflictCopy } from '../../src/features/shared-folders/folder-index/conflict-names.ts';
 import {
   type FolderSettings,
   isWanted,

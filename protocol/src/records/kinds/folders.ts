@@ -1,4 +1,4 @@
-// Shared folders: which computers have them, and the parcels in which changes wait for a computer that is off.
+// Shared folders: which computers have them, and the parcels in which changes wait for a computer or stay in the backup.
 
 import { array, bytes, map, text, uint } from '../../encoding/shape.ts';
 import { FILE_BYTES_MAX, PARCEL_BATCHES_MAX, PARCEL_RECIPIENTS_MAX } from '../../limits.ts';
@@ -46,6 +46,27 @@ export const FOLDERS_KINDS = {
       },
       { to: array(uint(), PARCEL_RECIPIENTS_MAX), thin: on },
     ),
+  },
+  /** Whether the pool's backup keeps the folder, which then needs no computer. */
+  folderBackup: {
+    ...CHANGE,
+    counted: 'never',
+    body: map({ v, definition: definitionShape, on }),
+    isState: true,
+  },
+  /**
+   * Names a parcel that its author has put into the backup, as the stream `name` and sealed with `secret`. Its first `head` bytes have
+   * the manifest, and the SHA-256 `hash`.
+   */
+  backupParcel: {
+    ...CHANGE,
+    counted: 'never',
+    mark: 'file',
+    body: map({
+      ...{ v, folder: id, name: id, secret: id, hash: id },
+      head: uint(FILE_BYTES_MAX),
+      size: uint(FILE_BYTES_MAX),
+    }),
   },
   /** This copy needs the parcel `of` no more. `files` and `bytes` are what it lacks of its index, and `misses` says that the parcel names some of that. */
   parcelTaken: {

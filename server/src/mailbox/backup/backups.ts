@@ -27,6 +27,7 @@ const RETRY_AFTER_MS = 5_000;
 const INDEX_WAIT_MS = 2_000;
 /** Of `freeBytesMin`. A mailbox on the same disk takes files down to 1, and messages down to a half. */
 const FREE_SHARES = { file: 2, records: 1, key: 0.75, person: 0.75, values: 0.75 } as const;
+const FREE_SHARE_OF_FOLDERS = 3;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeBytesMin: number;
@@ -111,7 +112,10 @@ export class Backups {
   }
 
   look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
-    return this.#of(hex(pool)).look(hex(user), request);
+    const answer = this.#of(hex(pool)).look(hex(user), request);
+    if (answer.room === undefined) return answer;
+    const onDisk = this.#freeBytes - FREE_SHARE_OF_FOLDERS * this.#options.freeBytesMin;
+    return { ...answer, room: Math.max(0, Math.floor(Math.min(answer.room, onDisk))) };
   }
 
   /** `reserve` is told the size of the answer before it is read, and may throw. */

@@ -112,9 +112,11 @@ export class PoolBackup {
   look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
     const { switch: switched, limit } = this.#state;
+    const tellsRoom = request.paged === 1 && request.kinds.includes('file');
     return {
       v: 1,
       ...this.#listings.look(viewer, request),
+      ...(tellsRoom && { room: this.#host.usage.roomForFolders(this.#pool, viewer) }),
       ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
       ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),
     };

@@ -9,6 +9,8 @@ import type { StreamName } from './names.ts';
 
 /** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
 export const SHARES = { file: 0.9, records: 0.98, key: 1, person: 1, values: 1 } as const;
+/** [BKP-19] Shared folders stop here, and leave the rest to the files of conversations. */
+const FOLDERS_SHARE = 0.7;
 const PERSONAL_ITEMS_MAX = 4096;
 /** They fit into the allowance, whatever their size. */
 export const DELETED_PERSON_ITEMS_MAX = 48;
@@ -82,6 +84,19 @@ export class Usage {
   fitsReleasedListing(pool: string, stream: StreamName): boolean {
     const [counter, amount] = this.chargeOfStream(pool, stream);
     return this.fit([[counter, amount, MAILBOX_STREAMS_MAX]], SHARES[stream.kind]);
+  }
+
+  /** [BKP-19] */
+  roomForFolders(pool: string, account: string): number {
+    const charges = this.chargesOfItem(
+      pool,
+      { kind: 'file', account, name: '', reader: undefined },
+      0,
+    );
+    const left = charges
+      .filter((it) => !countsLimit(it))
+      .map(([counter, , max]) => FOLDERS_SHARE * max - (this.#counters.get(counter) ?? 0));
+    return Math.max(0, Math.floor(Math.min(...left)));
   }
 
   add(charges: readonly Charge[], sign: 1 | -1): void {

@@ -12,7 +12,11 @@ export interface GuestFolderView {
   /** A computer that has it is online. */
   readonly isOnline: boolean;
   readonly mayWrite: boolean;
-  /** How many changes of this device no computer has taken yet. */
+  /** The pool's backup keeps it. */
+  readonly isBackedUp?: true;
+  /** Why the backup lacks changes of this device, or cannot be read. */
+  readonly backupTrouble?: 'noRoom' | 'tooLarge' | 'unreachable';
+  /** How many changes of this device neither the backup nor a computer has taken yet. */
   readonly waiting: number;
   /** `here`: some go only while this device and a computer are on together. */
   readonly waitsIn: 'mailbox' | 'leaving' | 'here';
@@ -86,6 +90,10 @@ const ERRORS = {
     message: 'Some computers cannot store a file with this name.',
     remedy: 'Choose a shorter name, without characters such as / : ? and *.',
   },
+  FOLDER_NEEDS_BACKUP: {
+    message: 'Without a computer, a folder needs the backup of its pool.',
+    remedy: 'Ask an owner to turn the backup on, or share the folder from a computer.',
+  },
   FOLDER_NAME_TAKEN: {
     message: 'Something else has this name already.',
     remedy: 'Choose another name.',
@@ -108,6 +116,10 @@ export const sharedFolders = {
   name: 'shared-folders',
   errors: ERRORS,
   actions: {
+    /** @internal Makes a folder that the pool's backup keeps, and in which all members write. */
+    startFolder: inPool<(poolId: Id, name: string) => Acted<Id>>(),
+    /** @internal Off, a folder without a computer ends. */
+    setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
     /** @internal Answers at once with what this device knows, and follows the folder from then on. */
     listFolder: inPool<(poolId: Id, folder: Id, listing: GuestListing) => Acted<GuestPage>>({
       isLocal: true,

@@ -22,12 +22,12 @@ export function isWriter(host: Host, { writers }: FolderDefinition, device: stri
 
 /**
  * [FOLD-2] The changes of a batch that came from the device `sender`. Undefined if they are void, `newer` if a newer version
- * wrote them, and `unconfirmed` if they may count later, or from another sender.
+ * wrote them, and `unconfirmed` if they may count later, or from another sender. Without `sender`, a writer has vouched for them.
  */
 export async function acceptedChanges(
   host: Host,
   { id, definition }: { readonly id: string; readonly definition: FolderDefinition },
-  sender: string,
+  sender: string | undefined,
   bytes: Bytes,
 ): Promise<readonly FolderChange[] | 'newer' | 'unconfirmed' | undefined> {
   const batch = readFolderBatch(bytes);
@@ -40,7 +40,9 @@ export async function acceptedChanges(
   if (!isWriter(host, definition, author)) return undefined;
   if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
   // A removed device can still sign, so its batches count only if a current writer passes them on.
-  const isVouchedFor = host.device(sender) !== undefined && isWriter(host, definition, sender);
+  const isVouchedFor =
+    sender === undefined ||
+    (host.device(sender) !== undefined && isWriter(host, definition, sender));
   if (host.describe(author).isRemoved && !isVouchedFor) return 'unconfirmed';
   const read = readFolderChanges(changes);
   return read.ok ? read.value : read.isNewer && 'newer';

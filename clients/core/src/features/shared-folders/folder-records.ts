@@ -1,7 +1,8 @@
-// [FOLD-17] What the records of one pool say about its shared folders: which computers keep them, and whether always-on devices may.
+// [FOLD-17] What the records of one pool say about its shared folders: which computers keep them, and whether always-on devices and the backup may.
 
 import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
+import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -36,6 +37,10 @@ interface Told {
   readonly timeMs: number;
 }
 
+interface BackedUp extends Kept {
+  readonly definition: FolderDefinition;
+}
+
 interface Kept {
   readonly id: string;
   readonly user: string;
@@ -48,11 +53,13 @@ export class FolderRecords {
   readonly #told: NewestRecords<Told>;
   /** By folder and user, because only the definition says whose word counts, and it may come later. */
   readonly #kept: NewestRecords<Kept>;
+  readonly #backedUp: NewestRecords<BackedUp>;
 
   constructor(room: Room, changed: () => void) {
     this.#room = room;
     this.#told = room.newestRecords({ read: (record) => this.#readTold(record), changed });
     this.#kept = room.newestRecords({ read: (record) => this.#readKept(record), changed });
+    this.#backedUp = room.newestRecords({ read: (record) => this.#readBackedUp(record), changed });
   }
 
   /** [CHAT-7] False in a pool that is or was this person's private chat, because later members would get the records. */
@@ -62,7 +69,7 @@ export class FolderRecords {
     return isMember && !isSendingPaused && !isChat;
   }
 
-  /** The folders that some device in use keeps, by id. */
+  /** The folders that some device in use or the backup keeps, by id. */
   folders(): ReadonlyMap<string, RecordedFolder> {
     const { members, host, ignored, authors } = this.#room;
     const folders = new Map<string, RecordedFolder>();
@@ -78,6 +85,10 @@ export class FolderRecords {
       const writes = isWriter(definition, authors.userOf(device) ?? '') ? copy.writes : 0;
       const computers = [...(folders.get(id)?.computers ?? []), { ...copy, writes, device }];
       folders.set(id, { definition, computers });
+    }
+    for (const { id, definition, user } of this.#backedUp.all()) {
+      if (folders.has(id) || !this.isBackedUp(id) || ignored.isBlocked(user)) continue;
+      folders.set(id, { definition, computers: [] });
     }
     return folders;
   }
@@ -99,6 +110,49 @@ export class FolderRecords {
 
   async setKept(id: string, isOn: boolean): Promise<void> {
     await this.#room.writeSecond('folderKept', { v: 1, folder: bytesOf(id), on: isOn ? 1 : 0 });
+  }
+
+  /** [FOLD-23] The newest word of a writer on whether the backup keeps the folder. Undefined if nobody has chosen. */
+  backupOf(id: string): boolean | undefined {
+    return this.#backedUp.of(id)?.isOn;
+  }
+
+  /** That, and the pool has a backup. */
+  isBackedUp(id: string): boolean {
+    return this.backupOf(id) === true && boxesOf(this.#room).backup.parts.setting.isOn;
+  }
+
+  /** When a writer took the folder out of the backup. Undefined unless that is the newest word. */
+  backupEndedMs(id: string): number | undefined {
+    const word = this.#backedUp.of(id);
+    return word?.isOn === false ? word.timeMs : undefined;
+  }
+
+  /** The user (hex) whose computer has written in the folder for the longest time. */
+  sharerOf(id: string): string | undefined {
+    const [first] = this.computersOf(id).toSorted((a, b) => b.writes - a.writes || a.ms - b.ms);
+    return first && this.#room.authors.userOf(first.device);
+  }
+
+  /** Whether this person may put the folder into the backup: its sharer, or whoever has taken it out. */
+  mayBackUp(id: string): boolean {
+    const word = this.#backedUp.of(id);
+    const deciders = [this.sharerOf(id) ?? this.#room.userId, word?.user];
+    return word?.isOn === true || deciders.includes(this.#room.userId);
+  }
+
+  async setBackup(definition: FolderDefinition, isOn: boolean): Promise<void> {
+    await this.#room.writeSecond('folderBackup', { v: 1, definition, on: isOn ? 1 : 0 });
+  }
+
+  #readBackedUp(record: HeldRecord): readonly [string, BackedUp] | undefined {
+    const body = record.header.kind === 'folderBackup' ? secondBodyOf(record) : undefined;
+    const user = body && this.#room.authors.authorOf(record);
+    if (body?.kind !== 'folderBackup' || !user || !isWriter(body.definition, user))
+      return undefined;
+    const { definition, on } = body;
+    const id = toHex(folderIdOf(this.#room.ref[1], definition));
+    return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }
 
   #readTold(record: HeldRecord): readonly [string, Told] | undefined {

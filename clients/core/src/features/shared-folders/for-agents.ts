@@ -1,7 +1,17 @@
 // What an agent's shared folders have in common with guests. Programs do not use it.
 
+export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
 export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';
+export { originOf } from './conflict-origin.ts';
 export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-parts.ts';
+export { outrankedIn } from './folder-index/backup-plan.ts';
+export {
+  conflictPath,
+  freeConflictPaths,
+  isConflictCopy,
+  namesOfConflict,
+  settingAside,
+} from './folder-index/conflict-names.ts';
 export {
   DELETED,
   FOLDER,
@@ -28,8 +38,8 @@ export {
 } from './folder-index/version-vector.ts';
 export type { Computer } from './folder-records.ts';
 export { type ComputerLink, GuestIndex } from './guest/guest-index.ts';
-export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, MANIFEST_BYTES_MAX } from './limits.ts';
-export { type ParcelContent, packedBytesOf } from './parcel-file.ts';
+export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, IN_BACKUP, MANIFEST_BYTES_MAX } from './limits.ts';
+export { LINE_BYTES, type ParcelContent, packedBytesOf } from './parcel-file.ts';
 export type { Parcel } from './parcels.ts';
 export { PartRequests } from './part-requests.ts';
 export type { FolderMail } from './shared-folders.ts';

@@ -37,3 +37,27 @@ export const FOR_GUESTS = {
   lifeShare: 0.5,
   waitMs: 60_000,
 };
+
+const DAY_MS = 86_400_000;
+/**
+ * The parcels in the backup. One is closed at `usualBytes`. Beyond `smallCountMax` parcels under `smallBytes`, the smaller half is
+ * merged. What is replaced or deleted stays for `keptMs`, or for `shortKeptMs` while room is short. The parcels of a folder that was
+ * taken out of the backup go after `endedMs`. Somebody else's parcel is left alone for `youngMs`, because its batches may follow.
+ */
+export const IN_BACKUP = {
+  usualBytes: 32 * 2 ** 20,
+  smallBytes: 8 * 2 ** 20,
+  smallCountMax: 32,
+  keptMs: 30 * DAY_MS,
+  shortKeptMs: 3 * DAY_MS,
+  endedMs: 7 * DAY_MS,
+  youngMs: DAY_MS,
+  /** Changes are left to the device whose turn it is, until the backup has got nothing for this long. */
+  othersTurnMs: 600_000,
+  /** How often an open folder lists the backup, and looks for what can go. */
+  lookMs: 1_800_000,
+  tidyMs: DAY_MS,
+  /** The pause between looks while there is no room, or a parcel cannot be read. */
+  pauseMs: 60_000,
+  soonMs: 250,
+};

@@ -26,17 +26,24 @@ import { blockBytesOf, blockCountOf, bytesOf, HASH_BYTES, lengthOf } from './fil
 import { MANIFEST_BYTES_MAX } from './limits.ts';
 
 const LENGTH_BYTES = 4;
-const manifestShape = map({
-  v: oneOf(1),
-  batches: array(bytesUpTo(FOLDER_BATCH_BYTES_MAX), PARCEL_BATCHES_MAX),
-  files: array(
-    tuple(bytes(HASH_BYTES), uint(FOLDER_FILE_BYTES_MAX)),
-    PARCEL_BATCHES_MAX * FOLDER_BATCH_CHANGES_MAX,
-  ),
-});
+const manifestShape = map(
+  {
+    v: oneOf(1),
+    batches: array(bytesUpTo(FOLDER_BATCH_BYTES_MAX), PARCEL_BATCHES_MAX),
+    files: array(
+      tuple(bytes(HASH_BYTES), uint(FOLDER_FILE_BYTES_MAX)),
+      PARCEL_BATCHES_MAX * FOLDER_BATCH_CHANGES_MAX,
+    ),
+  },
+  { times: array(uint(), PARCEL_BATCHES_MAX) },
+);
+/** A batch's and a file's share of the manifest are at most this much beyond their own bytes. */
+export const LINE_BYTES = 48;
 
 export interface ParcelContent {
   readonly batches: readonly Bytes[];
+  /** Only in the backup: when each batch first went there. */
+  readonly times?: readonly number[] | undefined;
   /** The size of each file, by its hash. */
   readonly files: ReadonlyMap<string, number>;
   /** Returns a FOLDER_PART of a file. Whoever uses the result must check its hash. */
@@ -53,10 +60,11 @@ function hashesBytesOf(size: number): number {
   return count === 1 ? 0 : count * HASH_BYTES;
 }
 
-/** The result can be read once, in order. A read rejects if `get` lacks a part. */
-export function packParcel({ batches, files, get }: ParcelContent): FileSource {
+/** The result can be read once, in order. A read rejects if `get` lacks a part. `head` is what comes before the files. */
+export function packParcel(content: ParcelContent): FileSource & { readonly head: Bytes } {
+  const { batches, times, files, get } = content;
   const listed = [...files].map(([hash, size]) => [bytesOf(hash), size]);
-  const manifest = encodeCbor({ v: 1, batches, files: listed });
+  const manifest = encodeCbor({ v: 1, batches, files: listed, ...(times && { times }) });
   const head = concatBytes(new Uint8Array(LENGTH_BYTES), manifest);
   new DataView(head.buffer, head.byteOffset).setUint32(0, manifest.length);
   const part = async (hash: string, number: number, length: number) => {
@@ -75,6 +83,7 @@ export function packParcel({ batches, files, get }: ParcelContent): FileSource {
   const pieces = allPieces();
   let rest: Bytes = new Uint8Array(0);
   return {
+    head,
     name: 'parcel',
     mediaType: '',
     size: [...files.values()].reduce((sum, size) => sum + packedBytesOf(size), head.length),
@@ -118,5 +127,6 @@ export async function unpackParcel({
     const at = offset + hashesBytesOf(fileSize) + block * blockBytesOf(fileSize);
     return read(at, lengthOf(fileSize, block));
   };
-  return end === size ? { batches: manifest.value.batches, files, get } : undefined;
+  const { batches, times } = manifest.value;
+  return end === size ? { batches, times, files, get } : undefined;
 }

@@ -50,6 +50,8 @@ export class Parcels implements RecordReader {
   readonly #room: Room;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
+  /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
+  isCovered: (parcel: Parcel, device: string) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
   readonly #known = new Map<string, Parcel>();
   readonly #ready = new Set<Parcel>();
@@ -259,7 +261,7 @@ export class Parcels implements RecordReader {
     const waiting = computers.filter(({ number, writes }) =>
       to ? to.includes(number) && !receipts.has(number) : writes && receipts.size === 0,
     );
-    return waiting.map(({ device }) => device);
+    return waiting.map(({ device }) => device).filter((it) => !this.isCovered(parcel, it));
   }
 
   #addReceipt(record: HeldRecord): void {

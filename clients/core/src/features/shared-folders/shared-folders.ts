@@ -5,20 +5,21 @@ import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
+import { BackupParcels } from './backup/backup-parcels.ts';
+import type { BackupHost } from './backup/copy.ts';
 import { FolderRecords } from './folder-records.ts';
 import { Guest } from './guest/guest.ts';
 import { Parcels } from './parcels.ts';
 
 /** What an agent's folders use of a pool beside their topic. */
-export interface FolderMail {
+export interface FolderMail extends BackupHost {
   /** Hex. */
   readonly pool: string;
-  readonly records: FolderRecords;
   readonly parcels: Parcels;
   /** The pool's mailbox takes files of up to this size now. Undefined if it is off. */
   fileBytesMax(): number | undefined;
-  /** Whether a member has a device that cannot keep a directory. */
-  hasGuests(): boolean;
+  /** The members' devices (hex) that cannot keep a directory. */
+  guests(): readonly string[];
 }
 
 export interface PlatformWithFolders extends Platform {
@@ -39,25 +40,31 @@ export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
 
 function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedFolders> {
   const platform: PlatformWithFolders = engine.platform;
-  const changing = new Soon(room.scope, GATHER_MS, () => onChanged?.());
+  const changing = new Soon(room.scope, GATHER_MS, () => {
+    backup.check();
+    onChanged?.();
+  });
   const records = new FolderRecords(room, changing.request);
   const parcels = new Parcels(room, records, changing.request);
+  const backup = new BackupParcels(room, records, changing.request);
   const fileBytesMax = () => {
     const offer = engine.view().me?.mailbox;
     if (!room.view().mailbox?.isOn) return undefined;
     return offer && offer.usedPercent < MAILBOX_USED_PERCENT_MAX ? offer.fileBytesMax : 0;
   };
-  const hasGuests = () =>
-    [...room.members.all().values()].some(({ devices }) =>
-      [...devices.values()].some(({ kind }) => kind === 'browser' || kind === 'phone'),
+  const guests = () =>
+    [...room.members.all().values()].flatMap(({ devices }) =>
+      [...devices].flatMap(([id, { kind }]) => (kind === 'browser' || kind === 'phone' ? id : [])),
     );
-  const mail = { pool: room.id, records, parcels, fileBytesMax, hasGuests };
+  const mail = { pool: room.id, room, records, parcels, backup, fileBytesMax, guests };
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {
-    readers: [parcels],
+    readers: [parcels, backup],
     onPublished: changing.request,
     actions: {
+      startFolder: refuse,
+      setFolderBackup: refuse,
       listFolder: refuse,
       openFolderFile: refuse,
       addToFolder: refuse,

@@ -37,6 +37,10 @@ export class BackupFiles {
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
   }
 
+  get box(): Box {
+    return this.#host.box;
+  }
+
   get isListed(): boolean {
     return this.#host.box.cursor !== undefined;
   }

@@ -157,6 +157,11 @@ export class BackupInPool implements PoolPart, Visitor {
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
+  /** For shared folders, whose parcels are files that no entry offers. */
+  get visit(): Pick<Visit, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll'> {
+    return this.#visit;
+  }
+
   /** Whether a visit would tell which files it has, and none has yet. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.parts;

@@ -98,6 +98,11 @@ export class Visit {
     return this.isUsable && this.stage !== 'unread' && this.#parts.service.hasReadChains;
   }
 
+  /** Whether this device has all records that the backup had at the last look, as far as they will ever come. */
+  get hasFetchedAll(): boolean {
+    return this.stage === 'fetched' && !this.isFetching && !this.#isPatient;
+  }
+
   get #mayUpload(): boolean {
     return (
       this.maySeal &&

@@ -483,7 +483,7 @@ export class PoolLogs {
     // [CON-10] Released versions store previews without knowing that they go with their file.
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
-    const flags = record.header.kind === 'parcel' ? FLAG_ROUTINE : 0;
+    const flags = ['parcel', 'backupParcel'].includes(record.header.kind) ? FLAG_ROUTINE : 0;
     return this.#second.appendTogether(
       ids.map((of) => ({ kind: 'retract', flags, body: encodeCbor({ v: 1, of }) })),
     );

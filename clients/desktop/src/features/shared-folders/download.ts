@@ -87,8 +87,8 @@ export async function download(
     promised.bytes -= neededBytes;
   });
   const donors = openDonors(parts, target, files);
-  if (donors.length + parts.sources.size + parts.parcels.size === 0 && target.size > 0)
-    throw new Problem('unavailable');
+  const holders = donors.length + parts.sources.size + parts.parcels.size;
+  if (holders === 0 && !parts.backup?.isOn && target.size > 0) throw new Problem('unavailable');
   const hashes = await hashesOf(parts, target);
   let opened: number | undefined;
   // The file is created with its first block, so a download that gets no block leaves nothing behind.
@@ -126,7 +126,7 @@ function isByThisPerson({ ledger, pool }: FolderParts, target: FolderChange): bo
   return author !== undefined && me !== undefined && equalRefs(author.user, me.user);
 }
 
-/** Whether this device or a connected one has the content. */
+/** Whether this device, a connected one or the backup has the content. */
 export async function isAvailable(parts: FolderParts, target: Wanted): Promise<boolean> {
   const { kind, size, data } = target;
   if (kind !== 'file' || size === 0 || parts.ledger.has(data) || parts.bin.find(data)) return true;
@@ -221,7 +221,7 @@ async function fill(
 }
 
 async function fetchPart(
-  { sources, parcels, stop }: FolderParts,
+  { sources, parcels, backup, stop }: FolderParts,
   target: Wanted,
   part: number,
   { hash, length }: { readonly hash: string; readonly length: number },
@@ -237,5 +237,8 @@ async function fetchPart(
     if (content?.length === length && sha256(content) === hash) return content;
     if (sources.delete(source)) sources.add(source);
   }
+  const content = await backup?.get(target.data, part);
+  stop.throwIfAborted();
+  if (content?.length === length && sha256(content) === hash) return content;
   throw new Problem('unavailable');
 }

@@ -105,6 +105,8 @@ async function act(
   if (action === 'set' && binBytes !== undefined)
     await folder.change({ binBytes, binLoss: undefined });
   if (action === 'set' && request.isKept !== undefined) await setKept(task, request.isKept);
+  if (action === 'set' && request.isBackedUp !== undefined)
+    await setBackedUp(task, request.isBackedUp);
   if (action === 'scan') await scan(task);
   if (action === 'wait') await waitForSecondCopy(task);
   if (action === 'get') await want(task, path);
@@ -112,13 +114,29 @@ async function act(
   return undefined;
 }
 
-async function setKept({ folders, folder }: Omit<FolderTask, 'gone'>, isKept: boolean) {
-  const { id, pool, root, definition } = folder.settings;
+function mailOfWriter({ folders, folder }: Omit<FolderTask, 'gone'>) {
+  const { pool, root, definition } = folder.settings;
   const [mail, host] = [folders.mailOf(pool), folders.hostOf(folder)];
   if (host === undefined || !mail?.records.mayWrite)
     throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: this pool keeps no copy of folders`);
   if (!isWriter(host, definition, host.self)) throw new AgentError('SHARED_FOLDER_READ_ONLY');
-  await mail.records.setKept(id, isKept);
+  return mail;
+}
+
+async function setKept(task: Omit<FolderTask, 'gone'>, isKept: boolean) {
+  await mailOfWriter(task).records.setKept(task.folder.settings.id, isKept);
+}
+
+async function setBackedUp(task: Omit<FolderTask, 'gone'>, isOn: boolean) {
+  const [{ records, backup }, { id, root, definition }] = [
+    mailOfWriter(task),
+    task.folder.settings,
+  ];
+  const refusal = (why: string) => new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${why}`);
+  if (isOn && !backup.isOn) throw refusal('this pool has no backup');
+  if (isOn && !records.mayBackUp(id))
+    throw refusal('the person who shared it must agree to its backup');
+  if (records.backupOf(id) !== isOn) await records.setBackup(definition, isOn);
 }
 
 /** Makes the path relative to the folder, in case the person has typed the full path on the disk. */
@@ -144,7 +162,10 @@ async function join({ rockpool, folders }: Context, request: FolderRequest): Pro
   const chosen = request.action === 'join' ? choose(offered, request.folder ?? '') : undefined;
   const { pool, definition } = chosen ?? newFolder(rockpool.view(), request);
   // Without the index, old copies of the folder's files would count as the newest.
-  const isBlind = chosen?.devices.length === 0 && !isReadOnly && !folders.joined.has(chosen.id);
+  const mail = folders.mailOf(pool);
+  const isInBackup = chosen && mail?.records.isBackedUp(chosen.id) && mail.backup.isReachable;
+  const isBlind =
+    chosen?.devices.length === 0 && !isInBackup && !isReadOnly && !folders.joined.has(chosen.id);
   if (isBlind && (await countExistingFiles(root)) > 0)
     throw new AgentError('SHARED_FOLDER_NOBODY_ON', root);
   const wanted = request.isOnDemand ? [] : [''];
@@ -154,6 +175,8 @@ async function join({ rockpool, folders }: Context, request: FolderRequest): Pro
     ...(request.leftOut?.length && { freed: request.leftOut }),
   });
   if (request.action === 'share' && request.isKept) await setKept({ folders, folder }, true);
+  if (request.action === 'share' && mail?.backup.isOn && mail.records.mayWrite)
+    await mail.records.setBackup(definition, request.isBackedUp ?? true);
   return folder;
 }
 

@@ -2,10 +2,9 @@
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import { isWithin } from '@rockpool/client-core/folder-paths';
-import { isSameContent } from '@rockpool/client-core/folders';
+import { isConflictCopy, isSameContent } from '@rockpool/client-core/folders';
 import { toHex } from '@rockpool/protocol';
 import type { Folder } from './folder.ts';
-import { isConflictCopy } from './folder-index/conflict-names.ts';
 import type { FolderCounts, FolderDevice, FolderRow, FolderState } from './folder-rows.ts';
 import { isOnDemand } from './folder-settings.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';

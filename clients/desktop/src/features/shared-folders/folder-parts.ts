@@ -1,6 +1,7 @@
 // What the parts of a running folder share.
 
 import type { ProgramTopicHost } from '@rockpool/client-core';
+import type { FolderBackup } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
 import type { Bin, BinClock } from './bin.ts';
@@ -57,6 +58,8 @@ export interface FolderParts {
   readonly sources: Set<Source>;
   /** The parcels that are here and not confirmed yet. Downloads ask them first. */
   readonly parcels: Set<Pick<Source, 'get'>>;
+  /** Downloads ask it last. Undefined until the pool's records are read. */
+  backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state'>;
   settings(): FolderSettings;
   change(settings: Partial<FolderSettings>): Promise<void>;
   /** Throws a Problem while the folder has no pool. */

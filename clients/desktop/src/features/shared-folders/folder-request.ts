@@ -53,6 +53,8 @@ export const folderRequestShape = map(
     leftOut: array(typedText(PATH_CHARACTERS_MAX), WANTED_PATHS_MAX),
     /** For `share` and `set`: whether always-on devices keep a copy. */
     isKept: flag,
+    /** For `share` and `set`: whether the pool's backup keeps the folder. A new folder goes there unless this is false. */
+    isBackedUp: flag,
     binBytes: uint(),
     version: uint(),
     /** For `restore`, the time to go back to. For `changes`, the time from which they are listed. */

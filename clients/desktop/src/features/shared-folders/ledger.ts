@@ -2,12 +2,11 @@
 // path of its disk.
 
 import { ancestorsOf, isLitter, parentOf } from '@rockpool/client-core/folder-paths';
-import { decoded, FolderIndex, isSameContent } from '@rockpool/client-core/folders';
+import { decoded, FolderIndex, isConflictCopy, isSameContent } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { Batches, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
-import { isConflictCopy } from './folder-index/conflict-names.ts';
 import type { Known } from './folder-index/decide.ts';
 import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';

@@ -88,7 +88,6 @@ export const RECALLED_KEPT_MS = 60_000;
 export const PROGRESS_SAVE_MS = { changed: 60_000, unchanged: 3_600_000 };
 /** Reading the system's list of locks takes milliseconds, so the list is cached for this long. */
 export const LOCKS_KEPT_MS = 200;
-export const CONFLICT_NAMES_MAX = 100;
 /** Downloads leave this much of the disk free. */
 export const FREE_BYTES_MIN = 64 * 2 ** 20;
 

@@ -13,18 +13,21 @@ import {
   utimesSync,
 } from 'node:fs';
 import { childOf, isLitter, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
-import { DELETED, isSameContent, merged } from '@rockpool/client-core/folders';
+import {
+  DELETED,
+  freeConflictPaths,
+  isSameContent,
+  merged,
+  originOf,
+} from '@rockpool/client-core/folders';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
 import { type BinnedFile, binPathOf } from './bin.ts';
 import { withExecuteBits } from './download.ts';
-import { conflictPath } from './folder-index/conflict-names.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
-import { CONFLICT_NAMES_MAX, FREE_BYTES_MIN } from './limits.ts';
+import { FREE_BYTES_MIN } from './limits.ts';
 import { isInUse } from './locks.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { birthOf, hasExecuteBit, identityOf, stampOf } from './tree.ts';
-
-const END_OF_9999_MS = 253_402_300_799_999;
 
 /** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
 function checked(parts: FolderParts, path: string): Stats | undefined {
@@ -136,20 +139,10 @@ export function freeConflictPath(parts: FolderParts, path: string, content: Fold
   const { tree, ledger } = parts;
   const { host } = parts.pool();
   const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
-  const { name, person } = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
-  // In UTC, so that it is the same on all devices.
-  const time = new Date(Math.min((version ?? content).modifiedMs, END_OF_9999_MS));
-  const origin = {
-    data: content.data,
-    date: time.toISOString().slice(0, 10),
-    device: name ?? person,
-  };
-  for (let attempt = 1; attempt <= CONFLICT_NAMES_MAX; attempt++) {
-    const copy = conflictPath(path, origin, attempt);
-    const other = ledger.index.target(copy);
-    const isFree = !other || other.kind === 'deleted' || isSameContent(content, other);
-    if (isFree && tree.stat(copy) === undefined) return copy;
-  }
+  const author = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
+  const origin = originOf(version ?? content, author);
+  for (const copy of freeConflictPaths(ledger.index, { ...content, path }, origin))
+    if (tree.stat(copy) === undefined) return copy;
   throw new Problem('blocked');
 }
 

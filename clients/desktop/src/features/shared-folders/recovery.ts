@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
+import { Problem } from './problem.ts';
 import type { Scanner } from './scanner.ts';
 
 /** Why a folder does nothing. */
@@ -60,6 +61,9 @@ export async function learnFormerVersions(parts: FolderParts): Promise<void> {
   const { tree, ledger } = parts;
   if (readdirSync(tree.root).length === 1) return;
   await recallHistory(parts, true);
+  // Without the index, old copies would count as the newest. A later turn tries again.
+  const isBlind = parts.backup?.isOn && parts.backup.reading === 'coming';
+  if (isBlind && parts.sources.size === 0) throw new Problem('changing');
   await parts.save();
   for (const { changes } of await ledger.batches.history()) {
     for (const it of changes) if (it.kind !== 'deleted') ledger.former.add(it.path, it);
@@ -67,8 +71,8 @@ export async function learnFormerVersions(parts: FolderParts): Promise<void> {
 }
 
 /**
- * Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, it first waits for a device if
- * none is connected.
+ * Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, it first waits for a device
+ * or the backup if none is connected.
  */
 export async function recallHistory(parts: FolderParts, awaitsDevice: boolean): Promise<void> {
   const { sources, timing, stop } = parts;
@@ -76,9 +80,9 @@ export async function recallHistory(parts: FolderParts, awaitsDevice: boolean): 
   const until = async (holds: () => boolean) => {
     while (!holds() && performance.now() < endMs) await sleep(POLL_MS, undefined, { signal: stop });
   };
-  await until(
-    () => (sources.size > 0 || !awaitsDevice) && [...sources].every((it) => it.hasCaughtUp),
-  );
+  const hasIndex = () =>
+    sources.size > 0 || (parts.backup?.isOn && parts.backup.reading !== 'coming');
+  await until(() => (hasIndex() || !awaitsDevice) && [...sources].every((it) => it.hasCaughtUp));
   const asked = new Set(sources);
   for (const source of asked) source.recall().then(() => asked.delete(source), parts.fail);
   await until(() => [...asked].every((source) => !sources.has(source)));

@@ -2,8 +2,8 @@
 
 import { numberedFileName } from '@rockpool/client-core';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
+import { isConflictCopy, namesOfConflict } from '@rockpool/client-core/folders';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { isConflictCopy, namesOfConflict } from './folder-index/conflict-names.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { type FolderTask, requireRunning } from './folder-waits.ts';
 import { unused } from './placing.ts';

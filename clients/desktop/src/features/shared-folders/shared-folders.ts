@@ -149,12 +149,13 @@ export class SharedFolders {
     return this.#topics.get(pool)?.preview(id, definition);
   }
 
-  /** The folders that other devices have, whether those are on or not. */
+  /** The folders that the backup or other devices have, whether those are on or not. */
   offered(): readonly OfferedFolder[] {
     const offered = new Map<string, OfferedFolder>();
     for (const [pool, { announced, host }] of this.#topics) {
       for (const [id, { definition, computers }] of this.mailOf(pool)?.records.folders() ?? []) {
-        const isElsewhere = computers.some(({ device }) => device !== host.self);
+        const isBackedUp = this.mailOf(pool)?.records.isBackedUp(id);
+        const isElsewhere = isBackedUp || computers.some(({ device }) => device !== host.self);
         if (isElsewhere) offered.set(id, { id, pool, definition, devices: [] });
       }
       for (const [device, definitions] of announced) {

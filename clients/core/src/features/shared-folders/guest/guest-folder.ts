@@ -13,10 +13,12 @@ import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import { Turns } from '../../../base/turns.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
 import type { Acted } from '../../../engine/feature.ts';
-import type { Room } from '../../../pool/room.ts';
 import { failed, type GuestListing, type GuestPage } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
+import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-parts.ts';
+import { outrankedIn } from '../folder-index/backup-plan.ts';
+import { freeConflictPaths, settingAside } from '../folder-index/conflict-names.ts';
 import { adding, deleting, renaming } from '../folder-index/guest-changes.ts';
 import {
   childrenIn,
@@ -28,10 +30,10 @@ import {
 import { nameOf } from '../folder-index/paths.ts';
 import { CONNECTION_WAIT_MS, FOR_GUESTS, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { ParcelContent } from '../parcel-file.ts';
-import type { Parcel, Parcels } from '../parcels.ts';
+import type { Parcel } from '../parcels.ts';
 import { type GetPart, hashed, PartMissing, readerOf } from './file-content.ts';
+import { GuestBackup, type GuestHost } from './guest-backup.ts';
 import { GuestIndex } from './guest-index.ts';
-import type { GuestTopic } from './guest-topic.ts';
 import { LeftParcels } from './left-parcels.ts';
 
 const REFUSALS = {
@@ -41,20 +43,18 @@ const REFUSALS = {
 } as const;
 const POLL_MS = 100;
 
-export interface GuestHost {
-  readonly room: Room;
-  readonly topic: GuestTopic;
-  readonly parcels: Parcels;
-}
-
 type Carried = Pick<ParcelContent, 'files' | 'get'>;
 
 export class GuestFolder {
   readonly guest: GuestIndex;
   readonly left: LeftParcels;
+  readonly backup: GuestBackup;
   readonly #host: GuestHost;
   /** Each change must see the one before, or two files could get one name. */
   readonly #changes = new Turns();
+
+  /** The index and the backup in which `keepOutranked` has last looked. */
+  #searched: readonly [revision: number, there: object] | undefined;
 
   private constructor(host: GuestHost, id: string, definition: FolderDefinition) {
     const { room, topic } = host;
@@ -67,6 +67,7 @@ export class GuestFolder {
       onChanged: room.changed,
     });
     this.left = new LeftParcels(this.guest, topic, host.parcels);
+    this.backup = new GuestBackup(host, this.guest);
   }
 
   static async open(host: GuestHost, id: string, definition: FolderDefinition) {
@@ -80,8 +81,45 @@ export class GuestFolder {
       for (const bytes of (await parcels.open(parcel))?.batches ?? [])
         folder.guest.add(bytes, decoded(bytes).changes);
     }
+    await folder.backup.stored.load();
     topic.open(folder.guest);
     return folder;
+  }
+
+  /** A connected computer has named all its files, or all of the backup is read. */
+  get isCurrent(): boolean {
+    return this.guest.isCurrent || (this.backup.isOn && this.backup.reading === 'done');
+  }
+
+  get #isReadingBackup(): boolean {
+    const state = this.backup.state();
+    return state?.reading === 'coming' && state.trouble !== 'unreachable';
+  }
+
+  /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */
+  async keepOutranked(): Promise<void> {
+    const [{ topic, room }, { id, index, revision }] = [this.#host, this.guest];
+    if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
+      return;
+    const there = this.backup.stored.items();
+    if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
+    this.#searched = [revision, there];
+    await room.host.writer.settled();
+    for (const file of outrankedIn(index).filter((it) => it.size === 0 || there.has(it.data))) {
+      const batch = await room.host.platform.store.get(
+        rowKeys.folderBatches(room.ref[1], id) + file.batch,
+      );
+      const origin = originOf(
+        file,
+        topic.host.describe(batch ? decoded(batch).author : room.deviceId),
+      );
+      await this.#change((writer) => {
+        const [to] = index.versions(file.path).includes(file)
+          ? freeConflictPaths(index, file, origin)
+          : [];
+        return to ? settingAside(index, file, to, writer) : [];
+      });
+    }
   }
 
   async readLeft(): Promise<void> {
@@ -89,8 +127,9 @@ export class GuestFolder {
   }
 
   list({ path = '', words = '', count }: GuestListing): GuestPage {
-    const { index, isCurrent } = this.guest;
-    const isPartial = this.guest.isPartial || (!isCurrent && this.left.isPartial);
+    const [{ index }, { isCurrent }, saved] = [this.guest, this, this.backup.state()];
+    const isPartial =
+      this.guest.isPartial || (!isCurrent && (this.left.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');
     const all = words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
     const waiting = this.#waitingBatches();
@@ -98,7 +137,7 @@ export class GuestFolder {
     const rows = inListOrder(all)
       .slice(0, count)
       .map((row) => (isWaiting(row.path) ? { ...row, isWaiting: true as const } : row));
-    const { isFetching } = this.left;
+    const isFetching = this.left.isFetching || (!isCurrent && this.#isReadingBackup);
     return { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
   }
 
@@ -131,7 +170,7 @@ export class GuestFolder {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     // A version from an earlier visit may be on no computer any more, and the new name would wait for it for ever.
-    const [{ index, isCurrent }, own] = [this.guest, this.#waitingBatches()];
+    const [{ index }, { isCurrent }, own] = [this.guest, this, this.#waitingBatches()];
     if (!isCurrent && [...versionsIn(index, path)].some(({ batch }) => !own.has(batch)))
       return failed('FOLDER_FILE_AWAY');
     return this.#change((writer) => renaming(this.guest.index, path, name, writer));
@@ -172,18 +211,26 @@ export class GuestFolder {
     });
   }
 
+  /** The own parcels that neither a computer nor the backup has taken. */
+  waiting(): readonly Parcel[] {
+    const saved = this.backup.saved();
+    return this.#waiting().filter((it) => !saved.has(it));
+  }
+
   #waiting(): readonly Parcel[] {
     return this.#host.parcels.untaken(this.guest.id);
   }
 
   #waitingBatches(): ReadonlySet<string> {
-    return new Set(this.#waiting().flatMap(({ batches }) => batches));
+    return new Set(this.waiting().flatMap(({ batches }) => batches));
   }
 
   async #parcelHolders(hash: string): Promise<readonly GetPart[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
     const find = () => [...own, ...this.left.contents()].find((it) => it?.files.has(hash));
-    await this.#waitWhile(() => !find() && this.left.isFetching, FOR_GUESTS.waitMs);
+    const isComing = () => this.left.isFetching || this.#isReadingBackup;
+    const isFound = () => find() || this.backup.stored.items().has(hash) || this.guest.isCurrent;
+    await this.#waitWhile(() => !isFound() && isComing(), FOR_GUESTS.waitMs);
     const content = find();
     // Once a computer has taken the parcel, its file is gone here, and that computer is asked.
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
@@ -192,11 +239,12 @@ export class GuestFolder {
   async #holders(hash: string, own: readonly GetPart[]): Promise<readonly GetPart[]> {
     const [{ topic }, { id }] = [this.#host, this.guest];
     const isComing = () => topic.linksOf(id).length === 0 && topic.computersOf(id).length > 0;
-    if (own.length === 0) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
+    const isSaved = this.backup.stored.items().has(hash);
+    if (own.length === 0 && !isSaved) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
     const computers = topic.linksOf(id).map(({ requests }): GetPart => {
       return (part, length) => requests.get(bytesOf(id), hash, part, length);
     });
-    return [...own, ...computers];
+    return [...own, ...computers, (part) => this.backup.get(hash, part)];
   }
 
   async #waitWhile(holds: () => boolean, msMax: number): Promise<void> {

@@ -1,28 +1,39 @@
 // The shared folders of one pool on a device that cannot keep a directory, such as a browser.
 
+import { encodeCbor, toHex } from '@rockpool/protocol';
+import { folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { logOf } from '../../../base/log.ts';
 import { succeeded } from '../../../base/result.ts';
 import { Soon } from '../../../base/soon.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
+import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import { Turns } from '../../../base/turns.ts';
 import type { Acted, PoolPartOf } from '../../../engine/feature.ts';
 import type { Peer } from '../../../net/mesh/peer.ts';
 import type { PartHandlers } from '../../../pool/pool-part.ts';
 import type { Room } from '../../../pool/room.ts';
+import type { RecordReader } from '../../../records/readers.ts';
+import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
 import { hostOf } from '../../program-topics/program-topics.ts';
 import { failed, type GuestFolderView, type sharedFolders } from '../api.ts';
+import { BackupParcels } from '../backup/backup-parcels.ts';
 import { isWriter } from '../batch-rules.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
+import { headRowsOf } from './guest-backup.ts';
 import { GuestFolder } from './guest-folder.ts';
 import { GuestTopic } from './guest-topic.ts';
+
+const NONCE_BYTES = 16;
 
 type Part = PoolPartOf<typeof sharedFolders>;
 
 export class Guest implements Part {
   readonly actions: Part['actions'] = {
+    startFolder: (name) => this.#start(name),
+    setFolderBackup: (id, isOn) => this.#setBackup(id, isOn),
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
     openFolderFile: (id, path) => this.#with(id, (it) => it.openFile(path)),
     addToFolder: (id, directory, file, modifiedMs) =>
@@ -30,11 +41,13 @@ export class Guest implements Part {
     renameInFolder: (id, path, name) => this.#writing(id, (it) => it.rename(path, name)),
     deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
   };
-  readonly readers: readonly Parcels[];
+  readonly readers: readonly RecordReader[];
   readonly #room: Room;
   readonly #topic: GuestTopic;
   readonly #records: FolderRecords;
   readonly #parcels: Parcels;
+  readonly #backup: BackupParcels;
+  readonly #changed: () => void;
   readonly #folders = new Map<string, Promise<GuestFolder>>();
   readonly #opened = new Map<string, GuestFolder>();
   readonly #tidying: Soon;
@@ -59,7 +72,10 @@ export class Guest implements Part {
     this.#topic = room.topics.add('folders', (host) => new GuestTopic(hostOf(room, host)));
     this.#records = new FolderRecords(room, changed);
     this.#parcels = new Parcels(room, this.#records, changed);
-    this.readers = [this.#parcels];
+    this.#parcels.isCovered = (parcel, device) => this.#isCovered(parcel, device);
+    this.#backup = new BackupParcels(room, this.#records, changed);
+    this.#changed = changed;
+    this.readers = [this.#parcels, this.#backup];
   }
 
   onPeer(peer: Peer): PartHandlers {
@@ -71,8 +87,27 @@ export class Guest implements Part {
 
   /** A computer may have gone off, and a parcel may have come. */
   onPublished(): void {
-    for (const folder of this.#opened.values())
+    this.#backup.check();
+    for (const folder of this.#opened.values()) {
       this.#topic.host.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
+      folder.backup.check();
+    }
+  }
+
+  /** Whether the backup is yet to take a change of this device, and can. */
+  hasUnsent(): boolean {
+    return this.#parcels.untaken().some(({ folder }) => {
+      const opened = this.#opened.get(folder);
+      const isDue = opened ? opened.waiting().length > 0 && !opened.backup.state()?.trouble : true;
+      return isDue && this.#records.isBackedUp(folder) && this.#records.mayWrite;
+    });
+  }
+
+  /** Nothing would wake the pool when the backup can be reached again. */
+  hasWork(): boolean {
+    const isAway = (it: GuestFolder) =>
+      it.backup.state()?.trouble === 'unreachable' && it.waiting().length > 0;
+    return this.hasUnsent() || [...this.#opened.values()].some(isAway);
   }
 
   view(pool: PoolView): Partial<PoolView> {
@@ -92,27 +127,40 @@ export class Guest implements Part {
     const [topic, parcels] = [this.#topic, this.#parcels];
     return [...this.#definitions()].map(([id, definition]) => {
       const [opened, online] = [topic.opened.get(id), topic.computersOf(id)];
-      const left = this.#opened.get(id)?.left;
+      const folder = this.#opened.get(id);
+      const [left, saved, isBackedUp] = [
+        folder?.left,
+        folder?.backup.state(),
+        this.#records.isBackedUp(id),
+      ];
       const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
       // Only a computer that writes records reads parcels.
       const takers = this.#records.computersOf(id).filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.host, definition, this.#room.deviceId);
-      const waiting = parcels.untaken(id);
+      const waiting = folder?.waiting() ?? parcels.untaken(id);
       const isStuck = ({ id }: Parcel) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
+      const isSaving = isBackedUp && saved?.trouble === undefined;
       const isTakerOn = takers.some(({ device }) => online.includes(device));
-      const elsewhere = !isTakerOn && waiting.some(isStuck) ? 'here' : 'leaving';
+      const elsewhere =
+        !isSaving && !isTakerOn && (takers.length === 0 || waiting.some(isStuck))
+          ? 'here'
+          : 'leaving';
       return {
         id,
         name: definition.name,
         isOnline: online.length > 0,
-        mayWrite: mayWrite && takers.length > 0,
+        mayWrite: mayWrite && (isBackedUp || takers.length > 0),
+        ...(isBackedUp && { isBackedUp }),
+        ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
         waitsIn: waiting.every((it) => parcels.isLeft(it, pool)) ? 'mailbox' : elsewhere,
         revision: [
           ...listed,
           left?.unreadCount,
+          saved?.reading,
+          saved?.trouble,
           pool.mailbox?.listed?.length,
           waiting.length,
         ].join(),
@@ -124,7 +172,10 @@ export class Guest implements Part {
     await this.#room.allEntries();
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
-    const host = { room: this.#room, topic: this.#topic, parcels: this.#parcels };
+    const host = {
+      ...{ room: this.#room, topic: this.#topic, parcels: this.#parcels },
+      ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
+    };
     const opening = this.#folders.get(id) ?? GuestFolder.open(host, id, definition);
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
@@ -134,16 +185,67 @@ export class Guest implements Part {
     if (!this.#opened.has(id)) {
       this.#opened.set(id, folder);
       this.onPublished();
+      this.#tidying.request();
     }
     return run(folder);
   }
 
+  async #start(typed: string): Acted<Id> {
+    const [{ host, ref }, name] = [this.#room, typed.normalize('NFC').trim()];
+    const definition = { name, nonce: host.platform.random.bytes(NONCE_BYTES) };
+    if (!this.#records.mayWrite) return failed('FOLDER_READ_ONLY');
+    if (!this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
+    if (name !== portableFileName(name) || !readAnnouncedFolders(encodeCbor([definition])).ok)
+      return failed('FOLDER_NAME_INVALID');
+    await this.#room.allEntries();
+    if ([...this.#definitions().values()].some((it) => it.name === name))
+      return failed('FOLDER_NAME_TAKEN');
+    await this.#records.setBackup(definition, true);
+    return succeeded(toHex(folderIdOf(ref[1], definition)));
+  }
+
+  #setBackup(id: string, isOn: boolean): Acted {
+    return this.#writing(id, async ({ guest }) => {
+      if (isOn && !this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
+      if (isOn && !this.#records.mayBackUp(id)) return failed('FOLDER_READ_ONLY');
+      await this.#records.setBackup(guest.definition, isOn);
+      return succeeded();
+    });
+  }
+
+  /** [FOLD-26] Whether the computer (hex) gets the parcel's changes from the backup. */
+  #isCovered({ folder }: Parcel, device: string): boolean {
+    const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
+    return (
+      this.#records.isBackedUp(folder) && trouble === undefined && !this.#backup.isTooOld(device)
+    );
+  }
+
+  /** [FOLD-25] A parcel stays until the backup has it, if that can take it. A computer that reads no backup must take it too. */
+  #needless(own: readonly Parcel[]): readonly Parcel[] {
+    return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
+      const backup = this.#opened.get(id)?.backup;
+      const saved = backup?.saved();
+      const isSaving = this.#records.isBackedUp(id) && backup?.state()?.trouble === undefined;
+      const hasOld = this.#records
+        .computersOf(id)
+        .some((it) => it.writes && this.#backup.isTooOld(it.device));
+      return all.filter((it) =>
+        this.#parcels.receiptsOf(it).size > 0
+          ? !isSaving || saved?.has(it)
+          : !hasOld && saved?.has(it),
+      );
+    });
+  }
+
   #writing(id: string, run: (folder: GuestFolder) => Acted): Acted {
     return this.#with(id, async (folder) =>
-      this.#room.view().guestFolders?.find((it) => it.id === id)?.mayWrite
-        ? run(folder)
-        : failed('FOLDER_READ_ONLY'),
+      this.#mayWrite(id) ? run(folder) : failed('FOLDER_READ_ONLY'),
     );
+  }
+
+  #mayWrite(id: string): boolean {
+    return this.#room.view().guestFolders?.find((it) => it.id === id)?.mayWrite === true;
   }
 
   /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
@@ -154,12 +256,22 @@ export class Guest implements Part {
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
     for (const id of gone) {
-      const rows = await platform.store.list(rowKeys.folderBatches(room.ref[1], id));
-      await Promise.all(rows.map(([key]) => writer.erase(key)));
+      const prefixes = [headRowsOf(room, id), rowKeys.folderBatches(room.ref[1], id)];
+      const rows = await Promise.all(prefixes.map((it) => platform.store.list(it)));
+      await Promise.all(rows.flat().map(([key]) => writer.erase(key)));
     }
     if (!this.#records.mayWrite || room.scope.isClosed) return;
-    const untaken = parcels.untaken();
-    const taken = parcels.all().filter((it) => parcels.isOwn(it) && !untaken.includes(it));
+    const own = parcels.all().filter((it) => parcels.isOwn(it));
+    for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {
+      if (!this.#records.isBackedUp(id)) continue;
+      await this.#with(id, async (folder) => {
+        await folder.backup.update();
+        if (this.#mayWrite(id)) await folder.keepOutranked();
+        return succeeded();
+      });
+    }
+    const taken = this.#needless(own);
+    const untaken = parcels.untaken().filter((it) => !taken.includes(it));
     await Promise.all(taken.slice(0, WITHDRAWALS.atOnce).map((it) => parcels.withdraw(it)));
     if (taken.length > WITHDRAWALS.atOnce)
       await new Promise<void>((resolve) => platform.clock.after(WITHDRAWALS.pauseMs, resolve));

@@ -1,6 +1,11 @@
 // [FOLD-22] Leaves a folder's list and its newest small files in the mailbox, for the time when all its computers are off.
 
-import { FOR_GUESTS, type FolderIndex, type Parcel } from '@rockpool/client-core/folders';
+import {
+  FOR_GUESTS,
+  type FolderBackup,
+  type FolderIndex,
+  type Parcel,
+} from '@rockpool/client-core/folders';
 import { contentOf, pack } from './packing.ts';
 import { ParcelPace } from './parcel-pace.ts';
 import type { ParcelsHost } from './sender.ts';
@@ -10,12 +15,14 @@ const FILE_OVERHEAD_BYTES = 600;
 
 export class GuestParcelSender {
   readonly #host: ParcelsHost;
+  readonly #backup: FolderBackup;
   readonly #pace: ParcelPace;
   /** Own parcels whose current batches are to go again. */
   readonly #retired = new WeakSet<Parcel>();
 
-  constructor(host: ParcelsHost) {
+  constructor(host: ParcelsHost, backup: FolderBackup) {
     this.#host = host;
+    this.#backup = backup;
     this.#pace = new ParcelPace(host.folder, FOR_GUESTS.pauseMs);
   }
 
@@ -23,7 +30,10 @@ export class GuestParcelSender {
     const { folder, mail } = this.#host;
     const { parcels } = mail;
     const bytesMax = mail.fileBytesMax();
-    const isWanted = bytesMax !== undefined && mail.hasGuests();
+    const needsParcels = (device: string) =>
+      !this.#backup.isOn ||
+      (mail.backup.isTooOld(device) && mail.room.device(device) !== undefined);
+    const isWanted = bytesMax !== undefined && mail.guests().some(needsParcels);
     const current = new Set(isWanted ? this.#listed(bytesMax || Infinity) : []);
     const all = parcels.forGuests(folder.settings.id);
     const own = all.filter((it) => parcels.isOwn(it));
@@ -38,7 +48,9 @@ export class GuestParcelSender {
     if (due.length === 0) this.#pace.onNothingDue();
     else if (bytesMax && this.#pace.isTime()) return this.#leave(due, bytesMax);
     // Until their successors are in the mailbox, guests are better off with an old list than with none.
-    const isReplaced = bytesMax !== 0 && due.length === 0 && usable.every(this.#isLeft);
+    const isAwaited = (this.#backup.state()?.files ?? 0) > 0 && !isWanted;
+    const isReplaced =
+      !isAwaited && bytesMax !== 0 && due.length === 0 && usable.every(this.#isLeft);
     const isMuch = bytesOf(own) >= 2 * FOR_GUESTS.bytesMax || own.length >= 2 * FOR_GUESTS.countMax;
     const mayGo = (it: Parcel) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
     const gone = own.filter((it) => this.#retired.has(it) && mayGo(it));

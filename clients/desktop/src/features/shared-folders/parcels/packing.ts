@@ -2,6 +2,7 @@
 
 import {
   decoded,
+  LINE_BYTES,
   MANIFEST_BYTES_MAX,
   type ParcelContent,
   packedBytesOf,
@@ -13,9 +14,6 @@ import type { Ledger } from '../ledger.ts';
 import { PARCELS } from '../limits.ts';
 import { pace } from '../pace.ts';
 import { readPart } from '../read-part.ts';
-
-/** A batch's and a file's share of the manifest are at most this much beyond their own bytes. */
-const LINE_BYTES = 48;
 
 export interface Packed {
   readonly batches: Bytes[];

@@ -1,6 +1,7 @@
 // Runs the sending and receiving of one folder's parcels beside the folder's turns.
 
 import type { Log } from '@rockpool/client-core';
+import { ComputerBackup } from './backup.ts';
 import { GuestParcelSender } from './for-guests.ts';
 import { ParcelReceiver } from './receiver.ts';
 import { ParcelSender, type ParcelsHost } from './sender.ts';
@@ -8,6 +9,7 @@ import { ParcelSender, type ParcelsHost } from './sender.ts';
 export class ParcelExchange {
   readonly sender: ParcelSender;
   readonly receiver: ParcelReceiver;
+  readonly backup: ComputerBackup;
   readonly #forGuests: GuestParcelSender;
   readonly #host: ParcelsHost;
   readonly #log: Log;
@@ -18,13 +20,16 @@ export class ParcelExchange {
   constructor(host: ParcelsHost, log: Log) {
     this.#host = host;
     this.#log = log;
-    this.sender = new ParcelSender(host);
+    this.backup = new ComputerBackup(host, () => this.#mayWork);
+    host.folder.parts.backup = this.backup;
+    this.sender = new ParcelSender(host, this.backup);
     this.receiver = new ParcelReceiver(host);
-    this.#forGuests = new GuestParcelSender(host);
+    this.#forGuests = new GuestParcelSender(host, this.backup);
   }
 
   /** Called after each turn of the folder, and whenever the pool may have changed. */
   check(): void {
+    this.backup.check();
     if (!this.#mayWork) return;
     this.sender.takeStock();
     this.#isDue = true;
@@ -34,6 +39,7 @@ export class ParcelExchange {
   /** The pool has closed. Its next opening reads the parcels again. */
   close(): void {
     this.#restsUntilMs = Infinity;
+    this.backup.close();
     this.#host.folder.parts.parcels.clear();
   }
 
@@ -56,6 +62,7 @@ export class ParcelExchange {
       while (this.#isDue && this.#mayWork && this.#restsUntilMs !== Infinity) {
         this.#isDue = false;
         await this.receiver.receive();
+        await this.backup.keepOutranked();
         await this.sender.send();
         await this.#forGuests.send();
       }

@@ -2,20 +2,15 @@
 
 import {
   acceptedChanges,
-  DELETED,
   decoded,
-  isSameContent,
   isWriter,
-  overruling,
   type Parcel,
   type ParcelContent,
-  withCounter,
 } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
 import type { ReplacedBatch } from '../batches.ts';
-import { drawWriter } from '../folder-settings.ts';
 import { PARCELS, VERSIONS_MAX } from '../limits.ts';
-import { freeConflictPath } from '../placing.ts';
+import { keepOutranked } from './outranked.ts';
 import type { ParcelsHost } from './sender.ts';
 
 interface Taking {
@@ -74,7 +69,7 @@ export class ParcelReceiver {
     const { parts, puller } = folder;
     // A connected computer may be sending the same files.
     if (taking.files && puller.isBusy) return;
-    if (taking.files && parcel.to === undefined) await this.#keepOutranked(taking.files);
+    if (taking.files && parcel.to === undefined) await keepOutranked(folder, taking.files);
     if (taking.files && !this.#needs(parcel, taking)) return this.#confirm(parcel, taking.files);
     if (taking.content === undefined) {
       taking.content = await mail.parcels.open(parcel);
@@ -134,30 +129,6 @@ export class ParcelReceiver {
     const isLacked = (path: string) =>
       ledger.index.versions(path).some((it) => lacked.has(it.data));
     return files.some(({ path }) => isLacked(path)) || [...ledger.index.paths()].some(isLacked);
-  }
-
-  /** [FOLD-21] A guest has no disk on which a version that does not count could become a conflict copy. */
-  #keepOutranked(files: readonly FolderChange[]): Promise<void> {
-    const { folder } = this.#host;
-    const { parts } = folder;
-    const { ledger } = parts;
-    const isOutranked = (file: FolderChange) => {
-      const [target, held] = [ledger.index.target(file.path), ledger.held(file.path)];
-      const isShown = [target, held].some((it) => it && isSameContent(it, file));
-      return !isShown && ledger.index.versions(file.path).some((it) => isSameContent(it, file));
-    };
-    if (!parts.mayWrite() || !files.some(isOutranked)) return Promise.resolve();
-    return folder.inTurn(async () => {
-      const writer = drawWriter();
-      const changes = files
-        .filter(isOutranked)
-        .flatMap((file) => [
-          overruling(ledger.index, freeConflictPath(parts, file.path, file), file, writer),
-          { ...DELETED, path: file.path, vector: withCounter(file.vector, writer, 1) },
-        ]);
-      await parts.publish(changes);
-      parts.wake();
-    });
   }
 
   async #confirm(parcel: Parcel, files: readonly FolderChange[]): Promise<void> {

@@ -1,6 +1,12 @@
 // [FOLD-19] Sends the changes of one folder in parcels to its computers that are off, and withdraws those that have done their work.
 
-import type { Computer, FolderMail, isWriter, Parcel } from '@rockpool/client-core/folders';
+import type {
+  Computer,
+  FolderBackup,
+  FolderMail,
+  isWriter,
+  Parcel,
+} from '@rockpool/client-core/folders';
 import { PARCEL_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
 import type { Folder } from '../folder.ts';
 import type { Following } from '../following.ts';
@@ -21,23 +27,26 @@ export interface ParcelsHost {
 
 export class ParcelSender {
   readonly #host: ParcelsHost;
+  readonly #backup: FolderBackup;
   readonly #pace: ParcelPace;
   /** What the last attempt that found no room has depended on. */
   #withoutRoom = '';
 
-  constructor(host: ParcelsHost) {
+  constructor(host: ParcelsHost, backup: FolderBackup) {
     this.#host = host;
+    this.#backup = backup;
     this.#pace = new ParcelPace(host.folder, PARCELS.pauseMs);
   }
 
-  /** Whether the mailbox has all that this device owes to the computer. */
-  hasLeftAllFor({ number }: Computer): boolean {
+  /** Whether the mailbox or the backup has all that this device owes to the computer. */
+  hasLeftAllFor({ number, device }: Computer): boolean {
     const { folder, mail } = this.#host;
     const { ledger } = folder.parts;
     const left = this.#addressedTo(number).filter((it) => mail.parcels.isLeft(it));
-    const [owed, bytesMax] = [ledger.owed.to(number), largestParcel(mail.fileBytesMax() ?? 0)];
-    if (owed.size === 0 || !owed.isSubsetOf(new Set(left.flatMap((it) => it.batches))))
-      return false;
+    const [all, bytesMax] = [ledger.owed.to(number), largestParcel(mail.fileBytesMax() ?? 0)];
+    const lacked = mail.backup.isTooOld(device) ? undefined : this.#backup.lacked();
+    const owed = lacked ? all.intersection(lacked) : all;
+    if (all.size === 0 || !owed.isSubsetOf(new Set(left.flatMap((it) => it.batches)))) return false;
     return !Iterator.from(owed).some((id) => isTooLarge(ledger, id, bytesMax));
   }
 
@@ -163,7 +172,7 @@ export class ParcelSender {
     return own.filter((it) => !kept.includes(it));
   }
 
-  /** The computers that are off, each with the batches that it lacks and that no parcel brings it. */
+  /** The computers that are off, each with the batches that it lacks and that no parcel brings it, from the mailbox or the backup. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
     const { folder, mail } = this.#host;
     const { owed, batches } = folder.parts.ledger;
@@ -171,7 +180,10 @@ export class ParcelSender {
       const { device, number } = computer;
       if (owed.to(number).size === 0 || !mail.parcels.isAway(device)) return [];
       const sent = new Set(this.#addressedTo(number).flatMap((it) => it.batches));
-      const ids = [...owed.to(number)].filter((id) => !sent.has(id) && batches.isStored(id));
+      const covers = mail.backup.isTooOld(device) ? undefined : this.#backup.covers();
+      const ids = [...owed.to(number)].filter(
+        (id) => !sent.has(id) && batches.isStored(id) && !covers?.(id),
+      );
       return ids.length > 0 ? [[computer, ids] as const] : [];
     });
     return new Map(due.slice(0, PARCEL_RECIPIENTS_MAX));

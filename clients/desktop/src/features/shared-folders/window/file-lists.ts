@@ -4,13 +4,13 @@ import {
   childrenIn,
   inListOrder,
   matchesIn,
+  namesOfConflict,
   type Version,
   versionsIn,
 } from '@rockpool/client-core/folders';
 import type { FolderFile, FolderLists } from '@rockpool/client-core/window';
 import type { Folder } from '../folder.ts';
 import { conflictsOf, problemsOf, unsharedOf } from '../folder-facts.ts';
-import { namesOfConflict } from '../folder-index/conflict-names.ts';
 import { isWanted } from '../folder-settings.ts';
 import { type Lister, matcher, pageOf } from './page.ts';
 import { authorsIn } from './past-lists.ts';

@@ -1,9 +1,14 @@
 // [FOLD-6] The names of conflict copies.
 
-import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
+import { utf8 } from '@rockpool/protocol';
+import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
+import { DELETED, type FolderIndex, isSameContent, overruling } from './folder-index.ts';
+import { childOf, nameOf, parentOf } from './paths.ts';
+import { withCounter } from './version-vector.ts';
 
 const STEM_BYTES_MAX = 180;
 const DEVICE_BYTES_MAX = 20;
+const ATTEMPTS_MAX = 100;
 const EXTENSION = /(?<=.)\.[A-Za-z0-9]{1,16}$/s;
 
 export interface Origin {
@@ -27,8 +32,33 @@ export function conflictPath(path: string, origin: Origin, attempt: number): str
   return childOf(parentOf(path), `${stem}.${label}.${mark}${extension}`);
 }
 
+/** The names that nothing else has in the index. */
+export function* freeConflictPaths(
+  index: FolderIndex,
+  version: FolderContent & { readonly path: string },
+  origin: Origin,
+) {
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+    const copy = conflictPath(version.path, origin, attempt);
+    const other = index.target(copy);
+    if (!other || other.kind === 'deleted' || isSameContent(version, other)) yield copy;
+  }
+}
+
+/** The changes by which a file that does not count, and is on no disk, becomes a conflict copy. */
+export function settingAside(index: FolderIndex, file: FolderChange, to: string, writer: number) {
+  const deletion = { ...DELETED, path: file.path, vector: withCounter(file.vector, writer, 1) };
+  return [overruling(index, to, file, writer), deletion];
+}
+
 function shortened(text: string, bytesMax: number): string {
-  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read);
+  const characters = [...text];
+  let bytes = 0;
+  const end = characters.findIndex((it) => {
+    bytes += utf8(it).length;
+    return bytes > bytesMax;
+  });
+  return characters.slice(0, end < 0 ? undefined : end).join('');
 }
 
 export function isConflictCopy(path: string): boolean {

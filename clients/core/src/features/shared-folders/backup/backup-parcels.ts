@@ -1,0 +1,244 @@
+// [FOLD-24] The parcels that one pool's records name in its backup, and the state of that backup as its folders need it.
+
+import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpool/protocol';
+import type { BackupInPool } from '../../../mailbox/backup/in-pool.ts';
+import { boxesOf } from '../../../mailbox/pool-boxes.ts';
+import { NotNow, Task } from '../../../mailbox/task.ts';
+import type { Room } from '../../../pool/room.ts';
+import { deviceOf, type HeldRecord } from '../../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
+import { secondBodyOf } from '../../../records/logs/second-body.ts';
+import type { RecordReader } from '../../../records/readers.ts';
+import { bytesOf } from '../file-parts.ts';
+import type { FolderRecords } from '../folder-records.ts';
+import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
+import type { packParcel } from '../parcel-file.ts';
+import { type SealedParcel, SealedParcels, streamOf } from './sealed-parcels.ts';
+
+/** A stream's name begins with this much of its device's id, by which that device finds the uploads that it has not finished. */
+const DEVICE_BYTES = 16;
+const RANDOM_BYTES = 16;
+const SECRET_BYTES = 32;
+
+export interface BackupParcel extends SealedParcel {
+  /** The id that its record would have as an entry. */
+  readonly id: string;
+  /** The id of its stream. A record that was moved (REC-11) names the same one as its copy. */
+  readonly key: string;
+  /** This and the next one are hex. */
+  readonly folder: string;
+  readonly device: string;
+  readonly hash: Bytes;
+  readonly timeMs: number;
+}
+
+/** An upload that has begun. Given to `send` again, it goes on where it has failed. */
+export type Upload = Pick<SealedParcel, 'name' | 'secret'>;
+
+export class BackupParcels implements RecordReader {
+  readonly streams: SealedParcels;
+  readonly #room: Room;
+  readonly #records: FolderRecords;
+  readonly #backup: BackupInPool;
+  readonly #changed: () => void;
+  /** By `id`. */
+  readonly #known = new Map<string, BackupParcel>();
+  /** The parcels that were known when the last look began. Only of these does the listing say that they are lost. */
+  #looked = new WeakSet<BackupParcel>();
+  /** The names (hex) of the uploads that may go on. */
+  readonly #begun = new Set<string>();
+  readonly #ending: Task;
+
+  constructor(room: Room, records: FolderRecords, changed: () => void) {
+    this.#room = room;
+    this.#records = records;
+    this.#changed = changed;
+    this.#backup = boxesOf(room).backup;
+    this.streams = new SealedParcels(room, this.#backup.visit.files.box);
+    this.#ending = new Task(room.scope, () => this.#dropEnded());
+  }
+
+  /** The pool's backup. */
+  get isOn(): boolean {
+    return this.#backup.parts.setting.isOn;
+  }
+
+  get isReachable(): boolean {
+    const { isUsable, trouble } = this.#backup.visit;
+    return isUsable && !['down', 'absent', 'paused'].includes(trouble ?? '');
+  }
+
+  /** Whether it refuses even records. */
+  get isFull(): boolean {
+    return ['full', 'atLimit'].includes(this.#backup.visit.trouble ?? '');
+  }
+
+  /** Whether this device has all records that wait on the servers, and so knows all parcels. */
+  get isRead(): boolean {
+    const room = this.#room;
+    return room.isRead && this.#backup.visit.hasFetchedAll && !boxesOf(room).mail.isBehind();
+  }
+
+  /** Whether `isNamed` has an answer. */
+  get hasListedRecords(): boolean {
+    return this.#backup.parts.box.cursor !== undefined;
+  }
+
+  /** The size of the largest parcel. The last item of its head is not full. */
+  get bytesMax(): number {
+    const { offer } = this.#backup.parts.service;
+    return typeof offer === 'object' ? offer.fileBytesMax - BLOCK_BYTES : 0;
+  }
+
+  /** [BKP-19] As of the last look. Undefined before it, and if the servers do not say. */
+  get lastRoom(): number | undefined {
+    return this.#backup.visit.files.box.room;
+  }
+
+  /** The bytes that folders may still add. Undefined if the servers do not say. */
+  async room(): Promise<number | undefined> {
+    if (!this.isOn || !this.isReachable) return undefined;
+    try {
+      await this.look();
+    } catch (cause) {
+      if (cause instanceof NotNow) return undefined;
+      throw cause;
+    }
+    return this.lastRoom;
+  }
+
+  async look(): Promise<void> {
+    const known = new WeakSet(this.#known.values());
+    await this.#backup.visit.files.look();
+    this.#looked = known;
+  }
+
+  wasLookedFor(parcel: BackupParcel): boolean {
+    return this.#looked.has(parcel);
+  }
+
+  /** The oldest first. [REC-16] A removed device's parcel counts only within the end of its log. */
+  all(folder?: string): readonly BackupParcel[] {
+    const found = [...this.#known.values()].filter(
+      (it) =>
+        (folder ?? it.folder) === it.folder && !this.#room.logs.isUnconfirmed(recordPlace(it.id)),
+    );
+    return [...new Map(found.map((it) => [it.key, it])).values()].sort(
+      (a, b) => a.timeMs - b.timeMs,
+    );
+  }
+
+  isOwn({ device }: BackupParcel): boolean {
+    return this.#room.members.newestId(device) === this.#room.deviceId;
+  }
+
+  mayDrop({ account }: BackupParcel): boolean {
+    return this.#room.isOwner || toHex(account) === this.#room.userId;
+  }
+
+  /** Whether the backup has its record, without which an empty device would not find it. */
+  isNamed({ id }: BackupParcel): boolean {
+    const [log, seq] = recordPlace(id);
+    const ranges = this.#backup.parts.index.ofLog(log).flatMap(({ stream }) => stream.ranges);
+    return ranges.some(([from, to]) => from <= seq && seq < to);
+  }
+
+  /** [FOLD-26] Whether the device (hex) runs a release that reads no parcel from the backup. */
+  isTooOld(device: string): boolean {
+    return this.#room.programs.isUpTo040(this.#room.members.newestId(device));
+  }
+
+  add(record: HeldRecord): void {
+    const body = record.header.kind === 'backupParcel' ? secondBodyOf(record) : undefined;
+    const user = body && this.#room.authors.authorOf(record);
+    if (body?.kind !== 'backupParcel' || user === undefined) return;
+    const { name, secret, hash, head, size } = body;
+    const id = entryId(record.logKey, record.header.seq);
+    if (this.#known.has(id) || head === 0 || head > Math.min(size, MANIFEST_BYTES_MAX)) return;
+    const sealed = { account: bytesOf(user), name, secret, head, size };
+    this.#known.set(id, {
+      ...{ ...sealed, id, hash, key: streamOf(sealed).id, timeMs: record.header.ms },
+      ...{ folder: toHex(body.folder), device: deviceOf(record.logKey) },
+    });
+    this.#changed();
+  }
+
+  remove({ logKey, header }: HeldRecord): void {
+    if (header.kind === 'backupParcel' && this.#known.delete(entryId(logKey, header.seq)))
+      this.#changed();
+  }
+
+  cut(logKey: string, length: number): void {
+    for (const id of this.#known.keys()) {
+      const [log, seq] = recordPlace(id);
+      if (log === logKey && seq >= length && this.#known.delete(id)) this.#changed();
+    }
+  }
+
+  begin(): Upload {
+    const { random } = this.#room.host.platform;
+    const name = concatBytes(this.#namePrefix, random.bytes(RANDOM_BYTES));
+    this.#begun.add(toHex(name));
+    return { name, secret: random.bytes(SECRET_BYTES) };
+  }
+
+  /** What it has put goes with the next `dropUnfinished`. */
+  giveUp({ name }: Upload): void {
+    this.#begun.delete(toHex(name));
+  }
+
+  /** The record comes last, so it never names a parcel that was not whole. */
+  async send(folder: string, upload: Upload, file: ReturnType<typeof packParcel>): Promise<void> {
+    const { self, host } = this.#room;
+    const named = { ...upload, head: file.head.length, size: file.size };
+    await this.streams.put({ ...named, account: self.user[1] }, file);
+    const hash = await host.platform.crypto.sha256(file.head);
+    await this.#room.writeSecond('backupParcel', { v: 1, folder: bytesOf(folder), hash, ...named });
+  }
+
+  /** The streams go first, because nobody can find them once their records are retracted. */
+  async drop(parcels: readonly BackupParcel[]): Promise<void> {
+    const keys = new Set(parcels.map(({ key }) => key));
+    await this.streams.drop(parcels);
+    const records = [...this.#known.values()].filter(({ key }) => keys.has(key));
+    await Promise.all(records.map(({ id }) => this.#room.retract(id)));
+  }
+
+  /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
+  async dropUnfinished(): Promise<void> {
+    if (!this.isRead || this.#backup.parts.fetcher.hasGap) return;
+    const [{ box }, { self }] = [this.#backup.visit.files, this.#room];
+    const named = new Set([...this.#known.values()].map(({ key }) => key));
+    const unfinished = [...box.streams.values()].filter(
+      ({ id, account, name }) =>
+        equalBytes(name.subarray(0, DEVICE_BYTES), this.#namePrefix) &&
+        equalBytes(account, self.user[1]) &&
+        !(named.has(id) || this.#begun.has(toHex(name))),
+    );
+    if (unfinished.length > 0) await box.dropStreams(unfinished);
+  }
+
+  /** Called whenever the pool may have changed. */
+  check(): void {
+    if (!this.#ending.isPending && this.#ended().length > 0) void this.#ending.run();
+  }
+
+  get #namePrefix(): Bytes {
+    return this.#room.self.device.subarray(0, DEVICE_BYTES);
+  }
+
+  /** [FOLD-23] */
+  #ended(): readonly BackupParcel[] {
+    if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
+      return [];
+    const beforeMs = this.#room.host.session.nowMs() - IN_BACKUP.endedMs;
+    return [...this.#known.values()].filter(
+      (it) => (this.#records.backupEndedMs(it.folder) ?? Infinity) < beforeMs && this.mayDrop(it),
+    );
+  }
+
+  async #dropEnded(): Promise<void> {
+    const ended = this.#ended();
+    if (ended.length > 0) await this.drop(ended);
+  }
+}

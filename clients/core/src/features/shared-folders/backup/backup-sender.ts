@@ -1,0 +1,142 @@
+// [FOLD-25] Uploads what a copy owes to the backup, packs worn parcels anew, and drops those that are needed no more.
+
+import { equalBytes } from '@rockpool/protocol';
+import { NotNow } from '../../../mailbox/task.ts';
+import { itemsOf } from '../folder-index/backup-plan.ts';
+import { IN_BACKUP } from '../limits.ts';
+import { type ParcelContent, packParcel } from '../parcel-file.ts';
+import { BackupDebts } from './backup-debts.ts';
+import type { BackupParcel, Upload } from './backup-parcels.ts';
+import type { BackupHost, Copy } from './copy.ts';
+import type { StoredFolder } from './stored-folder.ts';
+import { planTidying } from './tidying.ts';
+
+export class BackupSender {
+  readonly debts: BackupDebts;
+  readonly #host: BackupHost;
+  readonly #stored: StoredFolder;
+  readonly #copy: Copy;
+  /** It outlasts a failure of the network, so that a long upload goes on where it has stopped. */
+  #begun: { readonly upload: Upload; readonly content: ParcelContent } | undefined;
+  #usualBytes = IN_BACKUP.usualBytes;
+  #fullUntilMs = -Infinity;
+  #tidiedMs = -Infinity;
+  /** The small parcels that the last tidying has left. */
+  #smallCount = 0;
+
+  constructor(host: BackupHost, stored: StoredFolder, copy: Copy) {
+    this.#host = host;
+    this.#stored = stored;
+    this.#copy = copy;
+    this.debts = new BackupDebts(host.backup, stored, copy);
+  }
+
+  get isUploading(): boolean {
+    return this.#begun !== undefined;
+  }
+
+  /** Whether the backup has refused something for lack of room. */
+  get isRefused(): boolean {
+    return this.#host.room.scope.nowMs() < this.#fullUntilMs || this.#host.backup.isFull;
+  }
+
+  /** Sends one parcel. False if none is due. Other devices may have filled the backup, and so it looks first. */
+  async sendDue(look: () => Promise<void>): Promise<boolean> {
+    const { debts } = this;
+    const due = () => this.#copy.due(debts.sendable());
+    if (this.#begun === undefined) {
+      if (this.isRefused || due().length === 0) return false;
+      await look();
+      const { batches, files, isFull } = debts.pack(due(), this.#usualBytes);
+      if (batches.length + files.size === 0) return false;
+      const nowMs = Math.floor(this.#host.room.host.session.nowMs());
+      this.#copy.onSending?.(isFull);
+      this.#begin({ batches, files, times: batches.map(() => nowMs), get: this.#copy.get });
+    }
+    return this.#send();
+  }
+
+  /** Resolves with whether it has changed anything. `isShort`: something has no room. */
+  async tidy(isShort: boolean, look: () => Promise<void>): Promise<boolean> {
+    const [{ backup, room }, stored] = [this.#host, this.#stored];
+    const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
+    const isDue =
+      room.scope.nowMs() >= this.#tidiedMs + (isShort ? IN_BACKUP.lookMs : IN_BACKUP.tidyMs) ||
+      small() > Math.max(IN_BACKUP.smallCountMax, this.#smallCount + IN_BACKUP.smallCountMax / 2) ||
+      this.#replacedLost().length > 0;
+    const isSettled = () =>
+      this.debts.unnamed().length === 0 && stored.unread().every((it) => stored.isLost(it));
+    if (!isDue || this.#begun || !isSettled()) return false;
+    await look();
+    const heads = new Map(await this.#copy.heads.list());
+    const listed = stored.listed().filter((it) => backup.isNamed(it));
+    const parcels = listed.flatMap((it) => {
+      const head = heads.get(it.key);
+      return head ? [[it, head] as const] : [];
+    });
+    if (parcels.length < listed.length || !isSettled()) return false;
+    const nowMs = room.host.session.nowMs();
+    const { needless, successor } = await planTidying({
+      ...{ stored, parcels: parcels.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
+      inUse: itemsOf(this.#copy.index),
+      sinceMs: nowMs - (isShort ? IN_BACKUP.shortKeptMs : IN_BACKUP.keptMs),
+      mayChange: (it) =>
+        backup.mayDrop(it) && it.timeMs <= nowMs - (backup.isOwn(it) ? 0 : IN_BACKUP.youngMs),
+    });
+    const gone = [...needless, ...this.#replacedLost()];
+    if (gone.length > 0) await backup.drop(gone);
+    await backup.dropUnfinished();
+    if (gone.length > 0) await look();
+    [this.#tidiedMs, this.#smallCount] = [room.scope.nowMs(), small()];
+    if (successor) this.#begin(successor);
+    if (successor && (await this.#send())) this.#tidiedMs = -Infinity;
+    return gone.length > 0 || successor !== undefined;
+  }
+
+  close(): void {
+    if (this.#begun) this.#host.backup.giveUp(this.#begun.upload);
+    this.#begun = undefined;
+  }
+
+  /** The parcels that the backup has lost, and of which others have all that the folder needs. The rest may come back. */
+  #replacedLost(): readonly BackupParcel[] {
+    const [{ backup }, stored] = [this.#host, this.#stored];
+    const lost = stored.all().filter((it) => stored.isLost(it) && backup.mayDrop(it));
+    if (lost.length === 0) return [];
+    const [inUse, there] = [itemsOf(this.#copy.index), stored.items()];
+    return lost.filter((parcel) => {
+      const items = stored.manifestOf(parcel)?.items;
+      return items && [...items.keys()].every((it) => there.has(it) || !inUse.has(it));
+    });
+  }
+
+  #begin(content: ParcelContent): void {
+    this.#begun = { upload: this.#host.backup.begin(), content };
+  }
+
+  /** False if the backup has no room for it. */
+  async #send(): Promise<boolean> {
+    const [{ backup, room }, begun] = [this.#host, this.#begun];
+    if (begun === undefined) return false;
+    const file = packParcel(begun.content);
+    try {
+      await backup.send(this.#copy.id, begun.upload, file);
+    } catch (cause) {
+      if (cause instanceof NotNow && cause.reason !== 'full') throw cause;
+      this.close();
+      // Most often a file has changed while it was packed. One that keeps changing must not hold back the others.
+      this.#usualBytes = Math.min(this.#usualBytes, file.size) / 2;
+      // Each further attempt is an upload for nothing, unless the servers say how much room there is.
+      const pauseMs = backup.lastRoom === undefined ? IN_BACKUP.lookMs : IN_BACKUP.pauseMs;
+      if (cause instanceof NotNow) this.#fullUntilMs = room.scope.nowMs() + pauseMs;
+      await backup.dropUnfinished();
+      if (cause instanceof NotNow) return false;
+      throw cause;
+    }
+    const parcel = this.#stored.all().find(({ name }) => equalBytes(name, begun.upload.name));
+    if (parcel) await this.#stored.note(parcel, file.head);
+    this.close();
+    this.#usualBytes = IN_BACKUP.usualBytes;
+    return true;
+  }
+}

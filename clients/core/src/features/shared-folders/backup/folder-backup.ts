@@ -1,0 +1,218 @@
+// [FOLD-23] to [FOLD-25] Keeps one folder in its pool's backup, for a computer or a guest: decides when to read and write, and says how
+// things stand.
+
+import type { Bytes } from '@rockpool/protocol';
+import { NotNow, Task } from '../../../mailbox/task.ts';
+import { isWriter } from '../batch-rules.ts';
+import { IN_BACKUP } from '../limits.ts';
+import type { BackupParcel } from './backup-parcels.ts';
+import { BackupSender } from './backup-sender.ts';
+import type { BackupHost, Copy } from './copy.ts';
+import { StoredFolder } from './stored-folder.ts';
+
+export interface FolderBackupState {
+  /** Whether the copy has all changes of the backup. `missing`: the backup has lost some, and their computer is still in the pool. */
+  readonly reading: 'done' | 'coming' | 'missing';
+  /** The changed paths and the content that the copy has, and the backup lacks. */
+  readonly files: number;
+  readonly bytes: number;
+  readonly trouble?: 'noRoom' | 'tooLarge' | 'unreachable';
+}
+
+type Work = 'read' | 'write';
+
+export class FolderBackup {
+  readonly stored: StoredFolder;
+  readonly #host: BackupHost;
+  readonly #copy: Copy;
+  readonly #sender: BackupSender;
+  /** A long upload must not hold up the changes of others. */
+  readonly #tasks: Readonly<Record<Work, Task>>;
+  /** Why the work has failed the last time. Its task tries again by itself. */
+  readonly #failing = new Map<Work, unknown>();
+  /** Undefined until the first look since the backup could be reached. */
+  #nextLookMs: number | undefined;
+  #isClosed = false;
+  /** The parts of the state that change without an upload or a look, as the copy has last heard of them. */
+  #told = '';
+
+  constructor(host: BackupHost, copy: Copy) {
+    this.#host = host;
+    this.#copy = copy;
+    this.stored = new StoredFolder(host.room, host.backup, copy);
+    this.#sender = new BackupSender(host, this.stored, copy);
+    this.#tasks = {
+      read: this.#task('read', () => this.#read()),
+      write: this.#task('write', () => this.#write()),
+    };
+  }
+
+  get isOn(): boolean {
+    return this.#host.records.isBackedUp(this.#copy.id);
+  }
+
+  get reading(): FolderBackupState['reading'] {
+    const [{ records, room }, { stored }] = [this.#host, this];
+    if (!this.#knowsAll || !this.#isReachable) return 'coming';
+    const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
+    const mayCome = (it: BackupParcel) =>
+      !stored.isLost(it) || senders.has(room.members.newestId(it.device));
+    return stored.unread().some(mayCome) ? 'missing' : 'done';
+  }
+
+  /** Undefined unless the backup keeps the folder. */
+  state(): FolderBackupState | undefined {
+    if (!this.isOn) return undefined;
+    const isKnown = this.stored.isLoaded && this.#mayWrite;
+    const debts = isKnown ? [...this.#sender.debts.unsafe().values()] : [];
+    const sizes = new Map(debts.flatMap(({ files }) => [...files]));
+    const paths = debts.reduce((sum, it) => sum + it.paths, 0);
+    const lack = debts.length > 0 ? this.#whyNotSent() : undefined;
+    const trouble = this.#isReachable ? lack : 'unreachable';
+    return {
+      reading: this.reading,
+      // A new directory is a change too.
+      files: Math.max(paths, Math.min(1, debts.length)),
+      bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
+      ...(trouble && { trouble }),
+    };
+  }
+
+  /** The batches and the content of the copy that an empty device would not find in the backup. Undefined while that is not known. */
+  lacked(): ReadonlySet<string> | undefined {
+    if (!this.isOn || !this.#knowsAll) return undefined;
+    const debts = [...this.#sender.debts.unsafe()];
+    return new Set(debts.flatMap(([id, { files }]) => [id, ...files.keys()]));
+  }
+
+  /** Returns whether the backup has a batch with its content or is about to, so that no other parcel need carry it. */
+  covers(): (batch: string) => boolean {
+    if (!this.isOn) return () => false;
+    const { debts, isRefused } = this.#sender;
+    const [unsafe, mayGo] = [debts.unsafe(), this.#mayWrite && this.#isReachable && !isRefused];
+    return (batch) => {
+      const sizes = unsafe.get(batch)?.files.values();
+      return sizes === undefined || (mayGo && [...sizes].every((it) => debts.fits(it)));
+    };
+  }
+
+  /** Called whenever the copy or the pool may have changed. */
+  check(): void {
+    for (const work of this.isOn ? (['read', 'write'] as const) : [])
+      if (!this.#failing.has(work)) void this.#tasks[work].run();
+  }
+
+  /** Ends the pauses after failures. */
+  hurry(): void {
+    for (const work of this.#failing.keys()) this.#tasks[work].hurry();
+    this.check();
+  }
+
+  /** Whoever uses the result must check its hash. Undefined if the backup lacks the part, or does not answer. */
+  async get(hash: string, part: number): Promise<Bytes | undefined> {
+    if (!this.#host.backup.isOn) return undefined;
+    try {
+      const content = await this.stored.get(hash, part);
+      // The listing tells a computer what to upload again.
+      if (content === undefined && this.stored.items().has(hash))
+        this.#lookWithin(IN_BACKUP.soonMs);
+      return content;
+    } catch (cause) {
+      if (!(cause instanceof NotNow)) throw cause;
+      this.#failing.set('read', cause);
+      this.#lookWithin(IN_BACKUP.soonMs);
+      return undefined;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#sender.close();
+  }
+
+  get #mayWrite(): boolean {
+    const { topic, definition } = this.#copy;
+    return this.#host.records.mayWrite && isWriter(topic, definition, this.#host.room.deviceId);
+  }
+
+  get #isReachable(): boolean {
+    const isDown = (cause: unknown) => cause instanceof NotNow && cause.reason !== 'later';
+    return this.#host.backup.isReachable && ![...this.#failing.values()].some(isDown);
+  }
+
+  /** Whether it has a listing, and has tried each parcel that the pool's records name. */
+  get #knowsAll(): boolean {
+    const isListed = this.#nextLookMs !== undefined && this.#host.backup.isRead;
+    return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
+  }
+
+  #whyNotSent(): 'noRoom' | 'tooLarge' | undefined {
+    const { debts, isRefused, isUploading } = this.#sender;
+    if (isRefused) return 'noRoom';
+    if (isUploading || !this.#knowsAll || debts.sendable().size > 0) return undefined;
+    const sizes = [...debts.owed().values()].flatMap(({ files }) => [...files.values()]);
+    if (sizes.length === 0) return undefined;
+    return sizes.some((it) => debts.fits(it, Infinity)) ? 'noRoom' : 'tooLarge';
+  }
+
+  #task(name: Work, work: () => Promise<void>): Task {
+    return new Task(this.#host.room.scope, async () => {
+      if (this.#isClosed || !this.isOn) return void this.#failing.delete(name);
+      try {
+        await work();
+      } catch (cause) {
+        this.#failing.set(name, cause);
+        this.#copy.onChanged(false);
+        throw cause;
+      }
+      if (this.#failing.delete(name)) this.#copy.onChanged(true);
+    });
+  }
+
+  #lookWithin(delayMs: number): void {
+    const atMs = this.#host.room.scope.nowMs() + delayMs;
+    if (this.#nextLookMs !== undefined) this.#nextLookMs = Math.min(this.#nextLookMs, atMs);
+    this.#tasks.read.runAfter(delayMs);
+  }
+
+  readonly #look = async (): Promise<void> => {
+    await this.#host.backup.look();
+    this.#nextLookMs = this.#host.room.scope.nowMs() + IN_BACKUP.lookMs;
+  };
+
+  async #read(): Promise<void> {
+    const [{ backup, room }, { stored }] = [this.#host, this];
+    await stored.load();
+    if (!backup.isReachable) this.#nextLookMs = undefined;
+    if (!backup.isReachable || !this.#copy.mayWork('read')) return;
+    const hasNew = stored.unread().some((it) => !stored.hasFailed(it));
+    if (hasNew || room.scope.nowMs() >= (this.#nextLookMs ?? 0)) {
+      await Promise.all([stored.read(), this.#look()]);
+      // A batch may wait for the chain of its author.
+      if (stored.unread().some((it) => !stored.isLost(it))) this.#lookWithin(IN_BACKUP.pauseMs);
+      this.#copy.onChanged(true);
+      void this.#tasks.write.run();
+    }
+    this.#tasks.read.runAfter((this.#nextLookMs ?? 0) - room.scope.nowMs());
+  }
+
+  async #write(): Promise<void> {
+    const [sender, { write }] = [this.#sender, this.#tasks];
+    const may = (work: 'send' | 'tidy') =>
+      !this.#isClosed &&
+      this.isOn &&
+      this.#mayWrite &&
+      this.#host.backup.isReachable &&
+      this.#knowsAll &&
+      this.#copy.mayWork(work);
+    while (may('send') && (await sender.sendDue(this.#look))) this.#copy.onChanged(false);
+    const isShort = may('send') && this.state()?.trouble === 'noRoom';
+    if (may('tidy') && (await sender.tidy(isShort, this.#look))) void write.run();
+    // Nothing else tells that there is room again, or that the records have arrived.
+    if (isShort) this.#lookWithin(IN_BACKUP.pauseMs);
+    const isUnnamed = sender.debts.unnamed().length > 0;
+    if (isUnnamed && !sender.isRefused) write.runAfter(IN_BACKUP.soonMs);
+    if (`${isUnnamed} ${isShort}` !== this.#told) this.#copy.onChanged(false);
+    this.#told = `${isUnnamed} ${isShort}`;
+  }
+}

@@ -1,0 +1,193 @@
+// [FOLD-24] Puts, reads and drops the streams of parcels in one pool's backup. Each is sealed with a secret of its own, so that a member
+// from whom the history is hidden reads it too.
+
+import { BLOCK_BYTES, type Bytes, concatBytes } from '@rockpool/protocol';
+import { MAILBOX_PARTS_MAX } from '@rockpool/protocol/limits';
+import { rangesWithout } from '@rockpool/protocol/mailbox';
+import type { FileSource } from '../../../blocks/files/file-source.ts';
+import { type Box, idOf, type Part, type Stream } from '../../../mailbox/box.ts';
+import { Cipher } from '../../../mailbox/cipher.ts';
+import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../../../mailbox/limits.ts';
+import { Pace } from '../../../mailbox/offers.ts';
+import { NotNow } from '../../../mailbox/task.ts';
+import type { Room } from '../../../pool/room.ts';
+
+export interface SealedParcel {
+  readonly account: Bytes;
+  readonly name: Bytes;
+  readonly secret: Bytes;
+  /** The bytes before the files. They have items of their own, so that a list costs no content. */
+  readonly head: number;
+  readonly size: number;
+}
+
+interface Wanted extends Part {
+  readonly parcel: SealedParcel;
+  readonly bytes: number;
+  readonly key: string;
+  readonly done: PromiseWithResolvers<Bytes | undefined>;
+}
+
+const READS_AT_ONCE = 3;
+/** Neighbouring files share items. */
+const CACHED_ITEMS = 32;
+/** A read that meets the limit on requests waits this long before each further attempt. */
+const READ_PAUSES_MS = [500, 2_000];
+
+export class SealedParcels {
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #pace: Pace;
+  readonly #ciphers = new WeakMap<Bytes, Cipher>();
+  /** By stream and item: those that are awaited, and the last ones that have come. */
+  readonly #items = new Map<string, Promise<Bytes | undefined>>();
+  readonly #cached: string[] = [];
+  readonly #queue: Wanted[] = [];
+  #reads = 0;
+
+  constructor(room: Room, box: Box) {
+    this.#room = room;
+    this.#box = box;
+    this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
+  }
+
+  /** Whether the last listing has all its items. */
+  isListed(parcel: SealedParcel): boolean {
+    const { ranges = [] } = this.#box.streams.get(streamOf(parcel).id) ?? {};
+    return rangesWithout([0, countOf(parcel)], ranges).length === 0;
+  }
+
+  /** Reads `source` once, in order, and leaves out the items that are listed. */
+  async put(parcel: SealedParcel, source: Pick<FileSource, 'read'>): Promise<void> {
+    const { name, id } = streamOf(parcel);
+    const [[first, count] = [0, 0]] = rangesWithout(
+      [0, countOf(parcel)],
+      this.#box.streams.get(id)?.ranges.slice(0, 1) ?? [],
+    );
+    let items = [];
+    for (let from = 0; from < count; from++) {
+      const content = await source.read(...placeOf(parcel, from));
+      if (from < first) continue;
+      const place = { kind: 'file', name, from, to: from + 1 } as const;
+      const isPadded = content.length < BLOCK_BYTES;
+      items.push({ ...place, data: await this.#cipher(parcel).seal(place, [content], isPadded) });
+      // A small parcel takes one request, although it has two items.
+      if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
+      const some = items;
+      items = [];
+      await this.#room.host.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
+      await this.#pace.time(() => this.#box.put(some));
+    }
+  }
+
+  /** Undefined if the backup lacks some of it. Rejects with NotNow if the backup does not answer. */
+  async read(parcel: SealedParcel, offset: number, length: number): Promise<Bytes | undefined> {
+    const [first, last] = [itemAt(parcel, offset), itemAt(parcel, offset + length - 1)];
+    const numbers = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+    const items = await Promise.all(numbers.map((it) => this.#item(parcel, it)));
+    if (!items.every((it) => it !== undefined)) return undefined;
+    const start = offset - placeOf(parcel, first)[0];
+    const [only] = items;
+    return (only && items.length === 1 ? only : concatBytes(...items)).slice(start, start + length);
+  }
+
+  drop(parcels: readonly SealedParcel[]): Promise<void> {
+    return this.#box.dropStreams(parcels.map(streamOf));
+  }
+
+  #item(parcel: SealedParcel, number: number): Promise<Bytes | undefined> {
+    const stream = streamOf(parcel);
+    const key = `${stream.id}/${number}`;
+    const known = this.#items.get(key);
+    if (known !== undefined) return known;
+    const done = Promise.withResolvers<Bytes | undefined>();
+    const [, bytes] = placeOf(parcel, number);
+    this.#items.set(key, done.promise);
+    this.#queue.push({ parcel, stream, range: [number, number + 1], bytes, key, done });
+    if (this.#reads < READS_AT_ONCE) void this.#readQueued();
+    return done.promise;
+  }
+
+  async #readQueued(): Promise<void> {
+    this.#reads++;
+    // All that is asked for at the same moment shares a request.
+    await Promise.resolve();
+    while (this.#queue.length > 0) {
+      let bytes = 0;
+      const full = this.#queue.findIndex((it, at) => {
+        bytes += it.bytes;
+        return at === MAILBOX_PARTS_MAX || bytes > READ_BLOCKS_MAX * BLOCK_BYTES;
+      });
+      const wanted = this.#queue.splice(0, full < 0 ? Infinity : full);
+      await this.#fetch(wanted).catch((cause: unknown) => {
+        for (const { key, done } of wanted) {
+          this.#items.delete(key);
+          done.reject(cause);
+        }
+      });
+    }
+    this.#reads--;
+  }
+
+  async #fetch(wanted: readonly Wanted[]): Promise<void> {
+    const { transferLimits } = this.#room.host.platform;
+    await transferLimits?.turn(
+      'down',
+      wanted.reduce((sum, { bytes }) => sum + bytes, 0),
+    );
+    const answers = await this.#ask(wanted);
+    for (const { part, items } of answers) {
+      const [item] = items;
+      const opened = item && (await this.#cipher(part.parcel).open(item, item.data));
+      const isValid = opened?.length === part.bytes && item?.from === part.range[0];
+      part.done.resolve(isValid ? opened : undefined);
+      if (isValid) this.#cached.push(part.key);
+      else this.#items.delete(part.key);
+    }
+    this.#queue.unshift(...wanted.slice(answers.length));
+    for (const key of this.#cached.splice(0, this.#cached.length - CACHED_ITEMS))
+      this.#items.delete(key);
+  }
+
+  async #ask(wanted: readonly Wanted[]) {
+    const { platform, session } = this.#room.host;
+    for (const pauseMs of READ_PAUSES_MS) {
+      try {
+        return await this.#box.read(wanted);
+      } catch (cause) {
+        if (!(cause instanceof NotNow && cause.reason === 'later' && session.online)) throw cause;
+      }
+      await new Promise<void>((resolve) => platform.clock.after(pauseMs, resolve));
+    }
+    return this.#box.read(wanted);
+  }
+
+  #cipher({ name, secret }: SealedParcel): Cipher {
+    const cipher = this.#ciphers.get(secret) ?? new Cipher(this.#room.host.platform, name, secret);
+    this.#ciphers.set(secret, cipher);
+    return cipher;
+  }
+}
+
+export function streamOf(parcel: SealedParcel): Stream {
+  const named = { account: parcel.account, kind: 'file', name: parcel.name } as const;
+  return { ...named, id: idOf(named), ranges: [[0, countOf(parcel)]], version: 0 };
+}
+
+function countOf(parcel: SealedParcel): number {
+  return itemAt(parcel, parcel.size - 1) + 1;
+}
+
+function itemAt({ head }: SealedParcel, offset: number): number {
+  if (offset < head) return Math.floor(offset / BLOCK_BYTES);
+  return Math.ceil(head / BLOCK_BYTES) + Math.floor((offset - head) / BLOCK_BYTES);
+}
+
+function placeOf(
+  { head, size }: SealedParcel,
+  item: number,
+): readonly [offset: number, length: number] {
+  const after = item - Math.ceil(head / BLOCK_BYTES);
+  const [offset, end] = after < 0 ? [item * BLOCK_BYTES, head] : [head + after * BLOCK_BYTES, size];
+  return [offset, Math.min(BLOCK_BYTES, end - offset)];
+}

@@ -1,0 +1,180 @@
+// [FOLD-24] What the backup has of one folder: reads the manifests of its parcels, and ranges of their files.
+
+import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
+import { Turns } from '../../../base/turns.ts';
+import { NotNow } from '../../../mailbox/task.ts';
+import type { Room } from '../../../pool/room.ts';
+import { acceptedChanges } from '../batch-rules.ts';
+import { type ParcelContent, packedBytesOf, unpackParcel } from '../parcel-file.ts';
+import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
+import type { Copy } from './copy.ts';
+
+/** The manifests that are read in one go. */
+const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
+
+export interface Manifest extends Pick<ParcelContent, 'files' | 'get'> {
+  /** The bytes of each batch and file, by its hash. */
+  readonly items: ReadonlyMap<string, number>;
+}
+
+export class StoredFolder {
+  isLoaded = false;
+  readonly #room: Room;
+  readonly #parcels: BackupParcels;
+  readonly #copy: Copy;
+  /** By the key of a parcel. */
+  readonly #manifests = new Map<string, Manifest>();
+  readonly #loads = new Turns();
+  /** The rows, until their parcels are known. */
+  #rows: Map<string, Bytes> | undefined;
+  /** The keys of the parcels that did not come, or whose batches do not count yet. */
+  readonly #failed = new Set<string>();
+  /** The last two results of `items`, by the keys of their parcels. */
+  readonly #items = new Map<string, ReadonlySet<string>>();
+
+  constructor(room: Room, parcels: BackupParcels, copy: Copy) {
+    this.#room = room;
+    this.#parcels = parcels;
+    this.#copy = copy;
+  }
+
+  /** Those of writers, the oldest first. */
+  all(): readonly BackupParcel[] {
+    const { id, definition } = this.#copy;
+    const isByWriter = ({ account }: BackupParcel) =>
+      definition.writers?.some((it) => equalBytes(it, account)) ?? true;
+    return this.#parcels.all(id).filter(isByWriter);
+  }
+
+  manifestOf({ key }: BackupParcel): Manifest | undefined {
+    return this.#manifests.get(key);
+  }
+
+  /** The parcels that have been read, and that the backup lists. */
+  listed(): readonly BackupParcel[] {
+    return this.all().filter((it) => this.#manifests.has(it.key) && !this.isLost(it));
+  }
+
+  isLost(parcel: BackupParcel): boolean {
+    return this.#parcels.wasLookedFor(parcel) && !this.#parcels.streams.isListed(parcel);
+  }
+
+  unread(): readonly BackupParcel[] {
+    return this.all().filter(({ key }) => !this.#manifests.has(key));
+  }
+
+  hasFailed({ key }: BackupParcel): boolean {
+    return this.#failed.has(key);
+  }
+
+  /** The items of the listed parcels. The set keeps its identity while they are the same. */
+  items(except: readonly BackupParcel[] = []): ReadonlySet<string> {
+    const listed = this.listed().filter((it) => !except.includes(it));
+    const keys = listed.map(({ key }) => key).join();
+    const all = this.#items.get(keys) ?? this.itemsIn(listed);
+    this.#items.delete(keys);
+    this.#items.set(keys, all);
+    for (const old of [...this.#items.keys()].slice(0, -2)) this.#items.delete(old);
+    return all;
+  }
+
+  itemsIn(parcels: readonly BackupParcel[]): Set<string> {
+    const all = new Set<string>();
+    for (const { key } of parcels)
+      for (const item of this.#manifests.get(key)?.items.keys() ?? []) all.add(item);
+    return all;
+  }
+
+  /** [FOLD-10] Whoever uses the result must check its hash. Rejects with NotNow if the backup does not answer. */
+  async get(hash: string, part: number): Promise<Bytes | undefined> {
+    for (const manifest of [...this.#manifests.values()].reverse()) {
+      const content = manifest.files.has(hash) ? await manifest.get(hash, part) : undefined;
+      if (content?.length) return content;
+    }
+    return undefined;
+  }
+
+  /** Takes in the heads that are stored here, and forgets those of parcels that have gone. That needs no server. */
+  load(): Promise<void> {
+    return this.#loads.run(() => this.#load());
+  }
+
+  async #load(): Promise<void> {
+    this.#rows ??= new Map(await this.#copy.heads.list());
+    for (const parcel of this.#rows.size > 0 ? this.unread() : []) {
+      const head = this.#rows.get(parcel.key);
+      this.#rows.delete(parcel.key);
+      if (head) await this.note(parcel, head, true);
+    }
+    this.isLoaded = true;
+    const known = new Set(this.all().map(({ key }) => key));
+    for (const key of this.#parcels.isRead
+      ? [...this.#manifests.keys(), ...(this.#rows?.keys() ?? [])]
+      : []) {
+      if (known.has(key)) continue;
+      this.#manifests.delete(key);
+      this.#rows?.delete(key);
+      this.#copy.heads.put(key, undefined);
+    }
+  }
+
+  /** Downloads the other heads, the newest first. */
+  async read(): Promise<void> {
+    const unread = this.unread().toReversed();
+    while (unread.length > 0) {
+      let bytes = 0;
+      const full = unread.findIndex(({ head }, at) => {
+        bytes += head;
+        return at === HEADS_AT_ONCE.count || (at > 0 && bytes > HEADS_AT_ONCE.bytes);
+      });
+      const some = unread.splice(0, full < 0 ? Infinity : full);
+      const heads = await Promise.all(some.map((it) => this.#parcels.streams.read(it, 0, it.head)));
+      for (const [at, parcel] of some.entries()) {
+        const isTaken = await this.#take(parcel, heads[at]);
+        this.#failed[isTaken ? 'delete' : 'add'](parcel.key);
+      }
+    }
+  }
+
+  /** For a parcel whose batches the copy has. */
+  async note(parcel: BackupParcel, head: Bytes, isStored = false): Promise<void> {
+    const { batches, files, get } = await this.unpack(parcel, head);
+    const items = new Map([...files].map(([hash, size]) => [hash, packedBytesOf(size)]));
+    for (const batch of batches) items.set(toHex(sha256Bytes(batch)), batch.length);
+    this.#manifests.set(parcel.key, { files, get, items });
+    if (!isStored) this.#copy.heads.put(parcel.key, head);
+  }
+
+  /** A parcel that cannot be read is empty. */
+  async unpack(parcel: BackupParcel, given: Bytes): Promise<ParcelContent> {
+    // The head may have megabytes, and is not needed afterwards.
+    let head: Bytes | undefined = given;
+    const read = async (offset: number, length: number) =>
+      head?.subarray(offset, offset + length) ??
+      (await this.#parcels.streams.read(parcel, offset, length)) ??
+      new Uint8Array(0);
+    const content = await unpackParcel({ size: parcel.size, read });
+    head = undefined;
+    return content ?? { batches: [], files: new Map(), get: async () => undefined };
+  }
+
+  async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {
+    const [copy, { platform, session }] = [this.#copy, this.#room.host];
+    if (!head || !equalBytes(await platform.crypto.sha256(head), parcel.hash)) return false;
+    const { batches, times } = await this.unpack(parcel, head);
+    // [FOLD-24] The record has fixed the batches while its author was a writer.
+    const read = await Promise.all(
+      batches.map((bytes) => acceptedChanges(copy.topic, copy, undefined, bytes)),
+    );
+    if (this.#room.scope.isClosed) throw new NotNow('later');
+    if (read.includes('newer')) copy.onNewer?.();
+    const added = batches.map((bytes, at) => {
+      const [changes, timeMs] = [read[at], Math.min(times?.[at] ?? Infinity, parcel.timeMs)];
+      if (typeof changes !== 'object') return changes === undefined;
+      return copy.add(bytes, changes, Math.min(timeMs, Math.floor(session.nowMs())));
+    });
+    if (added.includes(false)) return false;
+    await this.note(parcel, head);
+    return true;
+  }
+}

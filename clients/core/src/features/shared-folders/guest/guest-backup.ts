@@ -1,0 +1,114 @@
+// [FOLD-25] Joins a guest's folder to its backup. What the guest uploads is in its own parcels, which it keeps until the backup has it.
+
+import type { Bytes } from '@rockpool/protocol';
+import { rowKeys } from '../../../base/store/row-keys.ts';
+import type { Room } from '../../../pool/room.ts';
+import type { BackupHost } from '../backup/copy.ts';
+import { FolderBackup } from '../backup/folder-backup.ts';
+import { decoded } from '../batch-rules.ts';
+import type { ParcelContent } from '../parcel-file.ts';
+import type { Parcel, Parcels } from '../parcels.ts';
+import type { GuestIndex } from './guest-index.ts';
+import type { GuestTopic } from './guest-topic.ts';
+
+export interface GuestHost extends BackupHost {
+  readonly topic: GuestTopic;
+  readonly parcels: Parcels;
+  onChanged(): void;
+}
+
+export function headRowsOf(room: Room, folder: string): string {
+  return rowKeys.folderBatches(room.ref[1], `${folder}.heads`);
+}
+
+/** The guest's own parcels that it has read. Their batches are in its index. */
+class OwnParcels {
+  revision = 0;
+  readonly contents = new Map<Parcel, ParcelContent>();
+  readonly batches = new Map<string, Bytes>();
+  readonly files = new Map<string, ParcelContent>();
+
+  /** Resolves with whether they have changed. */
+  async read({ parcels }: GuestHost, guest: GuestIndex): Promise<boolean> {
+    const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
+    const before = [...this.contents.keys()];
+    for (const parcel of own.filter((it) => !this.contents.has(it))) {
+      const content = await parcels.open(parcel);
+      for (const bytes of content?.batches ?? []) guest.add(bytes, decoded(bytes).changes);
+      if (content) this.contents.set(parcel, content);
+    }
+    const gone = new Set(before).difference(new Set(own));
+    if (gone.size === 0 && this.contents.size === before.length) return false;
+    for (const parcel of gone) this.contents.delete(parcel);
+    this.batches.clear();
+    this.files.clear();
+    for (const [{ batches }, content] of this.contents) {
+      for (const [at, bytes] of content.batches.entries())
+        this.batches.set(batches[at] ?? '', bytes);
+      for (const hash of content.files.keys()) this.files.set(hash, content);
+    }
+    this.revision++;
+    return true;
+  }
+}
+
+export class GuestBackup extends FolderBackup {
+  readonly #host: GuestHost;
+  readonly #guest: GuestIndex;
+  readonly #own: OwnParcels;
+
+  constructor(host: GuestHost, guest: GuestIndex) {
+    const { room, records, topic } = host;
+    const { platform, writer } = room.host;
+    const [prefix, own] = [headRowsOf(room, guest.id), new OwnParcels()];
+    const mayTidy = () =>
+      !platform.network.isMetered?.() &&
+      (this.state()?.trouble === 'noRoom' ||
+        !records.computersOf(guest.id).some((it) => it.writes));
+    super(host, {
+      ...{ id: guest.id, definition: guest.definition, index: guest.index, topic: topic.host },
+      heads: {
+        list: async () => {
+          await writer.settled();
+          const rows = await platform.store.list(prefix);
+          // A release up to 0.4.0 may have erased the batches, and left these rows.
+          return guest.index.size === 0
+            ? []
+            : rows.map(([key, head]) => [key.slice(prefix.length), head] as const);
+        },
+        put: (key, head) => writer.putUnawaited(prefix + key, head),
+      },
+      add: (bytes, changes) => {
+        if (!guest.hasRoom) return false;
+        guest.add(bytes, changes);
+        return true;
+      },
+      revision: () => `${guest.revision} ${own.revision}`,
+      has: (item) => own.batches.has(item) || own.files.has(item),
+      batch: (id) => own.batches.get(id),
+      get: async (hash, part) => own.files.get(hash)?.get(hash, part),
+      // Content may be owed for the batch of a later rename.
+      due: (ids) => [...new Set([...own.batches.keys()]).intersection(ids).union(ids)],
+      mayWork: (work) => work !== 'tidy' || mayTidy(),
+      onChanged: host.onChanged,
+    });
+    this.#host = host;
+    this.#guest = guest;
+    this.#own = own;
+  }
+
+  /** Must not run twice at once. */
+  async update(): Promise<void> {
+    if (!this.isOn) return;
+    if (await this.#own.read(this.#host, this.#guest)) this.#host.onChanged();
+    this.check();
+  }
+
+  /** The own parcels of which the backup has all that the folder needs. */
+  saved(): ReadonlySet<Parcel> {
+    const lacked = this.#own.contents.size > 0 ? this.lacked() : undefined;
+    const isSaved = ([{ batches }, { files }]: readonly [Parcel, ParcelContent]) =>
+      lacked && ![...batches, ...files.keys()].some((it) => lacked.has(it));
+    return new Set([...this.#own.contents].filter(isSaved).map(([parcel]) => parcel));
+  }
+}

@@ -1,0 +1,143 @@
+// [FOLD-25] Joins a computer's folder to its backup, and decides when this computer uploads.
+
+import { FolderBackup, IN_BACKUP, outrankedIn } from '@rockpool/client-core/folders';
+import { PARCELS, VERSIONS_MAX } from '../limits.ts';
+import { readPart } from '../read-part.ts';
+import { keepOutranked } from './outranked.ts';
+import { ParcelPace } from './parcel-pace.ts';
+import type { ParcelsHost } from './sender.ts';
+
+const HEAD_ROWS = 'p/';
+
+export class ComputerBackup extends FolderBackup {
+  readonly #host: ParcelsHost;
+  readonly #turn: UploadTurn;
+  /** The index and the backup in which `keepOutranked` has last looked. */
+  #searched: readonly [string, object] | undefined;
+
+  /** `isRunning`: the folder works, and knows its disk. */
+  constructor(host: ParcelsHost, isRunning: () => boolean) {
+    const { folder, mail, topic, onNewer } = host;
+    const { ledger, bin, stop, wake } = folder.parts;
+    const { batches, rows } = ledger;
+    const turn = new UploadTurn(host, () => this.stored.all().at(-1)?.key);
+    const isShared = (path: string) => !ledger.held(path)?.isUnshared;
+    super(mail, {
+      ...{ id: folder.settings.id, definition: folder.settings.definition },
+      ...{ topic, onNewer, index: ledger.index },
+      heads: {
+        list: () => rows.list(HEAD_ROWS),
+        put: (key, head) => {
+          rows.put(HEAD_ROWS + key, head);
+          wake();
+        },
+      },
+      add: (bytes, changes, madeMs) => {
+        if (ledger.index.size >= VERSIONS_MAX || stop.aborted) return false;
+        ledger.addBatch(bytes, changes, { madeMs });
+        return true;
+      },
+      revision: () => `${batches.newestSeq} ${ledger.generation.number} ${ledger.counts.files}`,
+      has: (item) =>
+        batches.get(item) !== undefined ||
+        Iterator.from(ledger.pathsOf(item)).some(isShared) ||
+        bin.find(item) !== undefined,
+      batch: (id) => batches.get(id),
+      get: async (hash, part) => {
+        stop.throwIfAborted();
+        const content = readPart(folder.parts, hash, part);
+        return content && new Uint8Array(content);
+      },
+      due: (ids) => turn.due(ids),
+      onSending: (isFull) => turn.pace.onSending(isFull),
+      mayWork: (work) =>
+        work === 'read'
+          ? !folder.settings.isPaused && !stop.aborted
+          : isRunning() && folder.parts.mayWrite() && !folder.puller.isBusy,
+      onChanged: (hasRead) => {
+        if (hasRead) folder.puller.retry('unavailable');
+        // The end of that turn tells whoever shows the state.
+        wake();
+      },
+    });
+    this.#host = host;
+    this.#turn = turn;
+  }
+
+  /** Also ends the pause between parcels, and the wait for other devices. */
+  override hurry(): void {
+    this.#turn.isHurried = true;
+    super.hurry();
+  }
+
+  /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */
+  async keepOutranked(): Promise<void> {
+    const { folder, mail, topic, computers } = this.#host;
+    const { index, batches } = folder.parts.ledger;
+    if (!this.isOn || this.reading !== 'done' || folder.puller.isBusy) return;
+    const there = this.stored.items();
+    const on = computers().filter(
+      (it) => it.device === topic.self || !mail.parcels.isAway(it.device),
+    );
+    const key = `${batches.newestSeq} ${on.length}`;
+    if (this.#searched?.[0] === key && this.#searched[1] === there) return;
+    this.#searched = [key, there];
+    const lost = outrankedIn(index).filter(({ batch, data, size }) => {
+      const author = topic.describe(batches.authorOf(batch) ?? '').id;
+      return (size === 0 || there.has(data)) && !on.some(({ device }) => device === author);
+    });
+    await keepOutranked(folder, lost);
+  }
+}
+
+class UploadTurn {
+  readonly pace: ParcelPace;
+  /** It ends once nothing is owed. */
+  isHurried = false;
+  readonly #host: ParcelsHost;
+  readonly #newest: () => string | undefined;
+  /** Since when others have added nothing to the backup, although it was their turn. */
+  #waiting: { readonly newest: string | undefined; readonly sinceMs: number } | undefined;
+
+  constructor(host: ParcelsHost, newest: () => string | undefined) {
+    this.#host = host;
+    this.#newest = newest;
+    this.pace = new ParcelPace(host.folder, PARCELS.pauseMs);
+  }
+
+  due(owed: ReadonlySet<string>): readonly string[] {
+    const { batches } = this.#host.folder.parts.ledger;
+    const ids =
+      owed.size === 0 ? [] : batches.ids().filter((it) => owed.has(it) && batches.isStored(it));
+    this.isHurried &&= owed.size > 0;
+    if (this.isHurried) return ids;
+    const own = this.#ownShareOf(ids);
+    const due = this.#hasWaitedFor(ids.length - own.length) ? ids : own;
+    if (due.length === 0) this.pace.onNothingDue();
+    return due.length > 0 && this.pace.isTime() ? due : [];
+  }
+
+  /** A batch is left to its author while that is on, and otherwise to the computer with the lowest number. */
+  #ownShareOf(ids: readonly string[]): readonly string[] {
+    const { folder, mail, topic, computers } = this.#host;
+    const uploads = (device: string) =>
+      device === topic.self || !(mail.parcels.isAway(device) || mail.backup.isTooOld(device));
+    const on = computers().filter((it) => it.writes && uploads(it.device));
+    const [first] = on.toSorted((a, b) => a.number - b.number);
+    return ids.filter((id) => {
+      const author = topic.describe(folder.parts.ledger.batches.authorOf(id) ?? '').id;
+      return (uploads(author) ? author : first?.device) === topic.self;
+    });
+  }
+
+  #hasWaitedFor(othersCount: number): boolean {
+    const { clock, wake } = this.#host.folder.parts;
+    const [nowMs, newest] = [clock.nowMs(), this.#newest()];
+    if (othersCount === 0 || this.#waiting?.newest !== newest) this.#waiting = undefined;
+    if (othersCount === 0) return false;
+    this.#waiting ??= { newest, sinceMs: nowMs };
+    const leftMs = this.#waiting.sinceMs + IN_BACKUP.othersTurnMs - nowMs;
+    if (leftMs > 0) wake(leftMs);
+    return leftMs <= 0;
+  }
+}

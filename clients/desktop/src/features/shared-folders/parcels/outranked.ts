@@ -1,0 +1,28 @@
+// [FOLD-21] A guest has no disk on which a version that does not count could become a conflict copy, so a computer makes it.
+
+import { isSameContent, settingAside } from '@rockpool/client-core/folders';
+import type { FolderChange } from '@rockpool/protocol/live';
+import type { Folder } from '../folder.ts';
+import { drawWriter } from '../folder-settings.ts';
+import { freeConflictPath } from '../placing.ts';
+
+export function keepOutranked(folder: Folder, files: readonly FolderChange[]): Promise<void> {
+  const { parts } = folder;
+  const { ledger } = parts;
+  const isOutranked = (file: FolderChange) => {
+    const [target, held] = [ledger.index.target(file.path), ledger.held(file.path)];
+    const isShown = [target, held].some((it) => it && isSameContent(it, file));
+    return !isShown && ledger.index.versions(file.path).some((it) => isSameContent(it, file));
+  };
+  if (!parts.mayWrite() || !files.some(isOutranked)) return Promise.resolve();
+  return folder.inTurn(async () => {
+    const writer = drawWriter();
+    const changes = files
+      .filter(isOutranked)
+      .flatMap((file) =>
+        settingAside(ledger.index, file, freeConflictPath(parts, file.path, file), writer),
+      );
+    await parts.publish(changes);
+    parts.wake();
+  });
+}
