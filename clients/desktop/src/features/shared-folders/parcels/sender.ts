@@ -1,6 +1,12 @@
 // [FOLD-19] Sends the changes of one folder in parcels to its computers that are off, and withdraws those that have done their work.
 
-import type { Computer, FolderMail, isWriter, Parcel } from '@rockpool/client-core/folders';
+import type {
+  Computer,
+  FolderBackup,
+  FolderMail,
+  isWriter,
+  Parcel,
+} from '@rockpool/client-core/folders';
 import { PARCEL_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
 import type { Folder } from '../folder.ts';
 import type { UnsentReason } from '../folder-rows.ts';
@@ -20,23 +26,25 @@ export interface ParcelsHost {
   onNewer(): void;
 }
 
-/** Where a batch is on its way to a computer, or why it does not get there. */
-export type Delivery = 'left' | 'sending' | UnsentReason;
+/** Where a batch is on its way to a computer, or why it does not get there. `byBackup`: the backup is about to have it. */
+export type Delivery = 'left' | 'sending' | 'byBackup' | UnsentReason;
 
 export class ParcelSender {
   readonly pace: ParcelPace;
   readonly #host: ParcelsHost;
+  readonly #backup: FolderBackup;
   /** What the last attempt that found no room has depended on, and the revision of the debts then. */
   #withoutRoom: { readonly basis: string; readonly revision: number } | undefined;
   /** Own parcels whose batches are to go again, together. */
   readonly #merged = new WeakSet<Parcel>();
 
-  constructor(host: ParcelsHost) {
+  constructor(host: ParcelsHost, backup: FolderBackup) {
     this.#host = host;
+    this.#backup = backup;
     this.pace = new ParcelPace(host.folder, PARCELS.pauseMs);
   }
 
-  /** Whether the mailbox has all that this device owes to the computer. */
+  /** Whether the mailbox or the backup has all that this device owes to the computer. */
   hasLeftAllFor(computer: Computer): boolean {
     const deliveries = this.#deliveriesTo(computer);
     return deliveries.size > 0 && deliveries.values().every((it) => it === 'left');
@@ -76,6 +84,12 @@ export class ParcelSender {
     }
     for (const [id, it] of all)
       if (it === 'left' && this.tooLargeFiles(id) > 0) all.set(id, 'tooLarge');
+    if (!this.#backup.isOn || mail.backup.isTooOld(device)) return all;
+    const [lacked, covers] = [this.#backup.lacked(), this.#backup.covers()];
+    for (const [id, it] of all) {
+      if (lacked?.has(id) === false) all.set(id, 'left');
+      else if (it !== 'left' && covers(id)) all.set(id, 'byBackup');
+    }
     return all;
   }
 
@@ -207,7 +221,7 @@ export class ParcelSender {
   }
 
   /**
-   * Until its successor is in the mailbox, a computer is better off with an outdated parcel than with none. Such parcels have
+   * Until its successor has left, a computer is better off with an outdated parcel than with none. Such parcels have
    * limits of their own, so that they never keep their successors out. Beyond those, the oldest go.
    */
   #unneeded(): readonly Parcel[] {
@@ -216,11 +230,15 @@ export class ParcelSender {
     const outdated = this.#own().filter((it) => !current.includes(it));
     if (outdated.length === 0) return [];
     const left = current.filter((it) => mail.parcels.isLeft(it));
-    const waits = (copy: number) => {
-      const brought = new Set(this.#addressedTo(copy, left).flatMap((it) => it.batches));
-      return !folder.parts.ledger.owed.to(copy).isSubsetOf(brought);
+    const waits = ({ number, device }: Computer) => {
+      const brought = new Set(this.#addressedTo(number, left).flatMap((it) => it.batches));
+      const lacked = mail.backup.isTooOld(device) ? undefined : this.#backup.lacked();
+      const owed = folder.parts.ledger.owed.to(number);
+      return !(lacked ? owed.intersection(lacked) : owed).isSubsetOf(brought);
     };
-    const waiting = folder.parts.ledger.owed.copies().filter(waits);
+    const waiting = this.#others()
+      .filter(waits)
+      .map(({ number }) => number);
     // One that is old tells its recipients that they lack something, even if the mailbox has dropped its file.
     const isOfUse = (it: Parcel) =>
       (mail.parcels.isLeft(it) || mail.parcels.isOld(it)) &&
@@ -236,7 +254,7 @@ export class ParcelSender {
     return outdated.filter((it) => !kept.includes(it));
   }
 
-  /** The computers that are off, each with the batches that it lacks and that no parcel brings it. */
+  /** The computers that are off, each with the batches that it lacks and that no parcel brings it, from the mailbox or the backup. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
     const { folder, mail } = this.#host;
     const { owed, batches } = folder.parts.ledger;
@@ -245,7 +263,10 @@ export class ParcelSender {
       const { device, number } = computer;
       if (owed.to(number).size === 0 || !mail.parcels.isAway(device)) return [];
       const sent = new Set(this.#addressedTo(number, current).flatMap((it) => it.batches));
-      const ids = [...owed.to(number)].filter((id) => !sent.has(id) && batches.isStored(id));
+      const covers = mail.backup.isTooOld(device) ? undefined : this.#backup.covers();
+      const ids = [...owed.to(number)].filter(
+        (id) => !sent.has(id) && batches.isStored(id) && !covers?.(id),
+      );
       return ids.length > 0 ? [[computer, ids] as const] : [];
     });
     return new Map(due.slice(0, PARCEL_RECIPIENTS_MAX));
