@@ -112,7 +112,7 @@ t.test('[BKP-1] mail goes on while the store fails, or if there is none', async 
 
 for (const quota of ['QUOTA', 'POOL_QUOTA', 'ACCOUNT_QUOTA']) {
   t.test(
-    `[BKP-3] at its ${quota} it refuses files, then records, and evicts nothing`,
+    `[BKP-3] [BKP-19] at its ${quota} it refuses files, then records, and evicts nothing`,
     async (t) => {
       const { as, restart } = await testBackups(t, {
         ROCKPOOL_MAILBOX_BACKUP_QUOTA: '9',
@@ -122,7 +122,14 @@ for (const quota of ['QUOTA', 'POOL_QUOTA', 'ACCOUNT_QUOTA']) {
       });
       const put = (kind: 'file' | 'records' | 'key' | 'values', at: number, bytes: number) =>
         as(1, 1).put(item(at, at + 1, { kind, data: new Uint8Array(bytes) }));
-      for (const at of [0, 1, 2]) t.equal(await put('file', at, 300_000), 200);
+      const room = async () => (await as(1, 1).ask('look', { kinds: ['file'], paged: 1 })).room;
+      const rooms = [await room()];
+      for (const at of [0, 1, 2]) {
+        t.equal(await put('file', at, 300_000), 200);
+        rooms.push(await room());
+      }
+      t.same(rooms, [700_000, 400_000, 100_000, 0], 'shared folders stop earlier');
+      t.equal((await as(1, 1).ask('look', { kinds: ['file'] })).room, undefined, 'as for 0.4.0');
       t.equal(await put('file', 3, 1), 507);
       t.same([await put('records', 0, 75_000), await put('records', 1, 5_000)], [200, 200]);
       await restart();

@@ -19,11 +19,11 @@ export interface DatedChanges {
   readonly changes: readonly FolderChange[];
 }
 
-export function* allVersions(index: FolderIndex): Generator<Version> {
+function* allVersions(index: FolderIndex): Generator<Version> {
   for (const path of index.paths()) yield* index.versions(path);
 }
 
-export function hasContent({ kind, size }: FolderChange): boolean {
+function hasContent({ kind, size }: FolderChange): boolean {
   return kind === 'file' && size > 0;
 }
 

@@ -37,8 +37,9 @@ class OwnParcels {
       for (const bytes of content?.batches ?? []) guest.add(bytes, decoded(bytes).changes);
       if (content) this.contents.set(parcel, content);
     }
-    const gone = new Set(before).difference(new Set(own));
-    if (gone.size === 0 && this.contents.size === before.length) return false;
+    const known = new Set(own);
+    const gone = before.filter((it) => !known.has(it));
+    if (gone.length === 0 && this.contents.size === before.length) return false;
     for (const parcel of gone) this.contents.delete(parcel);
     this.batches.clear();
     this.files.clear();
@@ -88,7 +89,7 @@ export class GuestBackup extends FolderBackup {
       batch: (id) => own.batches.get(id),
       get: async (hash, part) => own.files.get(hash)?.get(hash, part),
       // Content may be owed for the batch of a later rename.
-      due: (ids) => [...new Set([...own.batches.keys()]).intersection(ids).union(ids)],
+      due: (ids) => [...new Set([...own.batches.keys(), ...ids])].filter((it) => ids.has(it)),
       mayWork: (work) => work !== 'tidy' || mayTidy(),
       onChanged: host.onChanged,
     });
