@@ -1,9 +1,11 @@
 // What a computer says about a folder is true, and it sends before it stops.
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
+import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { rowsOf } from '../src/features/shared-folders/folder-rows.ts';
 import { troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
-import { stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
+import { folderWarnings, stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
+import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { sendLastChanges } from '../src/features/shared-folders/last-changes.ts';
 import { DAY_MS, PARCELS } from '../src/features/shared-folders/limits.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
@@ -153,4 +155,104 @@ t.test('a computer that only receives raises no alarm, and blames nobody', async
   await pool.only(b);
   await pool.until('b rests', () => b.state === 'alone');
   t.strictSame(troublesOf(b.folders), []);
+});
+
+async function turnOnBackup(pool: FolderPool, { client }: Member) {
+  await client.succeeds(client.rockpool.setBackup(client.pool.id, true));
+  await pool.pass(5_000);
+}
+
+function shows(pool: FolderPool, member: Member, overall: string) {
+  const now = () => standingOf(member.folders, member.folder);
+  return pool.until(
+    () => JSON.stringify(now()),
+    () => now().overall === overall,
+  );
+}
+
+t.test('a computer alone is up to date with the backup, and its folder outlives it', async (t) => {
+  const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
+  await turnOnBackup(pool, a);
+  await pool.only(a);
+  const files = Object.fromEntries([1, 2, 3, 4, 5].map((it) => [`year ${it}`, `accounts ${it}`]));
+  for (const [path, content] of Object.entries(files)) a.write(path, content);
+  const shared = await a.share();
+  t.match(shared, [{ isBackedUp: true, backupFit: { bytes: 50 } }]);
+  t.match(folderLines(shared), /backup keeps this folder.*\nIt fits: it has 50 B/);
+  const [waited] = await a.ask({ action: 'wait', folder: 'Club' });
+  t.match(waited, { hasSecondCopy: true });
+  await shows(pool, a, 'upToDate');
+  await pool.only();
+  pool.world.time.jump(4 * DAY_MS);
+  await pool.only(a);
+  await shows(pool, a, 'upToDate');
+  t.strictSame(troublesOf(a.folders), []);
+  a.write('minutes', 'the last save');
+  t.strictSame(await sendLast(pool, a), []);
+
+  await pool.only(b);
+  await pool.until('it is offered', () => b.folders.offered().length > 0);
+  t.match(await b.ask({ action: 'list' }), [{ state: 'offered', devices: 0, isBackedUp: true }]);
+  await b.join();
+  await b.ask({ action: 'get', folder: 'Club', path: '', wait: true });
+  t.strictSame(b.tree(), { minutes: 'the last save', ...files });
+  await shows(pool, b, 'upToDate');
+  t.match(await b.ask({ action: 'leave', folder: 'Club' }), [{ hasSecondCopy: true }]);
+});
+
+t.test('nobody is up to date while the backup is away or lacks a change', async (t) => {
+  const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
+  await turnOnBackup(pool, a);
+  a.write('minutes', 'old');
+  await a.share();
+  await b.join();
+  for (const it of [a, b]) await shows(pool, it, 'upToDate');
+  await pool.only();
+  pool.mailbox.backup.state = 'down';
+  await pool.only(a, b);
+  await shows(pool, a, 'unchecked');
+  t.match(await a.ask({ action: 'wait', folder: 'Club' }), [{ hasSecondCopy: true }]);
+  t.not(a.state, 'upToDate');
+  await pool.only(a);
+  t.strictSame(await sendLast(pool, a), [], 'the backup has all of it from before');
+  await save(pool, a, 'new');
+  await shows(pool, a, 'notBackedUp');
+  t.match(await rowOf(a), { unsent: { changes: 1, reason: 'unreachable', isForBackup: true } });
+  pool.mailbox.backup.state = 'up';
+  await shows(pool, a, 'upToDate');
+  pool.mailbox.backup.state = 'full';
+  await save(pool, a, 'newer');
+  await shows(pool, a, 'notBackedUp');
+  t.match(folderWarnings(a.folders, a.folder), [/not backed up. The backup is full/]);
+});
+
+t.test('[FOLD-23] the sharer of an older folder is asked once, and it goes on', async (t) => {
+  const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
+  const onlyOnA = async () => {
+    const { rockpool, pool: view } = b.client;
+    return pool.during(rockpool.foldersOnlyOn(view.id, a.client.view.me?.deviceId ?? ''));
+  };
+  a.write('minutes', 'old');
+  await a.share();
+  await pool.until(
+    'it is known',
+    () => b.folders.mailOf(b.client.pool.id)?.records.folders().size === 1,
+  );
+  t.match(await onlyOnA(), { value: ['Club'] });
+  await b.join();
+  await turnOnBackup(pool, a);
+  t.strictSame(await onlyOnA(), { ok: true, value: [] });
+  await pool.until('a is asked', async () => (await rowOf(a))?.needsBackupChoice === true);
+  t.match(folderWarnings(a.folders, a.folder), [/Say whether the pool's backup may keep it/]);
+  t.strictSame(folderWarnings(b.folders, b.folder), []);
+  await save(pool, a, 'new');
+  await b.holds({ minutes: 'new' });
+  t.notOk(pool.mailbox.backup.disk.items.some(({ kind }) => kind === 'file'));
+  await a.ask({ action: 'set', folder: 'Club', isBackedUp: false });
+  await pool.only();
+  await pool.only(a);
+  await shows(pool, a, 'alone');
+  t.strictSame(folderWarnings(a.folders, a.folder), []);
+  await a.ask({ action: 'set', folder: 'Club', isBackedUp: true });
+  await shows(pool, a, 'upToDate');
 });

@@ -116,6 +116,10 @@ export const sharedFolders = {
   name: 'shared-folders',
   errors: ERRORS,
   actions: {
+    /** @internal The names of the folders that only this computer keeps, and no backup. */
+    foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => Acted<readonly string[]>>({
+      isLocal: true,
+    }),
     /** @internal Makes a folder that the pool's backup keeps, and in which all members write. */
     startFolder: inPool<(poolId: Id, name: string) => Acted<Id>>(),
     /** @internal Off, a folder without a computer ends. */

@@ -97,6 +97,15 @@ export class FolderRecords {
     return this.folders().get(folder)?.computers ?? [];
   }
 
+  /** The names of the folders that only this device (hex) keeps, and no backup. */
+  async onlyOn(device: string): Promise<readonly string[]> {
+    await this.#room.allEntries();
+    const newest = this.#room.members.newestId(device);
+    return [...this.folders()].flatMap(([id, { definition, computers }]) =>
+      !this.isBackedUp(id) && computers.every((it) => it.device === newest) ? definition.name : [],
+    );
+  }
+
   /** Says that this device keeps the folder or, without `copy`, that it has left it. */
   async tell(definition: FolderDefinition, copy?: FolderCopy): Promise<void> {
     await this.#room.writeSecond('folder', { v: 1, definition, ...(copy && { copy }) });

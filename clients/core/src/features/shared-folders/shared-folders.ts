@@ -1,4 +1,5 @@
 import type { Platform } from '../../base/ports.ts';
+import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
@@ -88,6 +89,7 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
     readers: [parcels, backup],
     onPublished: changing.request,
     actions: {
+      foldersOnlyOn: async (device) => succeeded(await records.onlyOn(device)),
       startFolder: refuse,
       setFolderBackup: refuse,
       listFolder: refuse,

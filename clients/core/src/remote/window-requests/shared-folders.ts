@@ -28,8 +28,8 @@ export interface FolderSummary {
   readonly name: string;
   readonly poolId: string;
   readonly state: FolderState;
-  /** What is shown. The first three stand for a folder that rests with `unsent` changes. */
-  readonly overall: 'sending' | 'unsent' | 'notBackedUp' | FolderState;
+  /** What is shown. The first three stand for a folder that rests with `unsent` changes. `unchecked`: its backup does not answer. */
+  readonly overall: 'sending' | 'unsent' | 'notBackedUp' | 'unchecked' | FolderState;
   readonly unsent?: {
     readonly changes: number;
     /** Omitted while they are being sent. */
@@ -40,6 +40,7 @@ export interface FolderSummary {
   readonly people: readonly string[];
   /** Omitted if all members may write. A former member has an empty name. */
   readonly writers?: readonly string[];
+  readonly isBackedUp?: true;
   /** Omitted for a folder that is only offered. */
   readonly here?: FolderHere;
 }
@@ -61,6 +62,8 @@ export interface FolderHere {
   /** Changes with each change of a file, on whichever device. */
   readonly revision: number;
   readonly question?: FolderQuestion;
+  /** Who says whether the pool's backup keeps it. `asked`: this person, who has not done so. Omitted without a backup, and for a reader. */
+  readonly backupChoice?: 'asked' | 'theirs' | 'notTheirs';
   /** The reason of the state `failed`. */
   readonly failure?: string;
   readonly needsUpdate?: true;
@@ -92,7 +95,7 @@ export interface FolderPeer {
   readonly lacks?: { readonly files: number; readonly bytes: number };
   readonly inStepMs?: number;
   readonly isStopped?: true;
-  /** The changes of this device that it lacks wait in the mailbox. */
+  /** The changes of this device that it lacks wait in the mailbox or the backup. */
   readonly isInMailbox?: true;
 }
 
@@ -211,6 +214,8 @@ export interface FolderRequests extends ListRequests {
       readonly poolId: string;
       readonly othersOnlyRead: boolean;
       readonly isKept?: boolean;
+      /** Default: true, if the pool has a backup. */
+      readonly isBackedUp?: boolean;
     },
   ): string;
   /** Fails with SHARED_FOLDER_NOT_EMPTY if the directory has files, unless `sharesExisting` is set. */
@@ -237,6 +242,15 @@ export interface FolderRequests extends ListRequests {
   /** With `text`, it replaces the rules first. */
   folderIgnoreRules(input: Of<{ readonly text?: string }>): { readonly text: string };
   setFolderKept(input: Of<{ readonly isKept: boolean }>): void;
+  setFolderBackedUp(input: Of<{ readonly isBackedUp: boolean }>): void;
+  /** The size of a joined `folder` or a chosen directory, and the room of the pool's backup. No `fit` if the servers do not tell that. */
+  backupFit(input: {
+    readonly poolId: string;
+    readonly folder?: string;
+    readonly choice?: string;
+  }): {
+    readonly fit?: { readonly bytes: number; readonly roomBytes: number };
+  };
   pauseFolder(input: Of<{ readonly isPaused: boolean }>): void;
   /** `fetch` brings back what this disk has lost, and `send` accepts the losses. Fails if the folder has another question by now. */
   answerFolder(

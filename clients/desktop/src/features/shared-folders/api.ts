@@ -32,6 +32,8 @@ export interface ShareFolderOptions {
   readonly name?: string | undefined;
   /** Who may write beside this person. Default: all members. */
   readonly writers?: readonly Choice[] | undefined;
+  /** Whether the pool's backup keeps the folder. Default: true, if the pool has one. */
+  readonly backup?: boolean | undefined;
   readonly binBytes?: number | undefined;
 }
 
@@ -59,7 +61,7 @@ export interface Folders {
   join(folder: Choice, directory: string, options?: JoinFolderOptions): Promise<SharedFolder>;
   status(folder: Choice): Promise<FolderStatus>;
   paths(folder: Choice, path?: string): Promise<FolderPath[]>;
-  /** Resolves when another connected device has everything that this device shares. */
+  /** Resolves when another connected device, or the pool's backup, has everything that this device shares. */
   wait(folder: Choice, options?: Waiting): Promise<FolderStatus>;
   get(folder: Choice, path?: string, options?: Waiting): Promise<FolderStatus>;
   free(folder: Choice, path: string): Promise<FreedFiles>;
@@ -77,7 +79,10 @@ export interface Folders {
   resume(folder: Choice, how?: 'fetch' | 'send'): Promise<FolderStatus>;
   scan(folder: Choice): Promise<FolderStatus>;
   move(folder: Choice, directory: string): Promise<FolderStatus>;
-  set(folder: Choice, settings: { readonly binBytes: number }): Promise<FolderStatus>;
+  set(
+    folder: Choice,
+    settings: { readonly binBytes?: number | undefined; readonly backup?: boolean | undefined },
+  ): Promise<FolderStatus>;
   leave(folder: Choice): Promise<void>;
 }
 

@@ -10,6 +10,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import { readAnnouncedFolders } from '@rockpool/protocol/live';
 import { choose } from '../../agent/choose.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { backupFit, isInBackup } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import {
   hasSecondCopy,
@@ -52,9 +53,20 @@ export async function rowsFor(
   const joined = [...folders.joined.values()];
   if (action === 'list') {
     const offered = folders.offered().filter(({ id }) => !folders.joined.has(id));
-    return [...joined.map(rowOf), ...offered.map((it) => offeredRow(rockpool.view(), it))];
+    const offers = offered.map((it) => ({
+      ...offeredRow(rockpool.view(), it),
+      ...(isInBackup(folders, it) && { isBackedUp: true as const }),
+    }));
+    return [...joined.map(rowOf), ...offers];
   }
-  if (action === 'share' || action === 'join') return [rowOf(await join(context, request))];
+  if (action === 'share') {
+    const folder = await join(context, request);
+    const { pool, root } = folder.settings;
+    const isMeasured = isInBackup(folders, folder.settings);
+    const fit = isMeasured ? await backupFit(folders, pool, root, gone) : undefined;
+    return [{ ...rowOf(folder), ...(fit && { backupFit: fit }) }];
+  }
+  if (action === 'join') return [rowOf(await join(context, request))];
   const statusRows = (it: Folder) => statusOf(rockpool.view(), folders, it);
   if (action === 'status' && choice === undefined) return joined.flatMap(statusRows);
   const named = joined.map((it) => ({ ...it.settings, ...it.settings.definition, it }));
@@ -152,7 +164,11 @@ async function move(folders: SharedFolders, folder: Folder, to: string): Promise
   return moved;
 }
 
-async function join({ rockpool, folders }: Context, request: FolderRequest): Promise<Folder> {
+/** For `share` and `join`. */
+export async function join(
+  { rockpool, folders }: Context,
+  request: FolderRequest,
+): Promise<Folder> {
   const { path: root = '', isReadOnly = false, binBytes = BIN_BYTES } = request;
   // `join` creates the directory. For `share`, a missing one is most likely a typing error.
   const stat = await statOf(root).catch(() => undefined);
@@ -174,9 +190,15 @@ async function join({ rockpool, folders }: Context, request: FolderRequest): Pro
     ...{ pool, definition, root, isReadOnly, binBytes, wanted, isRecovering },
     ...(request.leftOut?.length && { freed: request.leftOut }),
   });
-  if (request.action === 'share' && request.isKept) await setKept({ folders, folder }, true);
-  if (request.action === 'share' && mail?.backup.isOn && mail.records.mayWrite)
-    await mail.records.setBackup(definition, request.isBackedUp ?? true);
+  if (request.action !== 'share') return folder;
+  folder.isBeingShared = true;
+  try {
+    if (request.isKept) await setKept({ folders, folder }, true);
+    if (mail?.backup.isOn && mail.records.mayWrite)
+      await mail.records.setBackup(definition, request.isBackedUp ?? true);
+  } finally {
+    folder.isBeingShared = false;
+  }
   return folder;
 }
 

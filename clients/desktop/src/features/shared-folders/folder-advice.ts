@@ -65,6 +65,11 @@ export function unsentInWords(unsent: UnsentChanges): string {
   return `${count} not ${isForBackup ? 'backed up' : 'sent'}. ${obstacleInWords(unsent)}`;
 }
 
+/** `id` is the folder's short id. */
+export function backupQuestion(id: string): string {
+  return `Say whether the pool's backup may keep it, encrypted: ${command(`set ${id} --backup`)}, or --no-backup.`;
+}
+
 export const NEEDS_WRITER =
   'It has changes of a removed device, which arrive only when a device that may write is online.';
 

@@ -4,6 +4,7 @@ import type { ClientView, PoolView } from '@rockpool/client-core';
 import { isWithin } from '@rockpool/client-core/folder-paths';
 import { isConflictCopy, isSameContent } from '@rockpool/client-core/folders';
 import { toHex } from '@rockpool/protocol';
+import { backupChoiceOf, backupOf, isAllInBackup, isInBackup, readingOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import type {
   FolderCounts,
@@ -51,7 +52,11 @@ export function offeredRow(view: ClientView, { id, pool, definition, devices }: 
   } as const satisfies FolderRow;
 }
 
-export function joinedRow(view: ClientView, folders: SharedFolders, folder: Folder): FolderRow {
+export function joinedRow(
+  view: ClientView,
+  folders: SharedFolders,
+  folder: Folder,
+): Extract<FolderRow, { event: 'folder' }> {
   const { settings, failure, parts } = folder;
   const devices = folders.offered().find(({ id }) => id === settings.id)?.devices ?? [];
   return {
@@ -65,22 +70,37 @@ export function joinedRow(view: ClientView, folders: SharedFolders, folder: Fold
     ...(failure !== undefined && folder.halt === undefined && { failure }),
     ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
     ...(needsWriter(folders, folder) && { needsWriter: true }),
-    ...(awaitedParcels(folders, folder) === 'away' && { needsSender: true }),
+    ...(needsSender(folders, folder) && { needsSender: true }),
     ...(isKept(folders, folder) && { isKept: true }),
+    ...(isInBackup(folders, settings) && { isBackedUp: true }),
+    ...(backupChoiceOf(folders, folder) === 'asked' && { needsBackupChoice: true }),
   };
 }
 
 /** The one state that window, tray and commands show. `state` leaves out what has not left this device, as programs expect of it. */
 export function standingOf(folders: SharedFolders, folder: Folder): Standing {
-  const state = stateOf(folders, folder);
+  const [state, own] = [stateOf(folders, folder), stateWithoutBackup(folders, folder)];
   const [unsent] = STOPPED.includes(state) ? [] : unsentOf(folders, folder);
-  if (unsent === undefined) return { state, overall: state };
-  if (!AT_REST.includes(state)) return { state, overall: state, unsent };
+  const reading = readingOf(folders, folder);
+  const rests = AT_REST.includes(own) && reading !== 'coming' && reading !== 'missing';
+  if (!rests) return { state, overall: state, ...(unsent && { unsent }) };
+  if (!unsent) return { state, overall: reading === 'unreachable' ? 'unchecked' : state };
   const stuck = unsent.isForBackup ? 'notBackedUp' : 'unsent';
   return { state, overall: unsent.reason === undefined ? 'sending' : stuck, unsent };
 }
 
 export function stateOf(folders: SharedFolders, folder: Folder): FolderState {
+  const state = stateWithoutBackup(folders, folder);
+  const reading = STOPPED.includes(state) ? undefined : readingOf(folders, folder);
+  if (reading === 'coming') return 'working';
+  if (reading === undefined || !AT_REST.includes(state)) return state;
+  if (reading === 'missing') return 'incomplete';
+  if (reading === 'unreachable') return state === 'alone' ? state : 'incomplete';
+  const isSaved = state === 'alone' && backupOf(folders, folder)?.state()?.files === 0;
+  return isSaved ? 'upToDate' : state;
+}
+
+function stateWithoutBackup(folders: SharedFolders, folder: Folder): FolderState {
   const { halt, failure, settings, puller, scanner } = folder;
   if (!folder.hasPool) return 'noPool';
   if (settings.isPaused) return 'paused';
@@ -107,11 +127,15 @@ function isMailUnread(folders: SharedFolders, { settings }: Folder): boolean {
 }
 
 /** [FOLD-19] Whether there are changes in parcels that this device lacks. `away`: they come only when their senders are on. */
-export function awaitedParcels(folders: SharedFolders, folder: Folder) {
+function awaitedParcels(folders: SharedFolders, folder: Folder) {
   const awaited = folders.parcelsOf(folder)?.receiver.awaited() ?? [];
   if (awaited.length === 0 || folders.hasNewerChanges(folder)) return undefined;
   const mail = folders.mailOf(folder.settings.pool);
   return awaited.some((it) => mail?.parcels.canCome(it)) ? 'coming' : 'away';
+}
+
+export function needsSender(folders: SharedFolders, folder: Folder): boolean {
+  return awaitedParcels(folders, folder) === 'away' || readingOf(folders, folder) === 'missing';
 }
 
 export function isKept(folders: SharedFolders, { settings }: Folder): boolean {
@@ -122,10 +146,12 @@ export function needsWriter(folders: SharedFolders, folder: Folder): boolean {
   return folders.followings(folder).some((it) => it.hasRefused);
 }
 
-/** [FOLD-13] Only current reports of connected devices count, because a device that is away may have lost its disk. */
+/** [FOLD-13] Only the backup and current reports of connected devices count, because a device that is away may have lost its disk. */
 export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
-  const isAtRest = ['upToDate', 'waiting'].includes(stateOf(folders, folder));
-  const isElsewhere = folders.followings(folder).some((it) => it.progress?.files === 0);
+  const isAtRest = AT_REST.includes(stateWithoutBackup(folders, folder));
+  const isElsewhere =
+    folders.followings(folder).some((it) => it.progress?.files === 0) ||
+    isAllInBackup(folders, folder);
   return isAtRest && isElsewhere && folder.parts.ledger.counts.unshared === 0;
 }
 

@@ -17,8 +17,9 @@ export type FolderState =
 /**
  * @public
  * `sending`, `unsent` and `notBackedUp` take the place of `upToDate`, `waiting` and `alone` while there are unsent changes.
+ * `unchecked`: the backup cannot be reached, and may have changes that this device lacks.
  */
-export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp';
+export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp' | 'unchecked';
 
 /**
  * @public
@@ -34,6 +35,14 @@ export interface UnsentChanges {
   readonly reason?: UnsentReason;
   /** It is the pool's backup that lacks them. */
   readonly isForBackup?: true;
+}
+
+/** @public */
+export interface BackupFit {
+  /** The size of the folder's files. */
+  readonly bytes: number;
+  /** What folders could still add to the pool's backup before. */
+  readonly roomBytes: number;
 }
 
 export interface SharedFolder {
@@ -53,17 +62,23 @@ export interface SharedFolder {
   readonly isReadOnly?: boolean;
   readonly isOnDemand?: boolean;
   readonly binBytes?: number;
-  /** Another connected device has everything that this device shares. */
+  /** Another connected device, or the pool's backup, has everything that this device shares. */
   readonly hasSecondCopy?: boolean;
   readonly failure?: string;
   /** It has changes that only a newer version can read. */
   readonly needsUpdate?: true;
   /** A connected device has changes that count only if they come from a writer. */
   readonly needsWriter?: true;
-  /** A device has sent changes that the mailbox lacks, and is off. */
+  /** A device has sent changes that the mailbox or the backup lacks, and is off. */
   readonly needsSender?: true;
   /** Always-on devices keep a copy. */
   readonly isKept?: true;
+  /** The pool's backup keeps it. */
+  readonly isBackedUp?: true;
+  /** This person has shared it, and has not said yet whether the backup may keep it. */
+  readonly needsBackupChoice?: true;
+  /** Only in the answer to `share`, if the backup keeps the folder. */
+  readonly backupFit?: BackupFit;
 }
 
 export interface FolderCounts {
@@ -99,7 +114,7 @@ export interface FolderDevice {
   readonly inStepMs?: number;
   /** Its folder is paused, or has not compared its files yet. */
   readonly isStopped?: true;
-  /** The changes of this device that it lacks wait in the mailbox. */
+  /** The changes of this device that it lacks wait in the mailbox or the backup. */
   readonly isInMailbox?: true;
   /** It fetches only some files. */
   readonly isOnDemand?: true;

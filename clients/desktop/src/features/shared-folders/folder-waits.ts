@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isWithin } from '@rockpool/client-core/folder-paths';
 import { shortId } from '../../agent/choose.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { backupOf, isAllInBackup, readingOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import { PAUSE_ADVICE, reasonInWords } from './folder-advice.ts';
 import { hasSecondCopy, needsWriter, problemsOf, STOPPED, stateOf } from './folder-facts.ts';
@@ -73,15 +74,19 @@ export async function want({ folders, folder, gone }: FolderTask, path: string):
   const { ledger, stop } = folder.parts;
   while (!exists(folder, path)) {
     const others = folders.followings(folder);
-    const isAwaited = others.length === 0 && ledger.index.size === 0;
-    const mayCome = isAwaited || others.some((it) => !it.hasCaughtUp || it.hasRefused);
+    const reading = readingOf(folders, folder);
+    const isAwaited = reading ? reading !== 'done' : ledger.index.size === 0;
+    const mayCome =
+      (others.length === 0 && isAwaited) ||
+      reading === 'coming' ||
+      others.some((it) => !it.hasCaughtUp || it.hasRefused);
     if (!mayCome) throw new AgentError('SHARED_PATH_UNKNOWN', path);
     await sleep(POLL_MS, undefined, { signal: AbortSignal.any([gone, stop]) });
   }
   await setWanted(folder, path, true);
 }
 
-/** Waits for another device if none is connected. */
+/** Waits for another device if none is connected, and the backup does not have the folder. */
 export async function waitUntilHere(task: FolderTask, top: string): Promise<void> {
   const { folders, folder } = task;
   await until(task, () => {
@@ -89,7 +94,9 @@ export async function waitUntilHere(task: FolderTask, top: string): Promise<void
       throw new AgentError('SHARED_FOLDER_NEWER', folder.settings.root);
     }
     const others = folders.followings(folder);
-    const hasIndex = others.length > 0 && others.every((it) => it.hasCaughtUp);
+    const reading = readingOf(folders, folder);
+    const hasSource = reading === 'done' || (others.length > 0 && reading !== 'coming');
+    const hasIndex = hasSource && others.every((it) => it.hasCaughtUp);
     if (!hasIndex || needsWriter(folders, folder) || folder.puller.isBusyWith(top)) return false;
     const problems = [...folder.puller.problems].filter(([path]) => isWithin(path, top));
     failIfLasting(folder, problems);
@@ -125,6 +132,9 @@ export async function scanAndTell(task: FolderTask): Promise<void> {
 export async function waitForSecondCopy(task: FolderTask): Promise<void> {
   const { folders, folder } = task;
   await scan(task);
+  // The last listing may be half an hour old. This makes a new one, unless the backup does not answer.
+  const mail = backupOf(folders, folder) && folders.mailOf(folder.settings.pool);
+  await mail?.backup.room();
   const asked = new Set<Following>();
   await until(task, () => {
     const [{ root }, others] = [folder.settings, folders.followings(folder)];
@@ -143,7 +153,10 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
     if (folder.parts.ledger.counts.unshared > 0) {
       throw new AgentError('SHARED_FOLDER_ONLY_HERE', 'this device only reads');
     }
-    const isConfirmed = others.some((it) => it.isAnswered && it.progress?.files === 0);
+    if (others.length === 0) backupOf(folders, folder)?.endPause();
+    const isConfirmed =
+      others.some((it) => it.isAnswered && it.progress?.files === 0) ||
+      isAllInBackup(folders, folder);
     return isConfirmed && hasSecondCopy(folders, folder);
   });
 }

@@ -5,8 +5,10 @@ import { shortId } from '../../agent/choose.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import { warningAbout } from '../../agent/pool-warnings.ts';
+import { backupChoiceOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import {
+  backupQuestion,
   NEEDS_WRITER,
   obstacleInWords,
   PAUSE_ADVICE,
@@ -28,6 +30,8 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
     return `${subject} has a file that is not in step: ${reasonInWords(reason)}. ${advice}`;
   });
   const others = [
+    backupChoiceOf(folders, folder) === 'asked' &&
+      `${subject} is only on its computers. ${backupQuestion(id)}`,
     unsent?.reason === 'noRoom' &&
       `${subject} has changes that are not ${unsent.isForBackup ? 'backed up' : 'sent'}. ${obstacleInWords(unsent)}`,
     folders.followings(folder).some((it) => it.hasLongRefused) &&

@@ -6,6 +6,7 @@ import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import {
+  backupQuestion,
   NEEDS_WRITER,
   PAUSE_ADVICE,
   PROBLEM_ADVICE,
@@ -34,6 +35,7 @@ const STATES: Readonly<Record<OverallFolderState, string>> = {
   sending: 'sending',
   unsent: 'some changes are not sent',
   notBackedUp: 'some changes are not backed up',
+  unchecked: 'the backup cannot be reached',
   incomplete: 'some files are left out',
   paused: 'paused',
   emptied: 'paused: many files gone or overwritten',
@@ -109,23 +111,26 @@ export function rewoundLines(rows: readonly FolderRow[], isDryRun = false): stri
 }
 
 export function folderLines(rows: readonly FolderRow[]): string {
-  let [paths, id] = [0, ''];
+  let paths = 0;
+  let folder: SharedFolder | undefined;
   const advised = new Set<string>();
   const lines = rows.flatMap((row): readonly string[] => {
-    if (row.event === 'folder') id = shortId(row.id);
+    if (row.event === 'folder') folder = row;
+    const id = shortId(folder?.id ?? '');
     const advice = row.event === 'problem' ? PROBLEM_ADVICE[row.reason]?.(id) : undefined;
     paths = ['problem', 'conflict', 'unshared'].includes(row.event) ? paths + 1 : 0;
     if (advice !== undefined) advised.add(advice);
-    if (paths <= PATHS_SHOWN) return linesOf(row, id);
+    if (paths <= PATHS_SHOWN) return linesOf(row, folder);
     return paths === PATHS_SHOWN + 1 ? ['and more; --json lists all'] : [];
   });
   return [rewoundLines(rows), ...[...lines, ...advised].map(plainLine)].filter(Boolean).join('\n');
 }
 
-function linesOf(row: FolderRow, id: string): readonly string[] {
+function linesOf(row: FolderRow, folder: SharedFolder | undefined): readonly string[] {
   if (row.event === 'folder') return headOf(row);
-  if (row.event === 'counts') return countLines(row, id);
-  if (row.event === 'device') return [`${deviceInWords(row)}: ${progressInWords(row)}`];
+  if (row.event === 'counts') return countLines(row, shortId(folder?.id ?? ''));
+  if (row.event === 'device')
+    return [`${deviceInWords(row)}: ${progressInWords(row, folder?.isBackedUp === true)}`];
   if (row.event === 'problem') return [`${row.path}: ${reasonInWords(row.reason)}`];
   if (row.event === 'conflict')
     return [`${row.path}: a conflict copy; keep what you need of it, then delete it`];
@@ -161,9 +166,29 @@ function headOf(row: SharedFolder): readonly string[] {
     ...(row.needsWriter ? [NEEDS_WRITER] : []),
     ...(row.needsSender ? ['Some changes arrive only when the device that sent them is on.'] : []),
     ...(row.isKept ? ['Always-on devices keep a copy.'] : []),
+    ...backupLines(row),
     row.hasSecondCopy
-      ? 'second copy: a connected device has all that is shared here'
+      ? `second copy: ${row.isBackedUp ? 'the backup or ' : ''}a connected device has all that is shared here`
       : `second copy: not confirmed; \`rockpool folders wait ${shortId(id)}\` waits for one`,
+  ];
+}
+
+function backupLines({
+  id,
+  isBackedUp,
+  needsBackupChoice,
+  backupFit,
+}: SharedFolder): readonly string[] {
+  if (needsBackupChoice) return [backupQuestion(shortId(id))];
+  if (!isBackedUp) return [];
+  const keeps = "The pool's backup keeps this folder, encrypted.";
+  if (backupFit === undefined) return [keeps];
+  const [size, room] = [bytesInWords(backupFit.bytes), bytesInWords(backupFit.roomBytes)];
+  return [
+    `${keeps} \`rockpool folders set ${shortId(id)} --no-backup\` ends that.`,
+    backupFit.bytes <= backupFit.roomBytes
+      ? `It fits: it has ${size}, and the backup has room for ${room}.`
+      : `It does not fit: it has ${size}, and the backup has room for ${room}. The rest stays only on computers.`,
   ];
 }
 
@@ -204,11 +229,11 @@ function deviceInWords({ id, name, person }: Pick<FolderDevice, 'id' | 'name' | 
   return `${name ?? `device ${shortId(id)}`} (${person})`;
 }
 
-function progressInWords(device: FolderDevice): string {
+function progressInWords(device: FolderDevice, isBackedUp: boolean): string {
   const { isConnected, isStopped, lacks, inStepMs, isOnDemand } = device;
   const connected = isStopped ? 'connected, but paused or starting' : 'connected';
   const away = device.isInMailbox
-    ? 'not connected; changes wait for it in the mailbox'
+    ? `not connected; changes wait for it in the ${isBackedUp ? 'backup' : 'mailbox'}`
     : 'not connected';
   const connection = isConnected ? connected : away;
   const last = inStepMs === undefined ? 'never in step' : `last in step ${localTime(inStepMs)}`;

@@ -61,6 +61,12 @@ const OPTIONS = {
     value: 'yes|no',
     help: "whether the pool's always-on devices keep a copy, which they can read (default: no)",
   },
+  backup: {
+    help: "the pool's backup keeps the folder, encrypted (default for share, if the pool has one)",
+  },
+  'no-backup': {
+    help: 'only computers keep the folder; with set, the backup erases it after 7 days',
+  },
   'no-wait': { help: 'do not wait until the files are here' },
   at: { value: 'VERSION', help: 'a number that versions prints (default: the newest)' },
   'as-of': {
@@ -105,7 +111,7 @@ export const foldersCommand = command({
   summary: 'keeps a directory the same on your computers, or on those of a pool',
   forms: [
     '[list [FOLDER [PATH]]]',
-    'share DIR [--to] [--name] [--read-only] [--writer]… [--bin] [--always-on]',
+    'share DIR [--to] [--name] [--read-only] [--writer]… [--bin] [--always-on] [--no-backup]',
     'join FOLDER DIR [--read-only] [--on-demand] [--bin] [--yes]',
     'status [FOLDER]',
     'wait FOLDER',
@@ -118,14 +124,14 @@ export const foldersCommand = command({
     'pause|scan|leave FOLDER',
     'resume FOLDER [--fetch|--send|--delete]',
     'move FOLDER DIR',
-    'set FOLDER [--bin] [--always-on]',
+    'set FOLDER [--bin] [--always-on] [--backup|--no-backup]',
   ],
   terms: {
-    list: 'lists your folders and those that other devices offer; with a FOLDER, its paths',
+    list: 'lists your folders and those that other devices or a backup offer; with a FOLDER, its paths',
     share: 'offers a directory; each of the other devices decides whether it joins',
     join: 'keeps a folder in a directory; files that are there already become part of it',
     status: 'shows what each device lacks, and what is left out and why',
-    wait: 'waits until another device has all that is shared here',
+    wait: 'waits until another device or the backup has all that is shared here',
     get: 'fetches a path from now on, and waits until it is up to date',
     free: 'deletes the copies of a path on this device only, and fetches it no more',
     changes: 'lists who has changed what',
@@ -249,8 +255,13 @@ function checkUse(word: string, given: readonly string[], options: Options): voi
   if (options['dry-run'] && options['as-of'] === undefined) {
     throw new UsageError('--dry-run needs --as-of');
   }
-  if (word === 'set' && options.bin === undefined && options['always-on'] === undefined)
-    throw new UsageError('rockpool folders set takes --bin SIZE or --always-on yes|no');
+  if (options.backup && options['no-backup'])
+    throw new UsageError('rockpool folders set takes either --backup or --no-backup');
+  const settings = [options.bin, options['always-on'], options.backup, options['no-backup']];
+  if (word === 'set' && !settings.some(Boolean))
+    throw new UsageError(
+      'rockpool folders set takes --bin SIZE or --always-on yes|no, or --backup or --no-backup',
+    );
   if (!['yes', 'no'].includes(options['always-on'] ?? 'no'))
     throw new UsageError('--always-on takes yes or no');
   if (options.at !== undefined && !/^\d{1,15}$/.test(options.at)) {
@@ -272,6 +283,7 @@ function requestOf(
     action,
     ...(options.bin !== undefined && { binBytes: readBin(options.bin) }),
     ...(options['always-on'] !== undefined && { isKept: options['always-on'] === 'yes' }),
+    ...((options.backup || options['no-backup']) && { isBackedUp: options.backup === true }),
   } as const;
   if (action === 'share') {
     const writers = options.writer ?? (options['read-only'] ? [] : undefined);

@@ -1,6 +1,7 @@
 // Sends the last changes of all shared folders before the agent stops, and finds out what stays behind.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { backupOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import { STOPPED, stateOf } from './folder-facts.ts';
 import { LAST_CHANGES } from './limits.ts';
@@ -18,6 +19,7 @@ export async function sendLastChanges(
     const isQuick = parts.ledger.counts.files <= LAST_CHANGES.scannedFilesMax;
     if (isQuick || !scanner.watcher.isComplete) scanner.suspect('');
   }
+  for (const folder of running()) backupOf(folders, folder)?.hurry();
   while (running().length > 0 && performance.now() < endMs) {
     hurry(folders);
     // The watcher also needs this moment to report the last save.

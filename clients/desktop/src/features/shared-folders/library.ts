@@ -62,19 +62,20 @@ function foldersOn(connections: Connections): Folders {
     scan: async (folder) => statusOf(await ask('scan', folder)),
     move: async (folder, directory) =>
       statusOf(await ask('move', folder, { path: resolve(directory) })),
-    set: async (folder, { binBytes }) => statusOf(await ask('set', folder, { binBytes })),
+    set: async (folder, { binBytes, backup: isBackedUp }) =>
+      statusOf(await ask('set', folder, { binBytes, isBackedUp })),
     leave: async (folder) => void (await ask('leave', folder)),
   };
 }
 
 function share(connections: Connections, directory: string, options: ShareFolderOptions = {}) {
   return connections.use(async (agent) => {
-    const { pool: choice, name, binBytes } = options;
+    const { pool: choice, name, binBytes, backup: isBackedUp } = options;
     const pool =
       choice === undefined
         ? await agent.request(AGENT.ownPool, {})
         : (await agent.request(AGENT.pool, { choice: typed(choice) })).id;
-    const more = { name, binBytes, writers: options.writers?.map(typed) };
+    const more = { name, binBytes, isBackedUp, writers: options.writers?.map(typed) };
     const rows = await askAboutFolders(agent, {
       action: 'share',
       path: resolve(directory),

@@ -42,18 +42,23 @@ export function pathInFolder(typed = ''): string {
 
 /** The files that a directory would bring into a folder, apart from its ignore rules. */
 export async function countExistingFiles(directory: string): Promise<number> {
-  let count = 0;
-  for (const open = [directory]; count < EXISTING_FILES_MAX; ) {
-    const at = open.pop();
-    if (at === undefined) break;
+  return (await measureDirectory(directory, (files) => files === EXISTING_FILES_MAX)).files;
+}
+
+/** Those files and their size, until `isEnough` returns true. */
+export async function measureDirectory(directory: string, isEnough: (files: number) => boolean) {
+  const found = { files: 0, bytes: 0 };
+  const open = [directory];
+  for (let at = open.pop(); at !== undefined; at = open.pop()) {
     // What cannot be read is not shared either.
     for (const name of await readdir(at).catch(() => [])) {
       if (name === '.rockpool' || isLitter(name)) continue;
       // A listing on Windows reports OneDrive's directories as links, so each entry is asked itself, as in a folder's scan.
       const stat = await lstat(join(at, name)).catch(() => undefined);
       if (stat?.isDirectory()) open.push(join(at, name));
-      else if (++count === EXISTING_FILES_MAX) break;
+      else Object.assign(found, { files: found.files + 1, bytes: found.bytes + (stat?.size ?? 0) });
+      if (isEnough(found.files)) return found;
     }
   }
-  return count;
+  return found;
 }

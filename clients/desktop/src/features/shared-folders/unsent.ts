@@ -1,6 +1,7 @@
 // Which changes of a shared folder have not left this device, and why.
 
 import type { Bytes } from '@rockpool/protocol';
+import { backupOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import type { UnsentChanges } from './folder-rows.ts';
 import type { Following } from './following.ts';
@@ -15,8 +16,18 @@ const REASONS = ['unreachable', 'noRoom', 'needsComputer', 'tooLarge'] as const;
 /** By a batch's bytes, because reading its author decodes it. */
 const authors = new WeakMap<Bytes, string>();
 
+/** What the backup lacks comes first. While that keeps the folder, it alone decides whether changes count as staying here. */
 export function unsentOf(folders: SharedFolders, folder: Folder): readonly UnsentChanges[] {
-  return [unsentToComputers(folders, folder)].filter((it) => it !== undefined);
+  const [saved, toComputers] = [
+    backupOf(folders, folder)?.state(),
+    unsentToComputers(folders, folder),
+  ];
+  if (saved === undefined) return toComputers ? [toComputers] : [];
+  const { files: changes, trouble: reason } = saved;
+  return [
+    ...(changes > 0 ? [{ changes, ...(reason && { reason }), isForBackup: true } as const] : []),
+    ...(toComputers && toComputers.reason === undefined ? [toComputers] : []),
+  ];
 }
 
 /**
@@ -48,7 +59,7 @@ function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChange
   return reason && { changes: stuck.reduce((sum, { changes }) => sum + changes, 0), reason };
 }
 
-/** The batches of this device, or of a guest who has handed them to it, that no other computer and no mailbox is known to have. */
+/** The batches of this device, or of a guest who has handed them to it, that no other computer and no server is known to have. */
 export function onlyHere(
   folders: SharedFolders,
   folder: Folder,
@@ -57,6 +68,9 @@ export function onlyHere(
   const [host, { batches }] = [folders.hostOf(folder), folder.parts.ledger];
   if (host === undefined || folders.followings(folder).some((it) => it.progress?.files === 0))
     return [];
+  const backup = backupOf(folders, folder);
+  if (backup?.state()?.files === 0) return [];
+  const lacked = backup?.lacked();
   const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
   const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
   const isOwn = (id: string) => host.describe(authorOf(folder, id)).id === host.self;
@@ -66,7 +80,8 @@ export function onlyHere(
     all.some(([device, each]) =>
       each.has(id) ? each.get(id) === 'left' : !records.get(device)?.files,
     );
-  const recent = batches.ids().filter((id) => batches.madeMsOf(id) >= sinceMs);
+  const mayLack = (id: string) => batches.madeMsOf(id) >= sinceMs && lacked?.has(id) !== false;
+  const recent = batches.ids().filter(mayLack);
   return recent.filter((id) => !hasLeft(id) && (isOwedToAll(id) || isOwn(id)));
 }
 

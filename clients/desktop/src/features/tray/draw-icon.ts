@@ -48,6 +48,7 @@ const BADGES: Readonly<Record<SyncState, Badge>> = {
   sending: ROUND_ARROW,
   waiting: CLOCK,
   unsent: CLOCK,
+  unchecked: CLOCK,
   notBackedUp: EXCLAMATION,
   paused: [GREY, stroke(41, 40, 41, 52), stroke(51, 40, 51, 52)],
   incomplete: EXCLAMATION,

@@ -7,6 +7,7 @@ import { ownDeviceName } from '../../ui/device-words.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
 import { withCommas } from '../../ui/words.ts';
+import { OnlyCopies } from '../shared-folders/on-use.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { listedDevices } from './listed-devices.ts';
 import { mayErase } from './may-erase.ts';
@@ -36,6 +37,7 @@ export function RemoveDevice(props: {
   const removesPasskey = isChosen && !isOnlyPasskey && !isLocking;
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
+  const isComputer = device.kind !== 'browser' && device.kind !== 'phone';
   const erasing = mayErase(pools, device.deviceId);
   const lost = removesPasskey ? passkey : undefined;
   const needsPaper = me?.passkeys.every((it) => it === lost);
@@ -57,6 +59,7 @@ export function RemoveDevice(props: {
       {readable.length > 0 && (
         <p>{t('removal.couldRead', { pools: withCommas(readable.map(poolName)) })}</p>
       )}
+      {isComputer && <OnlyCopies deviceId={device.deviceId} />}
       {inviting.length > 0 && (
         <p>
           {t('removal.invitesEnd', {

@@ -12,6 +12,7 @@ import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { inLatin } from '../../ui/typed-code.ts';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
+import { OnlyCopies } from '../shared-folders/on-use.ts';
 import { mayUnlockByPasskey, unfinishedPasskeys } from './passkey-states.ts';
 import { outlookInWords, t } from './texts.ts';
 
@@ -28,6 +29,7 @@ export function RestoreDialog({ onClose }: DialogProps) {
         <p role="status" data-first tabIndex={-1}>
           {outlookInWords(view)}
         </p>
+        {isAgentWindow && view.me && <OnlyCopies deviceId={view.me.deviceId} />}
         {action.error !== undefined && <Failure error={action.error} />}
         {restore?.isLocked && restore.paperKeyOpens && <PaperKeyForm action={action} />}
         {restore !== undefined &&

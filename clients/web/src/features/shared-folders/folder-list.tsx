@@ -24,6 +24,7 @@ const STATE_ICONS: Partial<Record<FolderSummary['overall'], LucideIcon>> = {
   sending: RefreshCw,
   alone: CloudOff,
   unsent: CloudOff,
+  unchecked: CloudOff,
   paused: CirclePause,
 };
 

@@ -17,15 +17,15 @@ const ShareDialog = dialogOnUse(async () => (await import('./share-and-join.tsx'
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
 
-/** A folder that waits for an answer does not sync, so its question is shown above whichever pool is open. */
+/** A folder that waits for an answer does not sync, or is not backed up, so its question is shown above whichever pool is open. */
 export function QuestionBars() {
   useFollowFolders();
   return useFolders()?.map(
     ({ id, name, here }) =>
-      here?.question && (
+      (here?.question || here?.backupChoice === 'asked') && (
         <Note topic="folderQuestion" key={id}>
           <div className="device-note device-note-long" role="alert">
-            <p>{t(`bar.${here.question}`, { name })}</p>
+            <p>{t(`bar.${here.question ?? 'backup'}`, { name })}</p>
             <Button onClick={() => open(id)}>{t('review')}</Button>
           </div>
         </Note>

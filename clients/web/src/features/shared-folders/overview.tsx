@@ -8,11 +8,12 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
+import { BackupQuestion } from './backup-choice.tsx';
 import { StateIcon } from './folder-list.tsx';
 import { Note, usePoolName } from './parts.tsx';
 import { Question } from './questions.tsx';
 import type { ScreenProps } from './screen.ts';
-import { obstacleInWords, stateInWords } from './state-words.ts';
+import { obstacleInWords, t as ofState, stateInWords } from './state-words.ts';
 import { type BrowsingProps, Tabs } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useRequest } from './use-agent.tsx';
@@ -39,7 +40,12 @@ export function Overview(props: ScreenProps & BrowsingProps) {
         <p className="synced-words" data-first tabIndex={-1}>
           <strong>{stateInWords(folder)}</strong>
           <span className="soft small">
-            {facts(usePoolName(folder.poolId), size, here.isReadOnly && t('readOnly'))}
+            {facts(
+              usePoolName(folder.poolId),
+              size,
+              folder.isBackedUp && ofState('kept'),
+              here.isReadOnly && t('readOnly'),
+            )}
           </span>
         </p>
       </div>
@@ -53,6 +59,7 @@ export function Overview(props: ScreenProps & BrowsingProps) {
       {isRunning && folder.overall !== 'upToDate' && <HeldBack />}
       {obstacle && <Note text={obstacle} />}
       <Question {...{ folder, show, details }} />
+      {here.backupChoice === 'asked' && !here.question && <BackupQuestion folder={folder} />}
       {state === 'noPool' && <Note text={t('noPool')} />}
       {here.needsUpdate && <Note text={t('needsUpdate')} />}
       {here.needsWriter && <Note text={t('needsWriter')} />}

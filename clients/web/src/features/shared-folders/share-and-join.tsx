@@ -15,7 +15,9 @@ import { Switch } from '../../ui/switch.tsx';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords, listInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
+import { NewBackupSwitch } from './backup-choice.tsx';
 import { Lead, Note, usePool, usePoolName } from './parts.tsx';
+import { t as ofState } from './state-words.ts';
 import { t } from './texts.ts';
 import { useFolders, useRequest } from './use-agent.tsx';
 import { writersInWords } from './words.ts';
@@ -108,6 +110,7 @@ export function ShareDialog(
   const [isLimited, setLimited] = useState(false);
   const [wantsKept, setKept] = useState(true);
   const isKept = useHasAlwaysOn(poolId) && wantsKept;
+  const [isBackedUp, setBackedUp] = useState(true);
   const name = typed.trim();
   const { place, setPlace, found } = usePlace(name);
   const { request, busy, failure } = useRequest();
@@ -118,7 +121,14 @@ export function ShareDialog(
   const share = async (event: FormEvent) => {
     event.preventDefault();
     const othersOnlyRead = isLimited && !isOwn;
-    const shared = await request('shareFolder', { ...place, name, poolId, othersOnlyRead, isKept });
+    const shared = await request('shareFolder', {
+      ...place,
+      name,
+      poolId,
+      othersOnlyRead,
+      isKept,
+      isBackedUp,
+    });
     if (shared.ok) props.onShared(shared.value);
   };
   return (
@@ -153,6 +163,12 @@ export function ShareDialog(
             </Switch>
           </div>
         )}
+        <NewBackupSwitch
+          {...{ poolId, busy }}
+          choice={place.choice}
+          isOn={isBackedUp}
+          onChange={setBackedUp}
+        />
         <KeptSwitch {...{ poolId, busy }} isOn={isKept} onChange={setKept} />
         {namesake && (
           <Note text={t('namesake', { name })}>
@@ -185,7 +201,7 @@ export function Join({ folder }: { readonly folder: FolderSummary }) {
         {people.length > 0
           ? t('sharedByIn', { names: listInWords(people), pool })
           : t('sharedIn', { pool })}{' '}
-        {writersInWords(folder)}
+        {writersInWords(folder)} {folder.isBackedUp && ofState('inBackup')}
       </Lead>
       <Subfolders {...{ folder, leftOut, setLeftOut }} />
       <PlaceField

@@ -8,11 +8,13 @@ import { t as common } from './texts.ts';
 
 export const t = texts('folder-state', english);
 
-export function stateInWords({ overall, unsent, people, here }: FolderSummary): string {
+export function stateInWords({ overall, unsent, people, here, isBackedUp }: FolderSummary): string {
   const count = unsent?.changes ?? 0;
   if (overall === 'sending') return t(unsent?.isForBackup ? 'backingUp' : 'sending', { count });
   if (overall === 'unsent' || overall === 'notBackedUp') return t(overall, { count });
-  if (overall === 'offered' && people.length === 0) return common('allOff');
+  if (overall === 'unchecked') return t(overall);
+  if (overall === 'offered' && people.length === 0)
+    return isBackedUp ? t('offered') : common('allOff');
   if (overall === 'offered') return common('offeredBy', { names: listInWords(people) });
   if (overall === 'working' && here?.neededFiles)
     return common('fetching', {

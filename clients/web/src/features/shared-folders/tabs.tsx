@@ -13,12 +13,14 @@ import {
 import { Button } from '../../ui/button.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { bytesInWords } from '../../ui/words.ts';
+import { BackupSwitch } from './backup-choice.tsx';
 import { FileList, type Place, SearchField } from './file-list.tsx';
 import { Deleted } from './going-back.tsx';
 import { List, Note, Row, usePool } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
 import { KeptSwitch } from './share-and-join.tsx';
 import { Space } from './space.tsx';
+import { t as ofState } from './state-words.ts';
 import { t } from './texts.ts';
 import { useList, useRequest } from './use-agent.tsx';
 import {
@@ -138,12 +140,17 @@ function Computers({ folder, details }: TabProps) {
               key={peer.id}
               icon={<Icon aria-hidden="true" data-tone={hasAll ? 'good' : undefined} />}
               name={computerInWords(peer.person, peer.name)}
-              facts={peerInWords(peer)}
+              facts={peerInWords(
+                peer,
+                folder.isBackedUp ? ofState('peer.inBackup') : t('peer.inMailbox'),
+              )}
             />
           );
         }}
       </List>
-      <p className="soft small">{t(hasMailbox ? 'throughMailbox' : 'together')}</p>
+      <p className="soft small">
+        {folder.isBackedUp ? ofState('inBackup') : t(hasMailbox ? 'throughMailbox' : 'together')}
+      </p>
     </>
   );
 }
@@ -176,6 +183,7 @@ function Settings({ folder, show, details, refreshDetails }: TabProps) {
       {bin !== undefined && bin.lostFiles > 0 && (
         <Note text={t('binLoss', { count: bin.lostFiles })} />
       )}
+      <BackupSwitch folder={folder} />
       {!folder.here.isReadOnly && (
         <KeptSwitch
           {...{ poolId: folder.poolId, isOn: folder.here.isKept === true, busy }}

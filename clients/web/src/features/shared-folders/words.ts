@@ -74,13 +74,14 @@ export function authorInWords({ person, device, isThisDevice }: FolderAuthorship
   return isThisDevice ? t('thisComputer') : computerInWords(person, device);
 }
 
-export function peerInWords(peer: FolderPeer): string {
+/** `waiting` says where the changes of this computer wait for it. */
+export function peerInWords(peer: FolderPeer, waiting: string): string {
   const { isConnected, isStopped, isInMailbox, lacks, inStepMs } = peer;
   const hasAll = lacks?.files === 0;
   return facts(
     t(isConnected ? (isStopped ? 'peer.stopped' : 'peer.connected') : 'peer.away'),
     lacks && !hasAll && t('peer.lacks', { count: lacks.files, size: bytesInWords(lacks.bytes) }),
-    isInMailbox && t('peer.inMailbox'),
+    isInMailbox && waiting,
     hasAll && isConnected && t('peer.hasAll'),
     !isConnected && inStepMs !== undefined && t('peer.inStep', { time: whenInWords(inStepMs) }),
   );

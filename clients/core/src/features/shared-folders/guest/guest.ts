@@ -32,6 +32,7 @@ type Part = PoolPartOf<typeof sharedFolders>;
 
 export class Guest implements Part {
   readonly actions: Part['actions'] = {
+    foldersOnlyOn: async (device) => succeeded(await this.#records.onlyOn(device)),
     startFolder: (name) => this.#start(name),
     setFolderBackup: (id, isOn) => this.#setBackup(id, isOn),
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),

@@ -64,9 +64,15 @@ export class ComputerBackup extends FolderBackup {
     this.#turn = turn;
   }
 
-  /** Also ends the pause between parcels, and the wait for other devices. */
-  override hurry(): void {
+  /** Ends the pause between parcels, and the wait for other devices. Unlike `hurry`, it can be called again and again. */
+  endPause(): void {
+    if (this.#turn.isHurried) return;
     this.#turn.isHurried = true;
+    this.check();
+  }
+
+  override hurry(): void {
+    this.endPause();
     super.hurry();
   }
 

@@ -45,7 +45,7 @@ export class ParcelExchange {
   hurry(): void {
     this.sender.pace.hurry();
     this.#forGuests.pace.hurry();
-    if (this.backup.isOn) this.backup.hurry();
+    if (this.backup.isOn) this.backup.endPause();
   }
 
   /** The pool has closed. Its next opening reads the parcels again. */

@@ -5,11 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
 import type { FolderDetails, FolderHere, FolderSummary } from '@rockpool/client-core/window';
 import type { RequestContext } from '../../../agent/request.ts';
+import { backupChoiceOf, isInBackup } from '../backup-facts.ts';
 import {
-  awaitedParcels,
   devicesOf,
   hasSecondCopy,
   isKept,
+  needsSender,
   needsWriter,
   offeredRow,
   standingOf,
@@ -44,6 +45,7 @@ export function summariesOf(view: ClientView, folders: SharedFolders): readonly 
     return {
       ...{ id, name, poolId: pool.id, people: [...new Set(people)] },
       ...(folder ? standingOf(folders, folder) : { state: 'offered', overall: 'offered' }),
+      ...(isInBackup(folders, offered) && { isBackedUp: true }),
       ...(writers && { writers: writers.map((it) => it.name) }),
       ...(folder && { here: hereOf({ folders, folder }) }),
     };
@@ -54,7 +56,10 @@ function hereOf({ folders, folder }: Subject): FolderHere {
   const { settings, parts, puller, scanner, failure } = folder;
   const { counts, lacked, batches } = parts.ledger;
   const needed = isOnDemand(settings) ? { files: 0, bytes: 0 } : lacked;
-  const question = questionOf({ folders, folder });
+  const [question, backupChoice] = [
+    questionOf({ folders, folder }),
+    backupChoiceOf(folders, folder),
+  ];
   return {
     directory: settings.root,
     isReadOnly: folder.hasPool && !parts.mayWrite(),
@@ -68,10 +73,11 @@ function hereOf({ folders, folder }: Subject): FolderHere {
     hasSecondCopy: hasSecondCopy(folders, folder),
     revision: batches.newestSeq,
     ...(question && { question }),
+    ...(backupChoice && { backupChoice }),
     ...(question === 'failed' && failure !== undefined && { failure }),
     ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
     ...(needsWriter(folders, folder) && { needsWriter: true }),
-    ...(awaitedParcels(folders, folder) === 'away' && { needsSender: true }),
+    ...(needsSender(folders, folder) && { needsSender: true }),
     ...(isKept(folders, folder) && { isKept: true }),
     ...(folder.upkeep.hasOtherTool && { hasOtherTool: true }),
   };

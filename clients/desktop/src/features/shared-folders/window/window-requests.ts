@@ -22,7 +22,8 @@ import {
 } from '../../../agent/request.ts';
 import { windowRequests } from '../../../agent/window-requests.ts';
 import { AgentError } from '../../../platform/agent-errors.ts';
-import { rowsFor } from '../folder-actions.ts';
+import { backupFit } from '../backup-facts.ts';
+import { join, rowsFor } from '../folder-actions.ts';
 import { restoreVersion } from '../folder-past.ts';
 import type { FolderRequest } from '../folder-request.ts';
 import { type FolderRow, rowsOf } from '../folder-rows.ts';
@@ -71,7 +72,10 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
     return { directory, files, hasMore: files === EXISTING_FILES_MAX };
   }),
   shareFolder: request(
-    map({ name, poolId: anyId, othersOnlyRead: flag }, { ...place, isKept: flag }),
+    map(
+      { name, poolId: anyId, othersOnlyRead: flag },
+      { ...place, isKept: flag, isBackedUp: flag },
+    ),
     async (input, context) => {
       const path = directoryFor(context, input);
       if (input.choice === undefined || input.isInside) await makeDirectory(path);
@@ -81,9 +85,11 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
         name: input.name,
         pool: input.poolId,
         isKept: input.isKept === true,
+        ...(input.isBackedUp !== undefined && { isBackedUp: input.isBackedUp }),
         ...writers,
       };
-      return rowsOf(await run(context, { action: 'share', ...asked }), 'folder')[0]?.id ?? '';
+      const { rockpool, sharedFolders: folders } = context;
+      return (await join({ rockpool, folders }, { action: 'share', ...asked })).settings.id;
     },
   ),
   previewFolder: request(map({ folder }), (input, context) => {
@@ -123,6 +129,18 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   ),
   setFolderKept: request(map({ folder, isKept: flag }), async (input, context) => {
     await runOn(context, input, { action: 'set', isKept: input.isKept });
+  }),
+  setFolderBackedUp: request(map({ folder, isBackedUp: flag }), async (input, context) => {
+    await runOn(context, input, { action: 'set', isBackedUp: input.isBackedUp });
+  }),
+  backupFit: request(map({ poolId: anyId }, { folder, choice: anyId }), async (input, context) => {
+    const { poolId, folder, choice } = input;
+    const ledger =
+      folder === undefined ? undefined : taskOf(context, { folder }).folder.parts.ledger;
+    const bytes = ledger ? ledger.counts.bytes + ledger.lacked.bytes : 0;
+    const content = choice === undefined ? bytes : chosenPath(context.caller, choice);
+    const fit = await backupFit(context.sharedFolders, poolId, content, context.gone);
+    return fit ? { fit } : {};
   }),
   joinFolder: request(
     map({ folder, sharesExisting: flag }, { ...place, leftOut: array(path, WANTED_PATHS_MAX) }),

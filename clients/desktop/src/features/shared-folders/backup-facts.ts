@@ -1,0 +1,67 @@
+// What the pool's backup means for a shared folder.
+
+import type { FolderMail } from '@rockpool/client-core/folders';
+import type { FolderHere } from '@rockpool/client-core/window';
+import type { Folder } from './folder.ts';
+import type { BackupFit } from './folder-rows.ts';
+import type { ComputerBackup } from './parcels/backup.ts';
+import { measureDirectory } from './requests.ts';
+import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
+
+/** Undefined unless the backup keeps the folder. */
+export function backupOf(folders: SharedFolders, folder: Folder): ComputerBackup | undefined {
+  const backup = folders.parcelsOf(folder)?.backup;
+  return backup?.isOn && isInBackup(folders, folder.settings) ? backup : undefined;
+}
+
+export function isInBackup(
+  folders: SharedFolders,
+  { id, pool }: Pick<OfferedFolder, 'id' | 'pool'>,
+): boolean {
+  const mail = folders.mailOf(pool);
+  return mail?.records.isBackedUp(id) === true && hasBackup(mail);
+}
+
+/** One that an owner has paused, or the operator has ended, counts as none. */
+function hasBackup({ backup, room }: FolderMail): boolean {
+  return backup.isOn && !['paused', 'absent'].includes(room.view().backup?.trouble ?? '');
+}
+
+/** Whether this device has all changes of the backup. Undefined unless that keeps the folder. */
+export function readingOf(folders: SharedFolders, folder: Folder) {
+  if (!isInBackup(folders, folder.settings)) return undefined;
+  const state = backupOf(folders, folder)?.state();
+  return state?.trouble === 'unreachable' ? 'unreachable' : (state?.reading ?? 'coming');
+}
+
+/** Whether an empty device would find all that this one shares. */
+export function isAllInBackup(folders: SharedFolders, folder: Folder): boolean {
+  return readingOf(folders, folder) === 'done' && backupOf(folders, folder)?.lacked()?.size === 0;
+}
+
+/** [FOLD-23] What this person may say about the backup. `asked`: they have shared the folder, and nobody has chosen yet. */
+export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHere['backupChoice'] {
+  const { settings, parts } = folder;
+  const mail = folders.mailOf(settings.pool);
+  if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !parts.mayWrite()) return undefined;
+  const { records, backup, room } = mail;
+  if (!records.mayBackUp(settings.id)) return 'notTheirs';
+  // The answer may be among the records that are still to come.
+  const isOpen =
+    backup.isRead && !folder.isBeingShared && records.backupOf(settings.id) === undefined;
+  return isOpen && records.sharerOf(settings.id) === room.userId ? 'asked' : 'theirs';
+}
+
+/** `content` is a directory that is yet to be shared, or the bytes of a folder. Undefined if the servers do not tell their room. */
+export async function backupFit(
+  folders: SharedFolders,
+  pool: string,
+  content: string | number,
+  gone: AbortSignal,
+): Promise<BackupFit | undefined> {
+  const roomBytes = await folders.mailOf(pool)?.backup.room();
+  if (roomBytes === undefined) return undefined;
+  if (typeof content === 'number') return { bytes: content, roomBytes };
+  const { bytes } = await measureDirectory(content, () => gone.aborted);
+  return { bytes, roomBytes };
+}

@@ -1,0 +1,112 @@
+// Whether the pool's backup keeps a folder: the choice when sharing, the question for an older folder, and the setting.
+
+import type { FolderRequests } from '@rockpool/client-core/window';
+import { useEffect, useState } from 'react';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Switch } from '../../ui/switch.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { useAgent } from '../window/agent-work.ts';
+import { Note, usePool } from './parts.tsx';
+import type { ScreenProps } from './screen.ts';
+import { t } from './state-words.ts';
+import { useRequest } from './use-agent.tsx';
+
+type Measured = {
+  readonly poolId: string;
+  readonly folder?: string;
+  readonly choice?: string | undefined;
+};
+type Fit = ReturnType<FolderRequests['backupFit']>['fit'];
+
+/** Undefined until the agent has measured, and if the servers do not tell their room. */
+function useFit({ poolId, folder, choice }: Measured): Fit {
+  const ask = useAgent();
+  const [fit, setFit] = useState<Fit>();
+  useEffect(() => {
+    let isWanted = true;
+    setFit(undefined);
+    // If this fails, the folder's state says later what does not fit.
+    void ask('backupFit', { poolId, ...(folder && { folder }), ...(choice && { choice }) }).then(
+      (it) => {
+        if (isWanted && it.ok) setFit(it.value.fit);
+      },
+    );
+    return () => {
+      isWanted = false;
+    };
+  }, [ask, poolId, folder, choice]);
+  return fit;
+}
+
+function fitInWords({ bytes, roomBytes }: NonNullable<Fit>): string {
+  const sizes = { size: bytesInWords(bytes), room: bytesInWords(roomBytes) };
+  return t(bytes === 0 ? 'room' : bytes <= roomBytes ? 'fits' : 'fitsNot', sizes);
+}
+
+function FitNote(props: Measured) {
+  const fit = useFit(props);
+  return (
+    <div role="status" className="synced-status">
+      {fit && fit.bytes > fit.roomBytes && <Caution>{fitInWords(fit)}</Caution>}
+      {fit && fit.bytes <= fit.roomBytes && <p className="soft small">{fitInWords(fit)}</p>}
+    </div>
+  );
+}
+
+export function NewBackupSwitch(
+  props: Measured & {
+    readonly isOn: boolean;
+    readonly busy: boolean;
+    readonly onChange: (isOn: boolean) => void;
+  },
+) {
+  if (!usePool(props.poolId)?.backup?.isOn) return <p className="soft small">{t('noBackup')}</p>;
+  return (
+    <div>
+      <Switch label={t('switch')} {...props}>
+        {t(props.isOn ? 'switch.on' : 'switch.off')}
+      </Switch>
+      {props.isOn && <FitNote poolId={props.poolId} choice={props.choice} />}
+    </div>
+  );
+}
+
+export function BackupSwitch({ folder }: Pick<ScreenProps, 'folder'>) {
+  const { id, poolId, isBackedUp = false, here } = folder;
+  const { request, busy, failure } = useRequest();
+  if (here.backupChoice === 'notTheirs') return <p>{t('sharerDecides')}</p>;
+  if (here.backupChoice === undefined) return <p>{t(isBackedUp ? 'inBackup' : 'switch.off')}</p>;
+  const set = (isOn: boolean) => request('setFolderBackedUp', { folder: id, isBackedUp: isOn });
+  return (
+    <div>
+      <Switch label={t('switch')} isOn={isBackedUp} busy={busy} onChange={set}>
+        {isBackedUp ? `${t('switch.on')} ${t('switch.ending')}` : t('switch.off')}
+      </Switch>
+      {!isBackedUp && <FitNote poolId={poolId} folder={id} />}
+      {failure}
+    </div>
+  );
+}
+
+/** The folder goes on meanwhile. Either answer is a record of the pool, so no other computer of the person asks again. */
+export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'folder'>) {
+  const { request, busy, failure } = useRequest();
+  const fit = useFit({ poolId, folder: id });
+  const answer = (isBackedUp: boolean) => request('setFolderBackedUp', { folder: id, isBackedUp });
+  return (
+    <>
+      <Note
+        text={[t('question'), t('switch.on'), fit && fitInWords(fit)].filter(Boolean).join(' ')}
+      >
+        <Button look="primary" busy={busy} onClick={() => answer(true)}>
+          {t('switch')}
+        </Button>
+        <Button busy={busy} onClick={() => answer(false)}>
+          {t('question.no')}
+        </Button>
+      </Note>
+      {failure}
+    </>
+  );
+}

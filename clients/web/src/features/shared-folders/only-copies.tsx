@@ -1,0 +1,36 @@
+// Names the shared folders that would be lost with a computer.
+
+import type { Id } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { Caution } from '../../ui/caution.tsx';
+import { listInWords } from '../../ui/words.ts';
+import { t } from './state-words.ts';
+
+export function OnlyCopies({ deviceId }: { readonly deviceId: Id }) {
+  const { rockpool } = useServices();
+  const { pools, ownPool } = useView();
+  // A private chat has no records of its folders.
+  const ids = [...pools, ...(ownPool ? [ownPool] : [])]
+    .flatMap(({ id, chat }) => (chat ? [] : id))
+    .sort()
+    .join();
+  const [names, setNames] = useState<readonly string[]>([]);
+  useEffect(() => {
+    let isWanted = true;
+    // A pool that cannot be opened tells the person that itself.
+    void Promise.all(ids.split(',').map((id) => rockpool.foldersOnlyOn(id, deviceId))).then(
+      (all) => {
+        if (isWanted) setNames(all.flatMap((it) => (it.ok ? it.value : [])));
+      },
+    );
+    return () => {
+      isWanted = false;
+    };
+  }, [rockpool, ids, deviceId]);
+  return (
+    <div role="status" className="synced-status">
+      {names.length > 0 && <Caution>{t('onlyCopies', { names: listInWords(names) })}</Caution>}
+    </div>
+  );
+}
