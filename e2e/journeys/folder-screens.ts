@@ -65,7 +65,7 @@ journey(
     const [browser, ben] = [await test.person('ada'), await test.person('ben')];
     const ada = await test.step('Ada and Ben have agents, and Ada opens her window', async () => {
       await browser.createAccount(await test.cluster.firstAdminLink(), 'Ada');
-      await browser.createPool(POOL);
+      await browser.createPool(POOL, { declinesMailbox: true });
       await ben.joinAsNewcomer(await browser.invite(), 'Ben');
       await desk.joinAccount(browser, 2);
       await laptop.joinAccount(ben, 2);
@@ -101,6 +101,7 @@ journey(
       goBack,
       settle,
       answer,
+      backUp,
       joinAndLeave,
     ];
     for (const steps of all) await steps(scene);
@@ -294,6 +295,74 @@ async function answer({ test, ada, home, here, there, programs, check }: Scene):
     await ada.press('Open folder');
     await programs.shows(moved);
     await closeDialog(ada);
+  });
+}
+
+async function backUp(scene: Scene): Promise<void> {
+  const { test, ada, ben, home, there, bensFolders, programs, check } = scene;
+  const dialog = ada.page.getByRole('dialog');
+  const review = async (name: string) => {
+    const bar = ada.page.getByRole('alert').filter({ hasText: `shared folder “${name}”?` });
+    await bar.getByRole('button', { name: 'Review' }).click();
+  };
+  await test.step('with a backup, Ada is asked about the folders that she shares', async () => {
+    await ada.page.getByLabel('What the server keeps').selectOption('The history');
+    await review('Club');
+    await says(ada, 'The folder fits');
+    await check('backup-question');
+    await ada.press('Keep it in the backup');
+    await says(ada, 'With backup');
+    await says(ada, 'Up to date');
+    await closeDialog(ada);
+    await review('Films');
+    await ada.press('Only on computers');
+    await ada.button('Only on computers').waitFor({ state: 'detached' });
+    await closeDialog(ada);
+  });
+  await test.step('a new folder goes into the backup, and is up to date alone', async () => {
+    await write(join(home, 'Accounts', '2026.csv'), randomBytes(300_000));
+    await programs.choose(join(home, 'Accounts'));
+    await ada.press('Share a folder');
+    await ada.press('Choose a folder');
+    await says(ada, 'The folder fits: it has 300');
+    await check('share-backup');
+    await ada.press('Share');
+    await says(ada, 'Up to date');
+    await dialog.getByRole('button', { name: 'Settings' }).click();
+    await says(ada, 'erases them after 7 days');
+    await check('backup-setting');
+  });
+  await test.step('Quit names a change that cannot leave', async () => {
+    await test.cluster.mailbox.stop();
+    await write(join(home, 'Accounts', '2027.csv'), 'new');
+    await says(ada, '1 change is not backed up');
+    await check('not-backed-up');
+    await closeDialog(ada);
+    await ada.openSetting('Quit Rockpool');
+    await says(ada, 'The backup cannot be reached');
+    await ada.button('Quit anyway').waitFor();
+    await check('quit');
+    await test.cluster.mailbox.start();
+    await ada.button('Quit').waitFor();
+    await ada.press('Cancel');
+  });
+  await test.step('Ada is told which folders only this computer has', async () => {
+    await ada.openSetting('If this device is lost');
+    await says(ada, 'no backup has these shared folders');
+    await check('only-copies');
+    await closeDialog(ada);
+  });
+  await test.step('so is Ben, before he removes his', async () => {
+    await write(join(dirname(there), 'Diary', 'Monday.txt'), 'rain');
+    await bensFolders('share', join(dirname(there), 'Diary'), '--to', POOL, '--no-backup');
+    await ben.list('Shared folders').getByText('Diary').waitFor({ state: 'attached' });
+    await ben.page.goto(`${test.cluster.origin}/#/?dialog=devices`);
+    await ben
+      .list('Your devices')
+      .getByRole('button', { name: /^Remove / })
+      .click();
+    await says(ben, 'Diary');
+    await check('remove-computer', ben);
   });
 }
 

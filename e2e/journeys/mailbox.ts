@@ -189,7 +189,7 @@ journey(
       invite = await ada.invite();
       await ada.press('Members and files');
       await kept(ada).selectOption('The history');
-      await ada.page.getByText(/^It has no shared folders/).waitFor();
+      await ada.page.getByText(/^It has no files over/).waitFor();
       assert.deepEqual(await accessibilityFaults(ada.page), []);
       await ada.press('Pool settings');
       await unfolded(ada.page.getByText('Repair after a theft'));
@@ -210,7 +210,7 @@ journey(
       await traffic.isQuiet(ada);
       await expect(kept(ada)).toHaveValue('nothing');
       await kept(ada).selectOption('The history');
-      await ada.page.getByText(/^It has no shared folders/).waitFor();
+      await ada.page.getByText(/^It has no files over/).waitFor();
     });
     // Ada has filled the mailbox again, so Eve's reads of it get no answer, and her page never gets quiet.
     await eve.page.route(MAIL_READS, () => {});

@@ -39,7 +39,8 @@ export function withStayingChanges(folders: SharedFolders): readonly Folder[] {
   return writing(folders).filter((folder) => {
     if (STOPPED.includes(stateOf(folders, folder)) || isReading(folder)) return true;
     const unsent = unsentOf(folders, folder);
-    if (unsent.some(({ reason }) => reason === undefined)) return true;
+    if (unsent.some(({ reason, isForBackup }) => reason === undefined && !isForBackup)) return true;
+    // What another computer has, that one can bring to the backup.
     return unsent.length > 0 && onlyHere(folders, folder).length > 0;
   });
 }
