@@ -84,6 +84,8 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   t.match((await folders(a, 'set', 'Papers', '--bin', '5MB', '--json')).events[0], {
     binBytes: 5e6,
   });
+  t.equal((await folders(a, 'set', 'Papers', '--backup', '--no-backup')).code, 2);
+  t.match((await folders(a, 'set', 'Papers', '--backup')).errors, /this pool has no backup/);
   t.match((await folders(b, 'leave', 'Papers')).out, /The files stay/);
   rmSync(there, { recursive: true });
   t.match((await folders(a, 'status', '--json')).events, [{ name: 'Papers' }, { files: 2 }]);

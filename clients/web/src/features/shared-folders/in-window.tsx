@@ -23,7 +23,8 @@ export function QuestionBars() {
   return useFolders()?.map(
     ({ id, name, here }) =>
       (here?.question || here?.backupChoice === 'asked') && (
-        <Note topic="folderQuestion" key={id}>
+        // The question about the backup can wait, so it must not hide more urgent notes.
+        <Note topic={here.question ? 'folderQuestion' : 'folderChanges'} key={id}>
           <div className="device-note device-note-long" role="alert">
             <p>{t(`bar.${here.question ?? 'backup'}`, { name })}</p>
             <Button onClick={() => open(id)}>{t('review')}</Button>

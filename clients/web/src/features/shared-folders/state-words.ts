@@ -29,5 +29,5 @@ export function obstacleInWords({ unsent }: FolderSummary): string | undefined {
   if (unsent?.reason === undefined) return undefined;
   const { reason, isForBackup } = unsent;
   if (reason === 'needsComputer') return t(reason);
-  return t(`${isForBackup ? 'backup' : 'mailbox'}.${reason}`);
+  return isForBackup ? t(`backup.${reason}`) : t(`mailbox.${reason}`);
 }
