@@ -167,7 +167,12 @@ export { asEmoji } from './features/reactions/emoji.ts';
 export type { PaperKeyUse } from './features/recovery/api.ts';
 export type { SearchHit, SearchQuery, SearchResult } from './features/search/api.ts';
 export { SEARCH_HITS } from './features/search/limits.ts';
-export type { GuestFolderView, GuestPage, GuestRow } from './features/shared-folders/api.ts';
+export type {
+  GuestDeletion,
+  GuestFolderView,
+  GuestPage,
+  GuestRow,
+} from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
 export { possibleSecrets } from './identity/link-secrets.ts';
 export { isNewerStore } from './identity/store-version.ts';

@@ -5,9 +5,17 @@ import { join } from 'node:path';
 import { FOR_GUESTS } from '@rockpool/client-core/folders';
 import { FLAG_ROUTINE } from '@rockpool/protocol';
 import t from 'tap';
-import { FolderPool } from './kit/folder-pool.ts';
+import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 const text = (bytes: Buffer) => bytes.toString('latin1');
+const remove = (phone: Member, path: string) =>
+  phone.act((it, ...folder) => it.deleteInFolder(...folder, path));
+const restore = (phone: Member, path: string) =>
+  phone.act((it, ...folder) => it.restoreInFolder(...folder, path));
+const deleted = async (phone: Member, path?: string) =>
+  (await phone.act((it, ...folder) => it.listDeletedInFolder(...folder, path))).map(
+    (it) => it.path,
+  );
 
 t.test('[FOLD-20] a phone lists, searches and reads, and keeps the names', async (t) => {
   const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone'], { hasMailbox: false });
@@ -76,6 +84,107 @@ t.test('[FOLD-21] a phone adds, renames and deletes, without a mailbox', async (
   t.equal(text(await phone.read('later')), 'later');
   await pool.only(phone, a);
   await pool.until('it has come', () => a.tree()?.['later'] === 'later');
+});
+
+t.test('[FOLD-21] a phone makes a subfolder, replaces a file, and adds none twice', async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone'], { hasMailbox: false });
+  a.write('Members.csv', 'Ada');
+  await a.share();
+  await phone.lists(['Members.csv']);
+  const make = (directory: string, name: string) =>
+    phone.act((it, ...folder) => it.makeSubfolder(...folder, directory, name));
+  await make('', ' Trips ');
+  await make('Trips', 'May');
+  await t.rejects(make('', 'trips'), /FOLDER_NAME_TAKEN/);
+  await t.rejects(make('Members.csv', 'below'), /FOLDER_PATH_UNKNOWN/);
+  for (const name of ['', '..', 'a/b', '.rockpool'])
+    await t.rejects(make('', name), /FOLDER_NAME_INVALID/, name);
+
+  t.equal(await phone.add('Members.csv', 'Ada', 'refuse'), 'isThere');
+  await t.rejects(phone.add('members.csv', 'Ada, Ben', 'refuse'), /FOLDER_NAME_TAKEN/);
+  t.equal(await phone.add('Members.csv', 'Ada, Ben'), undefined);
+  t.equal(await phone.add('Members.csv', 'Ada, Ben'), 'isThere', 'also with a number');
+  await phone.add('members.csv', 'Ada, Ben', 'replace');
+  await phone.add('Trips', 'no directory is replaced', 'replace');
+  const tree = {
+    ...{ 'Members.csv': 'Ada, Ben', 'Members (2).csv': 'Ada, Ben' },
+    ...{ Trips: '/', 'Trips/May': '/', 'Trips (2)': 'no directory is replaced' },
+  };
+  await a.holds(tree);
+  await pool.until('all is taken', () => phone.shown?.waiting === 0);
+
+  await pool.only(a);
+  a.remove('Members.csv');
+  await pool.until(
+    'a knows',
+    () => a.folder.parts.ledger.index.target('Members.csv')?.kind === 'deleted',
+  );
+  await pool.only(phone);
+  t.equal(await phone.add('Members.csv', 'Ada, Ben', 'refuse'), undefined, 'its list may be old');
+  await pool.only(a, phone);
+  await a.holds(tree);
+});
+
+t.test("[FOLD-21] a phone brings deleted files back from a computer's bin", async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone'], { hasMailbox: false });
+  const film = randomBytes(600_000);
+  const files = { 'Trips/plan': 'plan', 'Trips/film': film, 'Trips/old': 'old', notes: 'notes' };
+  for (const [path, content] of Object.entries({ ...files, draft: 'draft' }))
+    a.write(path, content);
+  await a.share();
+  await phone.lists(['Trips', 'draft', 'notes']);
+  await phone.act((it, ...folder) => it.renameInFolder(...folder, 'draft', 'final'));
+  await remove(phone, 'Trips/old');
+  await pool.pass(10_000);
+  await remove(phone, 'Trips');
+  await a.holds({ final: 'draft', notes: 'notes' });
+  a.remove('notes');
+  await phone.lists(['final']);
+  await pool.only();
+  await pool.only(phone);
+  t.strictSame(await deleted(phone), [], 'nothing can come');
+  await t.rejects(restore(phone, 'Trips'), /FOLDER_NOT_KEPT/);
+  await pool.only(phone, a);
+  await pool.until('the computer is on', () => phone.shown?.isOnline === true);
+  t.strictSame((await deleted(phone)).sort(), ['Trips', 'notes'], 'a new name is no deletion');
+  await phone.add('trips', 'other');
+  t.equal(await restore(phone, 'Trips'), 0);
+  t.equal(await restore(phone, 'notes'), 0);
+  await a.holds({
+    ...{ final: 'draft', notes: 'notes', trips: 'other' },
+    ...{ 'Trips (2)': '/', 'Trips (2)/plan': 'plan', 'Trips (2)/film': text(film) },
+  });
+  await t.rejects(restore(phone, 'notes'), /FOLDER_PATH_UNKNOWN/);
+  const [earlier] = await phone.act((it, ...folder) => it.listDeletedInFolder(...folder));
+  t.match(earlier, { path: 'Trips', files: 1, size: 3 }, 'what was deleted earlier has stayed so');
+  await phone.act((it, ...folder) => it.restoreInFolder(...folder, 'Trips', earlier?.deletedMs));
+  await phone.lists(['Trips (3)/old'], 'Trips (3)');
+});
+
+t.test('[FOLD-21] with computers off, a phone undoes as much as the mailbox has', async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  pool.mailbox.fileBytesMax = 100_000;
+  await pool.only();
+  await pool.only(a);
+  a.write('Trips/plan', 'plan');
+  a.write('Trips/film', randomBytes(200_000));
+  await a.share();
+  await a.leavesForGuests();
+  await pool.only(phone);
+  await phone.lists(['Trips']);
+  await phone.add('photo', 'photo');
+  await remove(phone, 'photo');
+  t.strictSame(await deleted(phone, 'photo'), [], 'it has never left the phone');
+  await remove(phone, 'Trips');
+  t.strictSame(await deleted(phone, 'Trips'), ['Trips']);
+  t.equal(await restore(phone, 'Trips'), 1);
+  await pool.until('it is left', () => phone.shown?.waitsIn === 'mailbox');
+  await pool.only(a);
+  await pool.until(
+    'it has taken all',
+    () => a.folder.parts.ledger.index.target('Trips/film')?.kind === 'deleted',
+  );
+  await a.holds({ Trips: '/', 'Trips/plan': 'plan' });
 });
 
 t.test('[FOLD-21] files of one name from two phones reach all computers by mail', async (t) => {

@@ -215,10 +215,13 @@ export class Member {
     );
   }
 
-  add(path: string, content: string | Uint8Array) {
+  add(path: string, content: string | Uint8Array, ifTaken?: 'replace' | 'refuse') {
     const [name = '', ...above] = path.split('/').reverse();
     const file = fileOf(name, typeof content === 'string' ? Buffer.from(content) : content);
-    return this.act((it, ...folder) => it.addToFolder(...folder, above.reverse().join('/'), file));
+    const directory = above.reverse().join('/');
+    return this.act((it, ...folder) =>
+      it.addToFolder(...folder, directory, file, undefined, ifTaken),
+    );
   }
 
   async read(path: string): Promise<Buffer> {

@@ -4,6 +4,7 @@ import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { type Acted, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
+import type { IfTaken } from './folder-index/guest-changes.ts';
 
 /** @internal */
 export interface GuestFolderView {
@@ -56,6 +57,12 @@ export interface GuestPage {
   readonly isFetching: boolean;
 }
 
+/** @internal A file, or a directory that went as a whole. */
+export interface GuestDeletion extends GuestRow {
+  /** 0 if it is not known. */
+  readonly deletedMs: number;
+}
+
 declare module '../../view/pool.ts' {
   interface PoolView {
     /** The names of the pool's shared folders; omitted if there is none, and on a device that can join them. */
@@ -77,6 +84,10 @@ const ERRORS = {
   FOLDER_FILE_AWAY: {
     message: 'No computer that has this file is online.',
     remedy: 'Try again when one of them is on.',
+  },
+  FOLDER_NOT_KEPT: {
+    message: 'Neither the backup nor a computer that is on has this any more.',
+    remedy: 'Try again when another computer with the folder is on.',
   },
   FOLDER_READ_ONLY: {
     message: 'You can only read this folder here.',
@@ -116,14 +127,33 @@ export const sharedFolders = {
     openFolderFile: inPool<(poolId: Id, folder: Id, path: string) => Acted<FileSource>>({
       isLocal: true,
     }),
-    /** @internal Resolves once the file is durable on this device. If its name is taken, it gets a number. */
+    /**
+     * @internal Resolves once the file is durable on this device, or with `isThere` if the folder has it already. If another file has
+     * its name, it gets a number, unless `ifTaken` says otherwise.
+     */
     addToFolder:
       inPool<
-        (poolId: Id, folder: Id, directory: string, file: FileSource, modifiedMs?: number) => Acted
+        (
+          poolId: Id,
+          folder: Id,
+          directory: string,
+          file: FileSource,
+          modifiedMs?: number,
+          ifTaken?: IfTaken,
+        ) => Acted<'isThere' | undefined>
       >(),
+    /** @internal */
+    makeSubfolder: inPool<(poolId: Id, folder: Id, directory: string, name: string) => Acted>(),
     /** @internal This and the next one also take a directory. */
     renameInFolder: inPool<(poolId: Id, folder: Id, path: string, name: string) => Acted>(),
     /** @internal */
     deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
+    /** @internal The newest deletions that can be undone now or, with `path`, only that one. */
+    listDeletedInFolder: inPool<
+      (poolId: Id, folder: Id, path?: string) => Acted<readonly GuestDeletion[]>
+    >({ isLocal: true }),
+    /** @internal Resolves with the number of files that stay deleted, because nobody has their content. */
+    restoreInFolder:
+      inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),
   },
 } as const;

@@ -9,6 +9,9 @@ export const BATCHES_AT_ONCE_MAX = 32;
 
 /** A guest lists at most this many versions of one folder. Each takes about 550 bytes of memory. */
 export const GUEST_VERSIONS_MAX = 300_000;
+/** A guest remembers the last versions of this many deleted paths of one folder, and lists this many deletions. */
+export const DELETED_KEPT_MAX = 20_000;
+export const DELETIONS_LISTED_MAX = 50;
 /** How many computers of a folder a guest connects to. More than one, because a computer may lack a file. */
 export const GUEST_COMPUTERS_MAX = 3;
 /** The first and the longest pause before a guest asks again for batches that it could not get. */

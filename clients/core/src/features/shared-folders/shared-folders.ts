@@ -63,6 +63,9 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
       addToFolder: refuse,
       renameInFolder: refuse,
       deleteInFolder: refuse,
+      makeSubfolder: refuse,
+      listDeletedInFolder: refuse,
+      restoreInFolder: refuse,
     },
   };
 }

@@ -103,7 +103,7 @@ export class FolderIndex {
   }
 }
 
-function count(counts: Map<string, number>, key: string, by: number): number {
+export function count(counts: Map<string, number>, key: string, by: number): number {
   const sum = (counts.get(key) ?? 0) + by;
   if (sum === 0) counts.delete(key);
   else counts.set(key, sum);

@@ -1,46 +1,102 @@
-// [FOLD-21] The changes that a guest makes. They replace only what it has shown, and no file takes the name of another.
+// [FOLD-21] The changes that a guest makes. They replace only what it has shown, and a file takes the name of another only on request.
 
 import { type FolderChange, type FolderContent, isFolderPath } from '@rockpool/protocol/live';
 import { numberedFileName } from '../../../base/text/safe-file-name.ts';
-import { DELETED, type FolderIndex, overruling } from './folder-index.ts';
+import { DELETED, FOLDER, type FolderIndex, isSameContent, overruling } from './folder-index.ts';
 import { childrenIn, versionsIn } from './listing.ts';
-import { childOf, isLitter, parentOf } from './paths.ts';
+import { ancestorsOf, childOf, isLitter, nameOf, parentOf } from './paths.ts';
 
 /** Some file systems take names that differ only in case or in their Unicode form for the same. */
-function namesTaken(index: FolderIndex, directory: string, except?: string) {
+function namesakesIn(index: FolderIndex, directory: string, except?: string) {
   const folded = (path: string) => path.normalize('NFC').toLowerCase();
   const others = childrenIn(index, directory).filter(({ path }) => path !== except);
-  const taken = new Set(others.map(({ path }) => folded(path)));
-  return (path: string) => taken.has(folded(path));
+  const taken = new Map(others.map(({ path }) => [folded(path), path]));
+  return (path: string) => {
+    const exact = index.target(path);
+    return exact && exact.kind !== 'deleted' ? exact : index.target(taken.get(folded(path)) ?? '');
+  };
 }
 
 function isPossible(path: string): boolean {
   return isFolderPath(path) && !isLitter(path);
 }
 
-export function adding(
-  index: FolderIndex,
-  { directory, name }: { readonly directory: string; readonly name: string },
-  content: FolderContent,
-  writer: number,
-): readonly FolderChange[] | 'invalid' | 'unknown' {
-  if (directory !== '' && index.target(directory)?.kind !== 'folder') return 'unknown';
-  const isTaken = namesTaken(index, directory);
+function isDirectory(index: FolderIndex, path: string): boolean {
+  return path === '' || index.target(path)?.kind === 'folder';
+}
+
+/** The name, with a number if something else has it. What has this content already comes with it. */
+function placeFor(index: FolderIndex, directory: string, name: string, content?: FolderContent) {
+  const namesakeOf = namesakesIn(index, directory);
+  const first = namesakeOf(childOf(directory, name));
   for (let number = 1; ; number++) {
     const path = childOf(directory, numberedFileName(name, number));
-    if (!isPossible(path)) return 'invalid';
-    if (!isTaken(path)) return [overruling(index, path, content, writer)];
+    const other = namesakeOf(path);
+    if (other === undefined) return { path, first };
+    if (content && isSameContent(other, content)) return { path: other.path, first, same: other };
   }
+}
+
+export interface Addition {
+  readonly directory: string;
+  readonly name: string;
+  readonly ifTaken: IfTaken;
+  /** Whether the folder is known to have this version still. */
+  isSure(version: FolderChange): boolean;
+}
+
+/** What happens if another file has the name. */
+export type IfTaken = 'keepBoth' | 'replace' | 'refuse';
+
+/** No change is needed if the file is there already. */
+export function adding(
+  index: FolderIndex,
+  { directory, name, ifTaken, isSure }: Addition,
+  content: FolderContent,
+  writer: number,
+): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
+  if (!isDirectory(index, directory)) return 'unknown';
+  const { path, first, same } = placeFor(index, directory, name, content);
+  if (!isPossible(path)) return 'invalid';
+  // An equal file with a number does not make the one with the name current.
+  const rival = first?.kind === 'file' && first !== same ? first : undefined;
+  if (rival && ifTaken === 'refuse') return 'taken';
+  const replaced = rival && ifTaken === 'replace' ? rival : same;
+  if (same && replaced === same && isSure(same)) return [];
+  const isExecutable = replaced?.isExecutable ?? false;
+  return [overruling(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];
+}
+
+export function makingDirectory(
+  index: FolderIndex,
+  directory: string,
+  name: string,
+  writer: number,
+): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
+  const path = childOf(directory, name);
+  if (!isDirectory(index, directory)) return 'unknown';
+  if (!isPossible(path)) return 'invalid';
+  return namesakesIn(index, directory)(path) ? 'taken' : [overruling(index, path, FOLDER, writer)];
 }
 
 export function deleting(
   index: FolderIndex,
   top: string,
   writer: number,
+  nowMs = 0,
 ): readonly FolderChange[] | 'unknown' {
   const versions = top === '' ? [] : [...versionsIn(index, top)];
   if (versions.length === 0) return 'unknown';
-  return versions.map(({ path }) => overruling(index, path, DELETED, writer));
+  const deletion = { ...DELETED, modifiedMs: nowMs };
+  return versions.map(({ path }) => overruling(index, path, deletion, writer));
+}
+
+/** Where the paths at and below `top` come back. If something else has taken a name meanwhile, they get a number. */
+export function returnOf(index: FolderIndex, top: string): (path: string) => string {
+  const gone = [top, ...ancestorsOf(top)].findLast((it) => !isDirectory(index, it));
+  if (gone === undefined) return (path) => path;
+  const to = placeFor(index, parentOf(gone), nameOf(gone)).path;
+  return (path) => to + path.slice(gone.length);
 }
 
 /** The new paths come first, so that a computer which gets only some of the batches deletes nothing. */
@@ -53,7 +109,7 @@ export function renaming(
   const [deletions, to] = [deleting(index, top, writer), childOf(parentOf(top), name)];
   if (typeof deletions === 'string') return deletions;
   if (to === top) return [];
-  if (namesTaken(index, parentOf(top), top)(to)) return 'taken';
+  if (namesakesIn(index, parentOf(top), top)(to)) return 'taken';
   const moved = [...versionsIn(index, top)].map((version) =>
     overruling(index, to + version.path.slice(top.length), version, writer),
   );

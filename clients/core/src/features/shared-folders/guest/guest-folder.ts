@@ -6,6 +6,7 @@ import {
   encodeFolderChanges,
   type FolderChange,
   type FolderDefinition,
+  isFolderPath,
 } from '@rockpool/protocol/live';
 import { succeeded } from '../../../base/result.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
@@ -14,10 +15,19 @@ import { Turns } from '../../../base/turns.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
 import type { Acted } from '../../../engine/feature.ts';
 import type { Room } from '../../../pool/room.ts';
-import { failed, type GuestListing, type GuestPage } from '../api.ts';
+import { failed, type GuestDeletion, type GuestListing, type GuestPage } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { bytesOf } from '../file-parts.ts';
-import { adding, deleting, renaming } from '../folder-index/guest-changes.ts';
+import type { Deletion } from '../folder-index/deleted-files.ts';
+import { overruling, type Version } from '../folder-index/folder-index.ts';
+import {
+  adding,
+  deleting,
+  type IfTaken,
+  makingDirectory,
+  renaming,
+  returnOf,
+} from '../folder-index/guest-changes.ts';
 import {
   childrenIn,
   inListOrder,
@@ -26,7 +36,12 @@ import {
   versionsIn,
 } from '../folder-index/listing.ts';
 import { nameOf } from '../folder-index/paths.ts';
-import { CONNECTION_WAIT_MS, FOR_GUESTS, MANIFEST_BYTES_MAX } from '../limits.ts';
+import {
+  CONNECTION_WAIT_MS,
+  DELETIONS_LISTED_MAX,
+  FOR_GUESTS,
+  MANIFEST_BYTES_MAX,
+} from '../limits.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel, Parcels } from '../parcels.ts';
 import { type GetPart, hashed, PartMissing, readerOf } from './file-content.ts';
@@ -55,6 +70,8 @@ export class GuestFolder {
   readonly #host: GuestHost;
   /** Each change must see the one before, or two files could get one name. */
   readonly #changes = new Turns();
+  /** Deleted files of which a computer has sent a part. */
+  readonly #binned = new WeakSet<Version>();
 
   private constructor(host: GuestHost, id: string, definition: FolderDefinition) {
     const { room, topic } = host;
@@ -116,15 +133,36 @@ export class GuestFolder {
     }
   }
 
-  async add(directory: string, source: FileSource, modifiedMs: number | undefined): Acted {
+  async add(
+    directory: string,
+    source: FileSource,
+    modifiedMs: number | undefined,
+    ifTaken: IfTaken = 'keepBoth',
+  ): Acted<'isThere' | undefined> {
     const { platform, session } = this.#host.room.host;
     const { size } = source;
     const { data, get } = await hashed(platform.crypto, source);
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
     const content = { kind: 'file', size, data, isExecutable: false, modifiedMs: timeMs } as const;
-    const place = { directory, name: portableFileName(source.name) };
+    const { index } = this.guest;
+    // A file from an earlier visit may have been deleted since, so it is sent again.
+    const isSure = ({ path }: FolderChange) =>
+      this.guest.isCurrent || this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
+    const place = { directory, name: portableFileName(source.name), ifTaken, isSure };
     const carried = { files: new Map([[data, size]]), get };
-    return this.#change((writer) => adding(this.guest.index, place, content, writer), carried);
+    let isThere = false;
+    const added = await this.#change((writer) => {
+      const changes = adding(index, place, content, writer);
+      isThere = changes.length === 0;
+      return changes;
+    }, carried);
+    return added.ok ? succeeded(isThere ? 'isThere' : undefined) : added;
+  }
+
+  async makeDirectory(directory: string, typed: string): Acted {
+    const name = typed.normalize('NFC').trim();
+    if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
+    return this.#change((writer) => makingDirectory(this.guest.index, directory, name, writer));
   }
 
   async rename(path: string, typed: string): Acted {
@@ -141,7 +179,8 @@ export class GuestFolder {
   async delete(path: string): Acted {
     const [{ index }, { parcels }] = [this.guest, this.#host];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
-    const deleted = await this.#change((writer) => deleting(index, path, writer));
+    const nowMs = Math.floor(this.#host.room.host.session.nowMs());
+    const deleted = await this.#change((writer) => deleting(index, path, writer, nowMs));
     if (!deleted.ok) return deleted;
     for (const { data } of versionsIn(index, '')) hashes.delete(data);
     for (const parcel of this.#waiting()) {
@@ -149,6 +188,79 @@ export class GuestFolder {
       if (hash !== '' && hashes.has(hash)) await parcels.withdraw(parcel);
     }
     return deleted;
+  }
+
+  /** Only one file of each deletion is asked for, because a directory may have had thousands. */
+  async listDeleted(path: string | undefined): Acted<readonly GuestDeletion[]> {
+    const { deleted } = this.guest;
+    const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
+    const isConnected = this.#host.topic.linksOf(this.guest.id).length > 0;
+    const contents = await this.#contents();
+    const listing = found.slice(0, DELETIONS_LISTED_MAX).map(async (deletion) => {
+      const files = deletion.versions.filter(({ size }) => size > 0);
+      const isKnown = (it: Version) =>
+        (isConnected && this.#binned.has(it)) ||
+        contents.some((content) => content.files.has(it.data));
+      const isKept = !files[0] || files.some(isKnown) || (await this.#isBinned(files[0]));
+      return isKept ? [rowOf(deletion)] : [];
+    });
+    return succeeded((await Promise.all(listing)).flat());
+  }
+
+  /** A name without content would keep all computers waiting, so each file is looked for first. */
+  async restore(top: string, deletedMs: number | undefined): Acted<number> {
+    const { index, deleted } = this.guest;
+    const versions = deleted.at(top, deletedMs)?.versions ?? [];
+    if (versions.length === 0) return failed('FOLDER_PATH_UNKNOWN');
+    const contents = await this.#contents();
+    const sourceOf = async (it: Version) =>
+      it.size === 0 || (await this.#isBinned(it))
+        ? 'kept'
+        : contents.find(({ files }) => files.has(it.data));
+    const sources = await Promise.all(versions.map(sourceOf));
+    const lost = sources.filter((it) => it === undefined).length;
+    const files = versions.filter(({ size }) => size > 0).length;
+    if (lost > 0 && lost === files) return failed('FOLDER_NOT_KEPT');
+    const pathOf = returnOf(index, top);
+    const isFree = (path: string) =>
+      isFolderPath(path) && (index.versions(path)[0]?.kind ?? 'deleted') === 'deleted';
+    const bringBack = (some: readonly Version[], carried?: Carried) =>
+      this.#change(
+        (writer) =>
+          some
+            .filter((it) => isFree(pathOf(it.path)))
+            .map((it) => overruling(index, pathOf(it.path), it, writer)),
+        carried,
+      );
+    const named = await bringBack(versions.filter((_, at) => sources[at] === 'kept'));
+    if (!named.ok) return named;
+    // Like an added file, each gets a parcel of its own, which its deletion withdraws.
+    for (const [at, version] of versions.entries()) {
+      const source = sources[at];
+      if (typeof source !== 'object') continue;
+      const files = new Map([[version.data, version.size]]);
+      const sent = await bringBack([version], { files, get: source.get });
+      if (!sent.ok) return sent;
+    }
+    return succeeded(lost);
+  }
+
+  async #isBinned(version: Version): Promise<boolean> {
+    const { crypto } = this.#host.room.host.platform;
+    try {
+      await readerOf(crypto, version, () => this.#holders(version.data, []));
+      this.#binned.add(version);
+    } catch (cause) {
+      if (!(cause instanceof PartMissing)) throw cause;
+      this.#binned.delete(version);
+    }
+    return this.#binned.has(version);
+  }
+
+  /** The parcels that are on this device. */
+  async #contents(): Promise<readonly ParcelContent[]> {
+    const own = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
+    return [...own.flatMap((it) => it ?? []), ...this.left.contents()];
   }
 
   #change(
@@ -204,6 +316,18 @@ export class GuestFolder {
     for (let ms = 0; holds() && ms < msMax; ms += POLL_MS)
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
   }
+}
+
+function rowOf({ path, deletedMs, versions }: Deletion): GuestDeletion {
+  const only = versions.find((it) => it.path === path && it.kind !== 'folder');
+  return {
+    path,
+    kind: only?.kind === 'link' ? 'link' : only ? 'file' : 'folder',
+    size: versions.reduce((sum, { size }) => sum + size, 0),
+    files: versions.filter(({ kind }) => kind === 'file').length,
+    modifiedMs: only?.modifiedMs ?? 0,
+    deletedMs,
+  };
 }
 
 function fitsParcel(batches: readonly Bytes[]): boolean {

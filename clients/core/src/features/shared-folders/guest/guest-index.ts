@@ -11,6 +11,7 @@ import {
 import type { Clock } from '../../../base/ports.ts';
 import { acceptedChanges } from '../batch-rules.ts';
 import { bytesOf } from '../file-parts.ts';
+import { DeletedFiles } from '../folder-index/deleted-files.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
 import { GUEST_VERSIONS_MAX, LIST_AGAIN_MS } from '../limits.ts';
 import type { PartRequests } from '../part-requests.ts';
@@ -34,6 +35,7 @@ export class GuestIndex {
   readonly id: string;
   readonly definition: FolderDefinition;
   readonly index = new FolderIndex();
+  readonly deleted = new DeletedFiles(this.index);
   /** Rises with each batch. */
   revision = 0;
   /** The followed computer has named all its batches. */
@@ -43,6 +45,8 @@ export class GuestIndex {
   link: ComputerLink | undefined;
   readonly #host: GuestIndexHost;
   readonly #batches = new Set<string>();
+  /** Those of them that are kept only for the last version of a deleted path. */
+  readonly #replaced = new Set<string>();
   /** The `after` of the `list` that has no answer yet. */
   #awaited: number | undefined;
   #hasMissed = false;
@@ -74,9 +78,12 @@ export class GuestIndex {
     if (this.#batches.has(id)) return;
     this.#batches.add(id);
     if (storedId === undefined) this.#host.onBatch?.(id, bytes);
-    for (const unused of this.index.add(id, changes).unused) {
-      this.#batches.delete(unused);
-      this.#host.onBatch?.(unused, undefined);
+    const { unused, released } = this.deleted.add(id, changes);
+    for (const batch of unused) this.#replaced.add(batch);
+    for (const batch of [...unused, ...released]) {
+      if (this.deleted.needs(batch) || !this.#replaced.delete(batch)) continue;
+      this.#batches.delete(batch);
+      this.#host.onBatch?.(batch, undefined);
     }
     this.revision++;
   }

@@ -25,8 +25,13 @@ export class Guest implements Part {
   readonly actions: Part['actions'] = {
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
     openFolderFile: (id, path) => this.#with(id, (it) => it.openFile(path)),
-    addToFolder: (id, directory, file, modifiedMs) =>
-      this.#writing(id, (it) => it.add(directory, file, modifiedMs)),
+    addToFolder: (id, directory, file, modifiedMs, ifTaken) =>
+      this.#writing(id, (it) => it.add(directory, file, modifiedMs, ifTaken)),
+    makeSubfolder: (id, directory, name) =>
+      this.#writing(id, (it) => it.makeDirectory(directory, name)),
+    listDeletedInFolder: (id, path) => this.#with(id, (it) => it.listDeleted(path)),
+    restoreInFolder: (id, path, deletedMs) =>
+      this.#writing(id, (it) => it.restore(path, deletedMs)),
     renameInFolder: (id, path, name) => this.#writing(id, (it) => it.rename(path, name)),
     deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
   };
@@ -138,7 +143,7 @@ export class Guest implements Part {
     return run(folder);
   }
 
-  #writing(id: string, run: (folder: GuestFolder) => Acted): Acted {
+  #writing<T>(id: string, run: (folder: GuestFolder) => Acted<T>): Acted<T> {
     return this.#with(id, async (folder) =>
       this.#room.view().guestFolders?.find((it) => it.id === id)?.mayWrite
         ? run(folder)

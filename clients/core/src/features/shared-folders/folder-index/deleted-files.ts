@@ -1,0 +1,111 @@
+// [FOLD-21] What a guest knows of the last versions of deleted paths. It is the same in whatever order the batches come.
+
+import type { FolderChange } from '@rockpool/protocol/live';
+import { DELETED_KEPT_MAX } from '../limits.ts';
+import { count, type FolderIndex, type Version } from './folder-index.ts';
+import { versionsIn } from './listing.ts';
+import { ancestorsOf, isLitter, isWithin } from './paths.ts';
+import { counterOf, sumOf } from './version-vector.ts';
+
+/** A smaller counter, or time of a deletion, is no time. This is in 2001. */
+const TIME_MS_MIN = 10 ** 12;
+/** Paths of one directory that went within this time count as one deletion. */
+const TOGETHER_MS = 5_000;
+
+export interface Deletion {
+  /** A file, or a directory that went as a whole. */
+  readonly path: string;
+  /** 0 if it is not known. */
+  readonly deletedMs: number;
+  readonly versions: readonly Version[];
+}
+
+export class DeletedFiles {
+  readonly #index: FolderIndex;
+  readonly #last = new Map<string, Version>();
+  readonly #uses = new Map<string, number>();
+
+  constructor(index: FolderIndex) {
+    this.#index = index;
+  }
+
+  needs(batch: string): boolean {
+    return this.#uses.has(batch);
+  }
+
+  /** Adds the batch to the index. Returns the batches that the index needs no more, and those that this may need no more. */
+  add(batch: string, changes: readonly FolderChange[]) {
+    const before = changes.map(({ path }) => this.#index.versions(path)[0]);
+    const { unused } = this.#index.add(batch, changes);
+    const released: string[] = [];
+    for (const [at, change] of changes.entries()) {
+      const { path } = change;
+      const isDeleted = this.#index.versions(path)[0]?.kind === 'deleted';
+      const known = isDeleted ? [this.#last.get(path), before[at], { ...change, batch }] : [];
+      released.push(...this.#set(path, newestOf(known)));
+    }
+    if (this.#last.size > DELETED_KEPT_MAX) {
+      for (const { path } of this.#newestFirst('').slice(DELETED_KEPT_MAX / 2))
+        released.push(...this.#set(path, undefined));
+    }
+    return { unused, released };
+  }
+
+  /** The newest first. What was only renamed or moved is left out. */
+  all(): readonly Deletion[] {
+    const isGone = (path: string) => this.#index.target(path)?.kind !== 'folder';
+    const byTop = Map.groupBy(
+      this.#newestFirst(''),
+      ({ path }) => ancestorsOf(path).findLast(isGone) ?? path,
+    );
+    const present = new Set(Array.from(versionsIn(this.#index, ''), ({ data }) => data));
+    const deletions = [...byTop].flatMap(([path, versions]) => {
+      const lost = versions.find((it) => it.kind === 'file' && !present.has(it.data));
+      return lost ? this.#deletionOf(path, versions, this.#timeOf(lost)) : [];
+    });
+    return deletions.sort((a, b) => b.deletedMs - a.deletedMs);
+  }
+
+  /** What went at and below the path at that time, or else last. */
+  at(path: string, deletedMs?: number): Deletion | undefined {
+    const versions = path === '' ? [] : this.#newestFirst(path);
+    return versions[0] && this.#deletionOf(path, versions, deletedMs ?? this.#timeOf(versions[0]));
+  }
+
+  #deletionOf(path: string, all: readonly Version[], deletedMs: number): Deletion {
+    const versions = all.filter((it) => Math.abs(this.#timeOf(it) - deletedMs) <= TOGETHER_MS);
+    return { path, deletedMs, versions };
+  }
+
+  #newestFirst(top: string): readonly Version[] {
+    return [...this.#last.values()]
+      .filter(({ path }) => isWithin(path, top))
+      .map((version) => ({ version, timeMs: this.#timeOf(version) }))
+      .sort((a, b) => b.timeMs - a.timeMs)
+      .map(({ version }) => version);
+  }
+
+  /** A batch has no time. A guest gives its deletion one, and a computer's counter is one (FOLD-4). */
+  #timeOf({ path, vector }: Version): number {
+    const times = this.#index.versions(path).flatMap((deletion) => {
+      const risen = deletion.vector.filter(([writer, it]) => it > counterOf(vector, writer));
+      return [deletion.modifiedMs, ...risen.map(([, counter]) => counter)];
+    });
+    return Math.max(0, ...times.filter((it) => it >= TIME_MS_MIN));
+  }
+
+  #set(path: string, version: Version | undefined): readonly string[] {
+    const before = this.#last.get(path);
+    if (version) {
+      this.#last.set(path, version);
+      count(this.#uses, version.batch, 1);
+    } else this.#last.delete(path);
+    return before && count(this.#uses, before.batch, -1) === 0 ? [before.batch] : [];
+  }
+}
+
+function newestOf(known: readonly (Version | undefined)[]): Version | undefined {
+  return known
+    .flatMap((it) => (it && it.kind !== 'deleted' && !isLitter(it.path) ? it : []))
+    .sort((a, b) => sumOf(b.vector) - sumOf(a.vector) || (a.data < b.data ? 1 : -1))[0];
+}
