@@ -1,42 +1,37 @@
 // One shared folder in a browser. Its address is `shared-folders/ID`, in the folder's pool.
 
 import type { ActionResult, GuestPage, GuestRow } from '@rockpool/client-core';
-import { FolderSync, Pencil, Plus, Trash2 } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
-import { fileSource } from '../../../platform/adapters/file-source.ts';
+import { FolderPlus, FolderSync, History, Pencil, Trash2 } from 'lucide-react';
+import { useEffect, useState } from 'react';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
 import type { DialogProps } from '../../../shell/feature.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
-import { Failure } from '../../../ui/failure.tsx';
-import { ProgressBar } from '../../../ui/progress-bar.tsx';
 import { Step } from '../../../ui/step.tsx';
-import { type ActionState, useAction } from '../../../ui/use-action.ts';
-import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
-import { useWakeLock } from '../../../ui/use-wake-lock.ts';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
 import { knownFolder } from '../guest-note.tsx';
 import { Lead, Note, useRowCount } from '../parts.tsx';
 import { t as common } from '../texts.ts';
-import { noteNames, useUnadded } from '../unadded-files.ts';
+import { useUnadded } from '../unadded-files.ts';
 import { facts, nameOf, parentOf } from '../words.ts';
-import { Delete, type Guest, OpenedFile, Rename } from './guest-screens.tsx';
+import { AddFiles, type Adding, ReplaceQuestion, useAdding } from './add-files.tsx';
+import { RecentlyDeleted, Undo } from './deleted-files.tsx';
+import { Delete, type Guest, OpenedFile, Rename, Subfolder } from './guest-screens.tsx';
 import { t } from './texts.ts';
 
 type Screen =
   | { readonly name: 'file'; readonly row: GuestRow }
-  | { readonly name: 'rename' | 'delete'; readonly path: string };
+  | { readonly name: 'rename' | 'delete' | 'subfolder'; readonly path: string }
+  | { readonly name: 'deleted' };
 
 export function GuestDialog({ pool, id, onClose }: DialogProps) {
   const folder = pool?.guestFolders?.find((it) => it.id === id);
   const [place, setPlace] = useState<Place>({ path: '', words: '' });
-  const [screen, show] = useState<Screen>();
-  // Adding goes on while the person looks at a file.
-  const adding = useAction();
-  useLeaveGuard(adding.busy);
-  useWakeLock(adding.busy);
+  const [screen, setScreen] = useState<Screen>();
+  const [deleted, setDeleted] = useState<string>();
+  const adding = useAdding();
   useEffect(() => knownFolder(id ?? '').set(true), [id]);
   if (pool === undefined || folder === undefined)
     return (
@@ -44,9 +39,18 @@ export function GuestDialog({ pool, id, onClose }: DialogProps) {
         <Lead>{common(pool?.isReading ? 'loading' : 'notShared')}</Lead>
       </Dialog>
     );
+  const show = (next: Screen | undefined) => {
+    setScreen(next);
+    setDeleted(undefined);
+  };
   const [guest, back] = [{ pool, folder }, () => show(undefined)];
   const onChanged = (path: string) => {
     if (path === place.path) setPlace({ path: parentOf(path), words: '' });
+    back();
+    if (screen?.name === 'delete') setDeleted(path);
+  };
+  const onMade = (path: string) => {
+    setPlace({ path, words: '' });
     back();
   };
   const title = screen?.name === 'file' ? nameOf(screen.row.path) : screen && t(screen.name);
@@ -57,7 +61,9 @@ export function GuestDialog({ pool, id, onClose }: DialogProps) {
       onClose={onClose}
     >
       <Step key={screen?.name}>
-        {screen === undefined && <Files {...{ ...guest, adding, place, setPlace, show }} />}
+        {screen === undefined && (
+          <Files {...{ ...guest, adding, deleted, place, setPlace, show }} />
+        )}
         {screen?.name === 'file' && (
           <OpenedFile
             {...guest}
@@ -69,7 +75,12 @@ export function GuestDialog({ pool, id, onClose }: DialogProps) {
         {screen?.name === 'delete' && (
           <Delete {...{ ...guest, onChanged }} path={screen.path} onCancel={back} />
         )}
+        {screen?.name === 'subfolder' && (
+          <Subfolder {...guest} path={screen.path} onChanged={onMade} />
+        )}
+        {screen?.name === 'deleted' && <RecentlyDeleted {...guest} />}
       </Step>
+      {adding.question && <ReplaceQuestion {...adding.question} />}
     </Dialog>
   );
 }
@@ -94,13 +105,15 @@ function useListing({ pool, folder }: Guest, { path, words }: Place) {
 
 function Files(
   props: Guest & {
-    readonly adding: ActionState;
+    readonly adding: Adding;
+    /** What the person has just deleted. */
+    readonly deleted: string | undefined;
     readonly place: Place;
     readonly setPlace: (place: Place) => void;
     readonly show: (screen: Screen) => void;
   },
 ) {
-  const { pool, folder, adding, place, setPlace, show } = props;
+  const { pool, folder, adding, deleted, place, setPlace, show } = props;
   const listed = useListing(props, place);
   const { page } = listed;
   const unadded = useUnadded(pool.id, true);
@@ -124,7 +137,20 @@ function Files(
           <p className="soft">{t(`waits.${folder.waitsIn}`, { count: folder.waiting })}</p>
         )}
       </div>
-      {folder.mayWrite && <Add {...{ pool, folder, adding }} directory={place.path} />}
+      {deleted !== undefined && <Undo {...{ pool, folder }} path={deleted} />}
+      {folder.mayWrite && (
+        <AddFiles
+          target={{ poolId: pool.id, folder: folder.id, directory: place.path }}
+          adding={adding}
+        >
+          <Button
+            icon={<FolderPlus aria-hidden="true" />}
+            onClick={() => show({ name: 'subfolder', path: place.path })}
+          >
+            {t('subfolder')}
+          </Button>
+        </AddFiles>
+      )}
       <SearchField words={place.words} onType={(words) => setPlace({ ...place, words })} />
       <FileList
         {...{ name: folder.name, place, listed, empty, onEnter: setPlace }}
@@ -155,6 +181,17 @@ function Files(
         <span className="soft small">
           {facts(size || false, !folder.mayWrite && common('readOnly'))}
         </span>
+      </div>
+      <div className="synced-more">
+        {folder.mayWrite && (
+          <Button
+            look="quiet"
+            icon={<History aria-hidden="true" />}
+            onClick={() => show({ name: 'deleted' })}
+          >
+            {t('deleted')}
+          </Button>
+        )}
         <Button
           look="quiet"
           icon={<FolderSync aria-hidden="true" />}
@@ -164,60 +201,5 @@ function Files(
         </Button>
       </div>
     </div>
-  );
-}
-
-function Add(props: Guest & { readonly directory: string; readonly adding: ActionState }) {
-  const { pool, folder, directory } = props;
-  const { rockpool } = useServices();
-  const { busy, error, run } = props.adding;
-  const [progress, setProgress] = useState({ value: 0, max: 0 });
-  const input = useRef<HTMLInputElement>(null);
-  const addAll = async (files: readonly File[]): Promise<ActionResult> => {
-    const ends = await noteNames(rockpool, pool.id, folder.id, files);
-    for (const [value, file] of files.entries()) {
-      setProgress({ value, max: files.length });
-      const source = fileSource(file);
-      const added = await rockpool.addToFolder(
-        pool.id,
-        folder.id,
-        directory,
-        source,
-        file.lastModified,
-      );
-      await Promise.all(ends.slice(value, added.ok ? value + 1 : undefined).map((end) => end()));
-      if (!added.ok) return added;
-    }
-    return { ok: true, value: undefined };
-  };
-  return (
-    <>
-      <input
-        ref={input}
-        type="file"
-        multiple
-        hidden
-        onChange={({ target }) => {
-          const files = [...(target.files ?? [])];
-          target.value = '';
-          void run(() => addAll(files));
-        }}
-      />
-      <div className="synced-actions">
-        <Button
-          look="primary"
-          icon={<Plus aria-hidden="true" />}
-          busy={busy}
-          onClick={() => input.current?.click()}
-        >
-          {t('add')}
-        </Button>
-      </div>
-      {busy && <ProgressBar label={t('adding')} {...progress} />}
-      {error && <Failure error={error} />}
-      {error && progress.max > 1 && (
-        <p>{t('addedSome', { count: progress.value, total: progress.max })}</p>
-      )}
-    </>
   );
 }

@@ -131,31 +131,55 @@ function Picture({ file }: { readonly file: FileSource }) {
   return url ? <img src={url} alt={file.name} /> : <p role="status">{common('loading')}</p>;
 }
 
-export function Rename({ pool, folder, path, onChanged }: Changing) {
-  const { rockpool } = useServices();
+export function NameForm(props: {
+  readonly first?: string;
+  readonly bytesMax?: number;
+  readonly button: string;
+  submit(name: string): Promise<ActionResult<unknown>>;
+}) {
   const { busy, error, run } = useAction();
-  const [name, setName] = useState(nameOf(path));
-  const rename = async (event: FormEvent) => {
+  const [name, setName] = useState(props.first ?? '');
+  const submit = (event: FormEvent) => {
     event.preventDefault();
-    if ((await run(() => rockpool.renameInFolder(pool.id, folder.id, path, name))).ok)
-      onChanged(path);
+    if (!busy) void run(() => props.submit(name.normalize('NFC').trim()));
   };
   return (
-    <form className="dialog-form" onSubmit={rename}>
+    <form className="dialog-form" onSubmit={submit}>
       <TextField
         label={common('name')}
         value={name}
         data-first
         required
-        bytesMax={NAME_BYTES_MAX}
+        bytesMax={props.bytesMax ?? NAME_BYTES_MAX}
         onChange={({ target }) => setName(target.value)}
       />
       {error && <Failure error={error} />}
       <Button look="primary" type="submit" busy={busy}>
-        {t('rename')}
+        {props.button}
       </Button>
     </form>
   );
+}
+
+export function Rename({ pool, folder, path, onChanged }: Changing) {
+  const { rockpool } = useServices();
+  const rename = async (name: string) => {
+    const renamed = await rockpool.renameInFolder(pool.id, folder.id, path, name);
+    if (renamed.ok) onChanged(path);
+    return renamed;
+  };
+  return <NameForm first={nameOf(path)} button={t('rename')} submit={rename} />;
+}
+
+/** `onChanged` gets the path of the new directory. */
+export function Subfolder({ pool, folder, path, onChanged }: Changing) {
+  const { rockpool } = useServices();
+  const make = async (name: string) => {
+    const made = await rockpool.makeSubfolder(pool.id, folder.id, path, name);
+    if (made.ok) onChanged(path === '' ? name : `${path}/${name}`);
+    return made;
+  };
+  return <NameForm button={t('create')} submit={make} />;
 }
 
 export function Delete(props: Changing & { readonly onCancel: () => void }) {

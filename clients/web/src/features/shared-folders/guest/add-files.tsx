@@ -1,0 +1,176 @@
+// Adds chosen files to a folder. Questions come after all that needs none, because the person may lock the phone at any time.
+
+import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
+import { Plus } from 'lucide-react';
+import { type ReactNode, useRef, useState } from 'react';
+import { fileSource } from '../../../platform/adapters/file-source.ts';
+import { useServices } from '../../../platform/services.ts';
+import { askAboutLocation } from '../../../shell/location/open-questions.ts';
+import { fileToSend, unsureAmong } from '../../../shell/location/photo-location.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { ProgressBar } from '../../../ui/progress-bar.tsx';
+import { Step } from '../../../ui/step.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../../ui/use-wake-lock.ts';
+import { Lead } from '../parts.tsx';
+import { t as common } from '../texts.ts';
+import { noteNames } from '../unadded-files.ts';
+import { t } from './texts.ts';
+
+type Answer = 'replace' | 'keepBoth' | undefined;
+
+interface Target {
+  readonly poolId: Id;
+  readonly folder: Id;
+  readonly directory: string;
+}
+
+interface Reports {
+  onDone(file: File, isThere: boolean): void;
+  ask(taken: readonly File[]): Promise<Answer>;
+}
+
+async function addAll(
+  rockpool: Rockpool,
+  { poolId, folder, directory }: Target,
+  files: readonly File[],
+  { onDone, ask }: Reports,
+): Promise<ActionResult> {
+  const ends = await noteNames(rockpool, poolId, folder, files);
+  const [unsure, taken, names]: [File[], File[], Set<string>] = [[], [], new Set()];
+  const add = async (some: readonly File[], answer?: Answer): Promise<ActionResult> => {
+    for (const file of some) {
+      if (!unsure.includes(file) && (await unsureAmong([file])).length > 0) {
+        unsure.push(file);
+        continue;
+      }
+      // A phone may give all chosen photos one name, and none of them is meant to replace another.
+      const name = file.name.toLowerCase();
+      const ifTaken = answer ?? (names.has(name) ? 'keepBoth' : 'refuse');
+      names.add(name);
+      const source = fileSource(await fileToSend(file));
+      const added = await rockpool.addToFolder(
+        poolId,
+        folder,
+        directory,
+        source,
+        file.lastModified,
+        ifTaken,
+      );
+      if (added.ok) {
+        await ends[files.indexOf(file)]?.();
+        onDone(file, added.value === 'isThere');
+      } else if (added.error.code === 'FOLDER_NAME_TAKEN') taken.push(file);
+      else return added;
+    }
+    return { ok: true, value: undefined };
+  };
+  let added = await add(files);
+  if (added.ok && unsure.length > 0 && (await askAboutLocation(unsure))) added = await add(unsure);
+  const answer = added.ok && taken.length > 0 ? await ask(taken) : undefined;
+  if (answer) added = await add(taken, answer);
+  // The person has declined the others, or sees the failure.
+  await Promise.all(ends.map((end) => end()));
+  return added;
+}
+
+interface Question {
+  readonly taken: readonly File[];
+  answer(answer: Answer): void;
+}
+
+/** It belongs to the whole dialog, so that adding goes on while the person looks at a file. */
+export function useAdding() {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [progress, setProgress] = useState({ value: 0, max: 0 });
+  const [there, setThere] = useState<readonly File[]>([]);
+  const [question, setQuestion] = useState<Question>();
+  useLeaveGuard(busy);
+  useWakeLock(busy);
+  const add = (target: Target, files: readonly File[]) => {
+    setProgress({ value: 0, max: files.length });
+    setThere([]);
+    const reports: Reports = {
+      onDone(file, isThere) {
+        setProgress(({ value, max }) => ({ value: value + 1, max }));
+        if (isThere) setThere((before) => [...before, file]);
+      },
+      ask: (taken) =>
+        new Promise<Answer>((answer) => setQuestion({ taken, answer })).finally(() =>
+          setQuestion(undefined),
+        ),
+    };
+    void run(() => addAll(rockpool, target, files, reports));
+  };
+  return { busy, error, progress, there, question, add };
+}
+
+export type Adding = ReturnType<typeof useAdding>;
+
+const named = (files: readonly File[]) => ({
+  name: files[0]?.name ?? '',
+  others: files.length - 1,
+});
+
+/** Neither answer is a default, because a photo may only happen to have the name of another. */
+export function ReplaceQuestion({ taken, answer }: Question) {
+  return (
+    <Dialog title={t('taken.title')} onClose={() => answer(undefined)}>
+      <Step>
+        <Lead>{t('taken', named(taken))}</Lead>
+        <div className="dialog-actions">
+          <Button onClick={() => answer('keepBoth')}>{common('keepBoth')}</Button>
+          <Button onClick={() => answer('replace')}>{t('replace')}</Button>
+        </div>
+      </Step>
+    </Dialog>
+  );
+}
+
+export function AddFiles(props: {
+  readonly target: Target;
+  readonly adding: Adding;
+  /** Further buttons. */
+  readonly children: ReactNode;
+}) {
+  const { busy, error, progress, there, add } = props.adding;
+  const input = useRef<HTMLInputElement>(null);
+  return (
+    <>
+      <input
+        ref={input}
+        type="file"
+        multiple
+        hidden
+        onChange={({ target }) => {
+          const files = [...(target.files ?? [])];
+          target.value = '';
+          add(props.target, files);
+        }}
+      />
+      <div className="synced-actions">
+        <Button
+          look="primary"
+          icon={<Plus aria-hidden="true" />}
+          busy={busy}
+          onClick={() => input.current?.click()}
+        >
+          {t('add')}
+        </Button>
+        {props.children}
+      </div>
+      {busy && <ProgressBar label={t('adding')} {...progress} />}
+      <div role="status" className="synced-status">
+        {there.length > 0 && <p className="soft">{t('isThere', named(there))}</p>}
+      </div>
+      {error && <Failure error={error} />}
+      {error && progress.max > 1 && (
+        <p>{t('addedSome', { count: progress.value, total: progress.max })}</p>
+      )}
+    </>
+  );
+}
