@@ -7,14 +7,15 @@ import * as inBrowser from './in-browser.tsx';
 import * as inWindow from './in-window.tsx';
 
 const Section = isAgentWindow ? inWindow.Section : inBrowser.Section;
-const InDetails = ({ pool }: PoolProps) =>
-  (isAgentWindow || pool.guestFolders) && <Section pool={pool} />;
+// "My devices" has no choice of a backup beside it, so there is no point in saying that a folder needs one.
+const InOwnDetails = ({ pool }: PoolProps) =>
+  (isAgentWindow || pool.guestFolders || pool.backup?.isOn) && <Section pool={pool} />;
 
 export const sharedFolders: Feature = {
   dialogs: { 'shared-folders': isAgentWindow ? inWindow.FoldersDialog : inBrowser.FoldersDialog },
   pageBars: isAgentWindow ? [inWindow.QuestionBars] : [],
   railFoot: isAgentWindow ? [inWindow.RailButton] : [],
   poolNotes: [useGuestNote],
-  detailControls: [InDetails],
-  ownDetailSections: [InDetails],
+  detailControls: [Section],
+  ownDetailSections: [InOwnDetails],
 };

@@ -1,8 +1,9 @@
-// Where a browser leads to a pool's shared folders. It cannot keep a directory, so it is a guest of the computers that do.
+// Where a browser leads to a pool's shared folders. It cannot keep a directory, so it is a guest of the computers and the backup.
 
-import { FolderSync } from 'lucide-react';
+import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { PoolProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { Row } from './parts.tsx';
 import { t } from './texts.ts';
@@ -13,24 +14,37 @@ export const FoldersDialog = dialogOnUse(
   async () => (await import('./guest/guest-dialog.tsx')).GuestDialog,
 );
 
+const open = (id: string) => openDialog(`shared-folders/${id}`);
+
 export function Section({ pool }: PoolProps) {
+  const { guestFolders: folders, chat } = pool;
+  if (folders === undefined && chat !== undefined) return null;
   return (
     <section>
       <h3>{t('title')}</h3>
-      <ul className="synced-card" aria-label={t('title')}>
-        {pool.guestFolders?.map(({ id, name, isOnline, waiting }) => (
-          <Row
-            key={id}
-            icon={<FolderSync aria-hidden="true" />}
-            name={name}
-            facts={facts(
-              !isOnline && t('allOff'),
-              waiting > 0 && t('waitCount', { count: waiting }),
-            )}
-            onOpen={() => openDialog(`shared-folders/${id}`)}
-          />
-        ))}
-      </ul>
+      <div className="synced-card">
+        {folders && (
+          <ul aria-label={t('title')}>
+            {folders.map(({ id, name, isOnline, isBackedUp, waiting }) => (
+              <Row
+                key={id}
+                icon={<FolderSync aria-hidden="true" />}
+                name={name}
+                facts={facts(
+                  !isOnline && !isBackedUp && t('allOff'),
+                  waiting > 0 && t('waitCount', { count: waiting }),
+                )}
+                onOpen={() => open(id)}
+              />
+            ))}
+          </ul>
+        )}
+        {chat === undefined && (
+          <Button icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
+            {t('newFolder')}
+          </Button>
+        )}
+      </div>
     </section>
   );
 }

@@ -1,7 +1,7 @@
-// One shared folder in a browser. Its address is `shared-folders/ID`, in the folder's pool.
+// One shared folder in a browser. Its address is `shared-folders/ID` or `shared-folders/new`, in the folder's pool.
 
 import type { ActionResult, GuestPage, GuestRow } from '@rockpool/client-core';
-import { FolderPlus, FolderSync, History, Pencil, Trash2 } from 'lucide-react';
+import { FolderPlus, FolderSync, FolderX, History, Pencil, Trash2 } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
@@ -19,14 +19,20 @@ import { facts, nameOf, parentOf } from '../words.ts';
 import { AddFiles, type Adding, ReplaceQuestion, useAdding } from './add-files.tsx';
 import { RecentlyDeleted, Undo } from './deleted-files.tsx';
 import { Delete, type Guest, OpenedFile, Rename, Subfolder } from './guest-screens.tsx';
+import { End, StartDialog } from './start-and-end.tsx';
 import { t } from './texts.ts';
 
 type Screen =
   | { readonly name: 'file'; readonly row: GuestRow }
   | { readonly name: 'rename' | 'delete' | 'subfolder'; readonly path: string }
-  | { readonly name: 'deleted' };
+  | { readonly name: 'deleted' | 'end' | 'takeOut' };
 
 export function GuestDialog({ pool, id, onClose }: DialogProps) {
+  if (id === 'new' && pool) return <StartDialog {...{ pool, onClose }} />;
+  return <FolderDialog key={id} {...{ pool, id, onClose }} />;
+}
+
+function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | 'onClose'>) {
   const folder = pool?.guestFolders?.find((it) => it.id === id);
   const [place, setPlace] = useState<Place>({ path: '', words: '' });
   const [screen, setScreen] = useState<Screen>();
@@ -79,6 +85,9 @@ export function GuestDialog({ pool, id, onClose }: DialogProps) {
           <Subfolder {...guest} path={screen.path} onChanged={onMade} />
         )}
         {screen?.name === 'deleted' && <RecentlyDeleted {...guest} />}
+        {(screen?.name === 'end' || screen?.name === 'takeOut') && (
+          <End {...guest} onCancel={back} onEnded={folder.hasComputers ? back : onClose} />
+        )}
       </Step>
       {adding.question && <ReplaceQuestion {...adding.question} />}
     </Dialog>
@@ -182,24 +191,40 @@ function Files(
           {facts(size || false, !folder.mayWrite && common('readOnly'))}
         </span>
       </div>
-      <div className="synced-more">
-        {folder.mayWrite && (
-          <Button
-            look="quiet"
-            icon={<History aria-hidden="true" />}
-            onClick={() => show({ name: 'deleted' })}
-          >
-            {t('deleted')}
-          </Button>
-        )}
+      <More folder={folder} show={show} />
+    </div>
+  );
+}
+
+function More({ folder, show }: Pick<Guest, 'folder'> & { show(screen: Screen): void }) {
+  const ending = folder.hasComputers ? 'takeOut' : 'end';
+  return (
+    <div className="synced-more">
+      {folder.mayWrite && (
         <Button
           look="quiet"
-          icon={<FolderSync aria-hidden="true" />}
-          onClick={() => openDialog('get-app')}
+          icon={<History aria-hidden="true" />}
+          onClick={() => show({ name: 'deleted' })}
         >
-          {t('onComputer')}
+          {t('deleted')}
         </Button>
-      </div>
+      )}
+      <Button
+        look="quiet"
+        icon={<FolderSync aria-hidden="true" />}
+        onClick={() => openDialog('get-app')}
+      >
+        {t('onComputer')}
+      </Button>
+      {folder.mayWrite && folder.isBackedUp && (
+        <Button
+          look="quiet"
+          icon={<FolderX aria-hidden="true" />}
+          onClick={() => show({ name: ending })}
+        >
+          {t(ending)}
+        </Button>
+      )}
     </div>
   );
 }

@@ -1,0 +1,82 @@
+// A folder that begins on a phone has no computer, so it exists for as long as the pool's backup keeps it.
+
+import type { PoolView } from '@rockpool/client-core';
+import { FolderSync } from 'lucide-react';
+import { openDialog } from '../../../platform/place/use-place.ts';
+import { useServices, useView } from '../../../platform/services.ts';
+import { namesInWords } from '../../../shell/message/people-in-words.ts';
+import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { Step } from '../../../ui/step.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { keptOf } from '../../mailbox/kept-on-server.ts';
+import { knownFolder } from '../guest-note.tsx';
+import { Lead } from '../parts.tsx';
+import { t as common } from '../texts.ts';
+import { type Guest, NameForm } from './guest-screens.tsx';
+import { t } from './texts.ts';
+
+const NAME_BYTES_MAX = 100;
+
+export function StartDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
+  const { pool, onClose } = props;
+  const { rockpool } = useServices();
+  const hasBackups = useView().me?.mailbox?.hasBackup === true;
+  const start = async (name: string) => {
+    const started = await rockpool.startFolder(pool.id, name);
+    if (!started.ok) return started;
+    knownFolder(started.value).set(true);
+    openDialog(`shared-folders/${started.value}`);
+    return started;
+  };
+  const owners = pool.members.filter(({ role }) => role === 'owner').map(({ userId }) => userId);
+  const who = !hasBackups ? 'nobody' : pool.role === 'owner' ? 'you' : 'owners';
+  return (
+    <Dialog title={common('newFolder')} onClose={onClose}>
+      {keptOf(pool) === 'history' ? (
+        <Step>
+          <p>{t('start.what')}</p>
+          <NameForm bytesMax={NAME_BYTES_MAX} button={t('create')} submit={start} />
+        </Step>
+      ) : (
+        <Step>
+          <Lead>{t('start.needsBackup')}</Lead>
+          <p>{t(`start.${who}`, { names: namesInWords(owners, pool.members) })}</p>
+          <div className="dialog-actions">
+            <Button icon={<FolderSync aria-hidden="true" />} onClick={() => openDialog('get-app')}>
+              {t('start.onComputer')}
+            </Button>
+          </div>
+        </Step>
+      )}
+    </Dialog>
+  );
+}
+
+export function End(
+  props: Guest & { readonly onCancel: () => void; readonly onEnded: () => void },
+) {
+  const { pool, folder } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const end = async () => {
+    if ((await run(() => rockpool.setFolderBackup(pool.id, folder.id, false))).ok) props.onEnded();
+  };
+  const what = folder.hasComputers ? 'takeOut' : 'end';
+  return (
+    <>
+      <div data-first tabIndex={-1}>
+        <Caution>{t(`${what}.effect`, { name: folder.name })}</Caution>
+      </div>
+      {error && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={props.onCancel}>{common('cancel')}</Button>
+        <Button look="danger" busy={busy} onClick={end}>
+          {t(`${what}.confirm`)}
+        </Button>
+      </div>
+    </>
+  );
+}
