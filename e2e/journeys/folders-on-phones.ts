@@ -1,5 +1,6 @@
-// Ada's computer shares a folder. Ben uses it on his phone, also while that computer is off.
+// Ada's computer shares a folder. Ben uses it on his phone, also while that computer is off. With the backup, it needs no computer.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
@@ -12,6 +13,7 @@ import type { Person } from '../kit/person.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
 const MINUTES = 'Present: Ada, Ben.\nThe regatta is on 12 June.';
+const LATITUDE = '52,30.978N';
 
 journey(
   'a phone reads, saves, adds, renames and deletes the files of a shared folder',
@@ -24,9 +26,10 @@ journey(
     const ada = await test.person('ada');
     const ben = await test.person('ben', { ...PHONE, reducedMotion: 'reduce' });
     const dialog = ben.page.getByRole('dialog');
-    await test.step("Ada's computer shares a folder", async () => {
+    let details = '';
+    await test.step("Ada's computer shares a folder, in a pool without a backup", async () => {
       await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
-      await ada.createPool('Harbour');
+      await ada.createPool('Harbour', { declinesMailbox: true });
       await ben.joinAsNewcomer(await ada.invite(), 'Ben');
       await desk.joinAccount(ada, 2);
       await mkdir(join(root, 'Minutes'), { recursive: true });
@@ -34,6 +37,7 @@ journey(
         await writeFile(join(root, name), MINUTES);
       await desk.sendMessage('The minutes are in our folder', 'Harbour');
       await ben.reads('The minutes are in our folder');
+      await turnOn(desk, 'mailbox');
       const shared = await desk.agent.run(['folders', 'share', root, '--to', 'Harbour']);
       assert.equal(shared.code, 0, shared.errors);
       await ada.open('about:blank');
@@ -49,9 +53,7 @@ journey(
       await dialog.getByText('The regatta is on 12 June.').waitFor();
       await check(ben, 'file');
       await ben.page.evaluate(() => Object.assign(window, { showSaveFilePicker: undefined }));
-      const download = ben.page.waitForEvent('download');
-      await ben.press('Save');
-      assert.equal(await readFile(await (await download).path(), 'utf8'), MINUTES);
+      assert.equal(String(await saved(ben)), MINUTES);
     });
     await test.step('he renames one file and deletes another', async () => {
       await ben.press('Rename');
@@ -105,7 +107,13 @@ journey(
         .list('Shared folders')
         .getByText('Its computers are off · 1 change waits')
         .waitFor();
+      await ben.press('New folder');
+      await dialog.getByText('Ask Ada to turn it on.').waitFor();
+      await check(ben, 'needs-backup');
+      await dialog.getByRole('button', { name: 'Close' }).click();
+      await dialog.waitFor({ state: 'detached' });
       assert.deepEqual(ben.complaints, []);
+      details = ben.page.url();
       await ben.open('about:blank');
     });
     await test.step('the computer gets the photo while the phone is off', async () => {
@@ -113,8 +121,111 @@ journey(
       await becomes(inMinutes, ['Jetty.png', 'Spring.txt']);
       assert.deepEqual(await readFile(join(root, 'Minutes/Jetty.png')), photo);
     });
+    await test.step('with the backup, he opens a large file whose computer is gone', async () => {
+      await turnOn(desk, 'backup');
+      await ben.open(details);
+      await outlivesItsComputer(ben, desk);
+    });
+    await test.step('Ben starts a folder, fills it, and ends it', () => withoutComputer(ben));
+    assert.deepEqual(ben.complaints, []);
   },
 );
+
+async function outlivesItsComputer(ben: Person, desk: AgentDevice): Promise<void> {
+  const dialog = ben.page.getByRole('dialog');
+  const [root, newsletter] = [join(desk.directory, 'Papers'), randomBytes(5_000_000)];
+  await mkdir(root);
+  await writeFile(join(root, 'Newsletter.odt'), newsletter);
+  const shared = await desk.agent.run(['folders', 'share', root, '--to', 'Harbour']);
+  assert.equal(shared.code, 0, shared.errors);
+  await ben.press('Papers');
+  await ben.button('Newsletter.odt').waitFor();
+  await dialog.getByText('Up to date').waitFor();
+  await desk.leave();
+  await ben.reload();
+  await dialog.getByText('Up to date').waitFor();
+  await check(ben, 'backed-up');
+  await ben.press('Newsletter.odt');
+  assert.ok(newsletter.equals(await saved(ben)));
+  await dialog.getByRole('button', { name: 'Close' }).click();
+}
+
+async function withoutComputer(ben: Person): Promise<void> {
+  const dialog = ben.page.getByRole('dialog');
+  const add = (name: string, buffer: Buffer) =>
+    dialog.locator('input[type=file]').setInputFiles({ name, mimeType: '', buffer });
+  const create = async (button: string, name: string) => {
+    await ben.press(button);
+    await dialog.getByRole('textbox', { name: 'Name' }).fill(name);
+    await check(ben, `new-${name}`);
+    await ben.press('Create');
+  };
+  const holds = async (name: string) => {
+    await ben.button(name).waitFor();
+    await dialog.getByText('Up to date').waitFor();
+  };
+  await create('New folder', 'Regatta');
+  await create('New subfolder', 'June');
+  await dialog.getByRole('heading', { name: 'Regatta/June' }).waitFor();
+
+  const photo = await readFile(new URL('../media/photo.heic', import.meta.url));
+  await add('Start.heic', photo);
+  await holds('Start.heic');
+  await add('Start.heic', photo);
+  await dialog.getByText('“Start.heic” is here already.').waitFor();
+  await ben.press('Start.heic');
+  const sent = await saved(ben);
+  assert.deepEqual([photo.includes(LATITUDE), sent.includes(LATITUDE)], [true, false]);
+  assert.equal(sent.length, photo.length);
+  await ben.press('Back');
+
+  await add('Crews.txt', Buffer.from('Ada'));
+  await holds('Crews.txt');
+  await add('Crews.txt', Buffer.from('Ada and Ben'));
+  await ben.button('Keep both').waitFor();
+  await check(ben, 'replace');
+  await ben.press('Replace');
+  await dialog.getByText(/^11 B/).waitFor();
+  await holds('Crews.txt');
+  await ben.press('Crews.txt');
+  await ben.press('Delete');
+  await dialog.getByText('is deleted for everybody').waitFor();
+  await ben.press('Delete');
+  await ben.button('Undo').waitFor();
+  await check(ben, 'undo');
+  await ben.press('Undo');
+  await ben.press('Crews.txt');
+  await dialog.getByText('Ada and Ben').waitFor();
+  await ben.press('Back');
+
+  await ben.press('Delete this folder');
+  await ben.press('Delete');
+  await ben.press('Recently deleted');
+  await ben.button('Bring back June').waitFor();
+  await check(ben, 'deleted');
+  await ben.press('Bring back June');
+  await dialog.getByText('“June” is back.').waitFor();
+  await ben.press('Back');
+  await holds('June');
+
+  await ben.press('End this folder');
+  await dialog.getByText('all its files are lost for everybody').waitFor();
+  await check(ben, 'end');
+  await ben.press('Delete all its files');
+  await dialog.waitFor({ state: 'detached' });
+  await expect(ben.list('Shared folders').getByRole('button')).toHaveText(['Club', 'Papers']);
+}
+
+async function turnOn(desk: AgentDevice, box: 'mailbox' | 'backup'): Promise<void> {
+  const set = await desk.agent.run(['pools', box, 'Harbour', 'on']);
+  assert.equal(set.code, 0, set.errors);
+}
+
+async function saved(person: Person): Promise<Buffer> {
+  const download = person.page.waitForEvent('download');
+  await person.press('Save');
+  return readFile(await (await download).path());
+}
 
 async function check(person: Person, name: string): Promise<void> {
   const { page } = person;

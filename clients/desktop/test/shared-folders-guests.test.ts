@@ -187,6 +187,49 @@ t.test('[FOLD-21] with computers off, a phone undoes as much as the mailbox has'
   await a.holds({ Trips: '/', 'Trips/plan': 'plan' });
 });
 
+t.test("[FOLD-21] a new phone undoes anybody's deletion from the backup", async (t) => {
+  const { pool, phone, a } = await FolderPool.of(t, ['phone', 'a']);
+  await phone.client.succeeds(phone.client.rockpool.setBackup(phone.client.pool.id, true));
+  pool.mailbox.fileBytesMax = 1_000_000;
+  await pool.only();
+  await pool.only(a, phone);
+  await pool.pass(5_000);
+  const isSaved = (lacked: number) =>
+    pool.until('the backup has what it can', async () => {
+      a.isOn && a.folders.parcelsOf(a.folder)?.backup.hurry();
+      return (await phone.list()).notBackedUp === lacked && phone.shown?.waiting === 0;
+    });
+  a.write('Minutes/May', 'first');
+  a.write('film', randomBytes(1_500_000));
+  await a.share();
+  await phone.lists(['Minutes', 'film']);
+  await isSaved(1);
+  await pool.pass(5_000);
+  await pool.only(phone);
+  await pool.until('the computer is off', () => phone.shown?.isOnline === false);
+  t.strictSame(
+    (await phone.list()).rows.map((it) => it.isAway),
+    [undefined, true],
+  );
+  t.equal(await phone.add('Minutes/May', 'first', 'refuse'), 'isThere');
+  await phone.add('Minutes/May', 'second', 'replace');
+  await isSaved(1);
+  await remove(phone, 'Minutes');
+  await remove(phone, 'film');
+  await isSaved(0);
+
+  const late = await pool.add('phone2');
+  await pool.pass(10_000);
+  await pool.only(late);
+  await pool.until('it has read the backup', async () => (await late.list()).notBackedUp === 0);
+  t.strictSame(await deleted(late), ['Minutes'], 'the film cannot come');
+  t.equal(await restore(late, 'Minutes'), 0);
+  t.equal(text(await late.read('Minutes/May')), 'second');
+  await pool.until('the backup has it', () => late.shown?.waiting === 0);
+  await pool.only(a);
+  await a.holds({ Minutes: '/', 'Minutes/May': 'second' });
+});
+
 t.test('[FOLD-21] files of one name from two phones reach all computers by mail', async (t) => {
   const all = await FolderPool.of(t, ['a', 'b', 'phone1', 'phone2']);
   const { pool, a, b, phone1, phone2 } = all;

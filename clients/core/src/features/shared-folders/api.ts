@@ -13,6 +13,8 @@ export interface GuestFolderView {
   /** A computer that has it is online. */
   readonly isOnline: boolean;
   readonly mayWrite: boolean;
+  /** Only the backup has it. */
+  readonly hasNoComputer?: true;
   /** The pool's backup keeps it. */
   readonly isBackedUp?: true;
   /** Why the backup lacks changes of this device, or cannot be read. */
@@ -42,8 +44,10 @@ export interface GuestRow {
   readonly size: number;
   readonly files: number;
   readonly modifiedMs: number;
-  /** It is a change of this device that no computer has taken yet. */
+  /** It is a change of this device that neither the backup nor a computer has taken yet. */
   readonly isWaiting?: true;
+  /** It is a file that only computers have, and none is on. */
+  readonly isAway?: true;
 }
 
 /** @internal */
@@ -53,12 +57,14 @@ export interface GuestPage {
   /** Of the whole folder. */
   readonly files: number;
   readonly bytes: number;
-  /** A connected computer has named all its files. Otherwise the rows are what this device has seen before. */
+  /** A connected computer or the backup has named all its files. Otherwise the rows are what this device has seen before. */
   readonly isCurrent: boolean;
   /** Some files are not listed. */
   readonly isPartial: boolean;
   /** No computer is on, and what they have left in the mailbox is on its way. */
   readonly isFetching: boolean;
+  /** The files whose content the backup lacks, apart from those that wait here. Omitted until all of the backup is read. */
+  readonly notBackedUp?: number;
 }
 
 /** @internal A file, or a directory that went as a whole. */

@@ -14,7 +14,13 @@ import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import { Turns } from '../../../base/turns.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
 import type { Acted } from '../../../engine/feature.ts';
-import { failed, type GuestDeletion, type GuestListing, type GuestPage } from '../api.ts';
+import {
+  failed,
+  type GuestDeletion,
+  type GuestListing,
+  type GuestPage,
+  type GuestRow,
+} from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-parts.ts';
@@ -37,7 +43,7 @@ import {
   totalOf,
   versionsIn,
 } from '../folder-index/listing.ts';
-import { nameOf } from '../folder-index/paths.ts';
+import { isLitter, nameOf } from '../folder-index/paths.ts';
 import {
   CONNECTION_WAIT_MS,
   DELETIONS_LISTED_MAX,
@@ -149,13 +155,28 @@ export class GuestFolder {
       this.guest.isPartial || (!isCurrent && (this.left.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');
     const all = words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
-    const waiting = this.#waitingBatches();
-    const isWaiting = (path: string) => waiting.has(index.versions(path)[0]?.batch ?? '');
-    const rows = inListOrder(all)
-      .slice(0, count)
-      .map((row) => (isWaiting(row.path) ? { ...row, isWaiting: true as const } : row));
     const isFetching = this.left.isFetching || (!isCurrent && this.#isReadingBackup);
-    return { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
+    const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];
+    const isLacked = ({ size, data, batch }: Version) =>
+      size > 0 && !there.has(data) && !waiting.has(batch);
+    const isAlone = !isFetching && this.#host.topic.computersOf(this.guest.id).length === 0;
+    const left = this.left.contents();
+    const marked = (row: GuestRow): GuestRow => {
+      const [version] = index.versions(row.path);
+      if (version && waiting.has(version.batch)) return { ...row, isWaiting: true };
+      const isAway =
+        isAlone &&
+        row.kind === 'file' &&
+        version &&
+        isLacked(version) &&
+        !left.some(({ files }) => files.has(version.data));
+      return isAway ? { ...row, isAway } : row;
+    };
+    const rows = inListOrder(all).slice(0, count).map(marked);
+    const page = { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
+    if (saved?.reading !== 'done') return page;
+    const lacked = [...versionsIn(index, '')].filter((it) => isLacked(it) && !isLitter(it.path));
+    return { ...page, notBackedUp: lacked.length };
   }
 
   async openFile(path: string): Acted<FileSource> {
@@ -184,9 +205,10 @@ export class GuestFolder {
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
     const content = { kind: 'file', size, data, isExecutable: false, modifiedMs: timeMs } as const;
     const { index } = this.guest;
-    // A file from an earlier visit may have been deleted since, so it is sent again.
+    // A file from an earlier visit may have been deleted since, and one that the backup lacks may be lost with its computer.
     const isSure = ({ path }: FolderChange) =>
-      this.guest.isCurrent || this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
+      (this.backup.isOn ? this.isCurrent && (size === 0 || this.#isSaved(data)) : this.isCurrent) ||
+      this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
     const place = { directory, name: portableFileName(source.name), ifTaken, isSure };
     const carried = { files: new Map([[data, size]]), get };
     let isThere = false;
@@ -238,6 +260,7 @@ export class GuestFolder {
     const listing = found.slice(0, DELETIONS_LISTED_MAX).map(async (deletion) => {
       const files = deletion.versions.filter(({ size }) => size > 0);
       const isKnown = (it: Version) =>
+        this.#isSaved(it.data) ||
         (isConnected && this.#binned.has(it)) ||
         contents.some((content) => content.files.has(it.data));
       const isKept = !files[0] || files.some(isKnown) || (await this.#isBinned(files[0]));
@@ -253,7 +276,7 @@ export class GuestFolder {
     if (versions.length === 0) return failed('FOLDER_PATH_UNKNOWN');
     const contents = await this.#contents();
     const sourceOf = async (it: Version) =>
-      it.size === 0 || (await this.#isBinned(it))
+      it.size === 0 || this.#isSaved(it.data) || (await this.#isBinned(it))
         ? 'kept'
         : contents.find(({ files }) => files.has(it.data));
     const sources = await Promise.all(versions.map(sourceOf));
@@ -282,6 +305,13 @@ export class GuestFolder {
       if (!sent.ok) return sent;
     }
     return succeeded(lost);
+  }
+
+  /** An old listing may name what the backup has dropped since. */
+  #isSaved(hash: string): boolean {
+    return (
+      this.backup.isOn && this.backup.reading === 'done' && this.backup.stored.items().has(hash)
+    );
   }
 
   async #isBinned(version: Version): Promise<boolean> {

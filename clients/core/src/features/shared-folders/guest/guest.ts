@@ -139,8 +139,9 @@ export class Guest implements Part {
         this.#records.isBackedUp(id),
       ];
       const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
+      const computers = this.#records.computersOf(id);
       // Only a computer that writes records reads parcels.
-      const takers = this.#records.computersOf(id).filter(({ writes }) => writes);
+      const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.host, definition, this.#room.deviceId);
       const waiting = folder?.waiting() ?? parcels.untaken(id);
@@ -157,6 +158,7 @@ export class Guest implements Part {
         name: definition.name,
         isOnline: online.length > 0,
         mayWrite: mayWrite && (isBackedUp || takers.length > 0),
+        ...(computers.length + online.length === 0 && { hasNoComputer: true }),
         ...(isBackedUp && { isBackedUp }),
         ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
@@ -166,6 +168,8 @@ export class Guest implements Part {
           left?.unreadCount,
           saved?.reading,
           saved?.trouble,
+          saved && folder?.backup.stored.items().size,
+          online.length,
           pool.mailbox?.listed?.length,
           waiting.length,
         ].join(),

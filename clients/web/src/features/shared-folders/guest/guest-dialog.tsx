@@ -18,6 +18,7 @@ import { useUnadded } from '../unadded-files.ts';
 import { facts, nameOf, parentOf } from '../words.ts';
 import { AddFiles, type Adding, ReplaceQuestion, useAdding } from './add-files.tsx';
 import { RecentlyDeleted, Undo } from './deleted-files.tsx';
+import { FolderState } from './folder-state.tsx';
 import { Delete, type Guest, OpenedFile, Rename, Subfolder } from './guest-screens.tsx';
 import { End, StartDialog } from './start-and-end.tsx';
 import { t } from './texts.ts';
@@ -86,7 +87,7 @@ function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | '
         )}
         {screen?.name === 'deleted' && <RecentlyDeleted {...guest} />}
         {(screen?.name === 'end' || screen?.name === 'takeOut') && (
-          <End {...guest} onCancel={back} onEnded={folder.hasComputers ? back : onClose} />
+          <End {...guest} onCancel={back} onEnded={folder.hasNoComputer ? onClose : back} />
         )}
       </Step>
       {adding.question && <ReplaceQuestion {...adding.question} />}
@@ -133,18 +134,13 @@ function Files(
   return (
     <div className="synced-tabs">
       <div role="status" className="synced-status synced-notes">
-        {!folder.isOnline && page && !(page.isFetching && page.files === 0) && (
-          <Note text={t(page.files > 0 ? 'offListed' : 'offUnlisted')} />
-        )}
+        {page && <FolderState {...{ pool, folder, page }} isAdding={adding.busy} />}
         {names.length > 0 && (
           <Note text={t('unadded', { names: listInWords(names) })}>
             <Button onClick={unadded.forget}>{common('done')}</Button>
           </Note>
         )}
         {page?.isPartial && <Note text={t('partial')} />}
-        {folder.waiting > 0 && !adding.busy && (
-          <p className="soft">{t(`waits.${folder.waitsIn}`, { count: folder.waiting })}</p>
-        )}
       </div>
       {deleted !== undefined && <Undo {...{ pool, folder }} path={deleted} />}
       {folder.mayWrite && (
@@ -163,9 +159,10 @@ function Files(
       <SearchField words={place.words} onType={(words) => setPlace({ ...place, words })} />
       <FileList
         {...{ name: folder.name, place, listed, empty, onEnter: setPlace }}
-        noteOn={({ isWaiting, kind, files }) =>
+        noteOn={({ isWaiting, isAway, kind, files }) =>
           facts(
-            isWaiting && t('rowWaits'),
+            isWaiting && t(folder.isBackedUp ? 'rowUnsaved' : 'rowWaits'),
+            isAway && t('rowAway'),
             kind === 'folder' && common('fileCount', { count: files }),
           )
         }
@@ -197,7 +194,7 @@ function Files(
 }
 
 function More({ folder, show }: Pick<Guest, 'folder'> & { show(screen: Screen): void }) {
-  const ending = folder.hasComputers ? 'takeOut' : 'end';
+  const ending = folder.hasNoComputer ? 'end' : 'takeOut';
   return (
     <div className="synced-more">
       {folder.mayWrite && (

@@ -64,7 +64,7 @@ export function End(
   const end = async () => {
     if ((await run(() => rockpool.setFolderBackup(pool.id, folder.id, false))).ok) props.onEnded();
   };
-  const what = folder.hasComputers ? 'takeOut' : 'end';
+  const what = folder.hasNoComputer ? 'end' : 'takeOut';
   return (
     <>
       <div data-first tabIndex={-1}>

@@ -1,0 +1,62 @@
+// How a folder stands on a guest. "Up to date" is said only of one in the backup, because a computer may itself lack changes.
+
+import type { GuestPage } from '@rockpool/client-core';
+import { CircleCheck, RefreshCw } from 'lucide-react';
+import { Note } from '../parts.tsx';
+import { t as common } from '../texts.ts';
+import type { Guest } from './guest-screens.tsx';
+import { t } from './texts.ts';
+
+type Props = Guest & { readonly page: GuestPage; readonly isAdding: boolean };
+
+export function FolderState(props: Props) {
+  return props.folder.isBackedUp ? <InBackup {...props} /> : <OnComputers {...props} />;
+}
+
+function InBackup({ folder, page, isAdding }: Props) {
+  const { backupTrouble: trouble, waiting: count, waitsIn, hasNoComputer } = folder;
+  if (trouble && count > 0)
+    return (
+      <>
+        <Note text={t(`unsaved.${trouble}`, { count })} />
+        {!hasNoComputer && waitsIn !== 'leaving' && (
+          <p className="soft">{t(`waits.${waitsIn}`, { count })}</p>
+        )}
+      </>
+    );
+  if (trouble === 'unreachable') return <Note text={t('unreachable')} />;
+  if (count > 0) return <Line text={t('waits.leaving', { count })} />;
+  if (isAdding) return <Line text={t('adding')} />;
+  if (page.isPartial) return null;
+  if (page.notBackedUp === undefined) return <Line text={t('looking')} />;
+  if (page.notBackedUp > 0)
+    return <Note text={t('onlyOnComputers', { count: page.notBackedUp })} />;
+  return <Line text={common('state.upToDate')} isGood />;
+}
+
+function OnComputers({ pool, folder, page, isAdding }: Props) {
+  return (
+    <>
+      <p className="soft small">{t(pool.backup?.isOn ? 'noBackup.unchosen' : 'noBackup.off')}</p>
+      {!folder.isOnline && !(page.isFetching && page.files === 0) && (
+        <Note text={t(page.files > 0 ? 'offListed' : 'offUnlisted')} />
+      )}
+      {folder.waiting > 0 && !isAdding && (
+        <p className="soft">{t(`waits.${folder.waitsIn}`, { count: folder.waiting })}</p>
+      )}
+    </>
+  );
+}
+
+function Line({ text, isGood }: { readonly text: string; readonly isGood?: true }) {
+  return (
+    <p className="synced-row">
+      {isGood ? (
+        <CircleCheck aria-hidden="true" data-tone="good" />
+      ) : (
+        <RefreshCw aria-hidden="true" />
+      )}
+      <span className="synced-words">{text}</span>
+    </p>
+  );
+}
