@@ -26,7 +26,7 @@ journey(
     const ada = await test.person('ada');
     const ben = await test.person('ben', { ...PHONE, reducedMotion: 'reduce' });
     const dialog = ben.page.getByRole('dialog');
-    let details = '';
+    let start = '';
     await test.step("Ada's computer shares a folder, in a pool without a backup", async () => {
       await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
       await ada.createPool('Harbour', { declinesMailbox: true });
@@ -110,10 +110,8 @@ journey(
       await ben.press('New folder');
       await dialog.getByText('Ask Ada to turn it on.').waitFor();
       await check(ben, 'needs-backup');
-      await dialog.getByRole('button', { name: 'Close' }).click();
-      await dialog.waitFor({ state: 'detached' });
       assert.deepEqual(ben.complaints, []);
-      details = ben.page.url();
+      start = ben.page.url();
       await ben.open('about:blank');
     });
     await test.step('the computer gets the photo while the phone is off', async () => {
@@ -121,12 +119,13 @@ journey(
       await becomes(inMinutes, ['Jetty.png', 'Spring.txt']);
       assert.deepEqual(await readFile(join(root, 'Minutes/Jetty.png')), photo);
     });
-    await test.step('with the backup, he opens a large file whose computer is gone', async () => {
+    await test.step('with the backup, Ben starts a folder, fills it, and ends it', async () => {
       await turnOn(desk, 'backup');
-      await ben.open(details);
-      await outlivesItsComputer(ben, desk);
+      await ben.open(start);
+      await withoutComputer(ben);
     });
-    await test.step('Ben starts a folder, fills it, and ends it', () => withoutComputer(ben));
+    await test.step('he opens a large file whose computer is gone', () =>
+      outlivesItsComputer(ben, desk));
     assert.deepEqual(ben.complaints, []);
   },
 );
@@ -147,15 +146,13 @@ async function outlivesItsComputer(ben: Person, desk: AgentDevice): Promise<void
   await check(ben, 'backed-up');
   await ben.press('Newsletter.odt');
   assert.ok(newsletter.equals(await saved(ben)));
-  await dialog.getByRole('button', { name: 'Close' }).click();
 }
 
 async function withoutComputer(ben: Person): Promise<void> {
   const dialog = ben.page.getByRole('dialog');
   const add = (name: string, buffer: Buffer) =>
     dialog.locator('input[type=file]').setInputFiles({ name, mimeType: '', buffer });
-  const create = async (button: string, name: string) => {
-    await ben.press(button);
+  const create = async (name: string) => {
     await dialog.getByRole('textbox', { name: 'Name' }).fill(name);
     await check(ben, `new-${name}`);
     await ben.press('Create');
@@ -164,8 +161,9 @@ async function withoutComputer(ben: Person): Promise<void> {
     await ben.button(name).waitFor();
     await dialog.getByText('Up to date').waitFor();
   };
-  await create('New folder', 'Regatta');
-  await create('New subfolder', 'June');
+  await create('Regatta');
+  await ben.press('New subfolder');
+  await create('June');
   await dialog.getByRole('heading', { name: 'Regatta/June' }).waitFor();
 
   const photo = await readFile(new URL('../media/photo.heic', import.meta.url));
@@ -213,7 +211,7 @@ async function withoutComputer(ben: Person): Promise<void> {
   await check(ben, 'end');
   await ben.press('Delete all its files');
   await dialog.waitFor({ state: 'detached' });
-  await expect(ben.list('Shared folders').getByRole('button')).toHaveText(['Club', 'Papers']);
+  await expect(ben.list('Shared folders').getByRole('button')).toHaveText(['Club']);
 }
 
 async function turnOn(desk: AgentDevice, box: 'mailbox' | 'backup'): Promise<void> {
