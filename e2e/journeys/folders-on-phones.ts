@@ -16,7 +16,7 @@ const MINUTES = 'Present: Ada, Ben.\nThe regatta is on 12 June.';
 const LATITUDE = '52,30.978N';
 
 journey(
-  'a phone reads, saves, adds, renames and deletes the files of a shared folder',
+  'a phone uses shared folders, also with their computers off or gone',
   tags({ tier: 'ci', features: ['shared-folders'] }),
   async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
@@ -177,8 +177,19 @@ async function withoutComputer(ben: Person): Promise<void> {
   assert.equal(sent.length, photo.length);
   await ben.press('Back');
 
-  await add('Crews.txt', Buffer.from('Ada'));
-  await holds('Crews.txt');
+  // The first is the header of a BigTIFF, for which the page has no parser.
+  await dialog.locator('input[type=file]').setInputFiles([
+    { name: 'Scan.tif', mimeType: '', buffer: Buffer.from('49492b0008000000', 'hex') },
+    { name: 'Crews.txt', mimeType: '', buffer: Buffer.from('Ada') },
+    { name: 'Crews.txt', mimeType: '', buffer: Buffer.from('Cleo') },
+  ]);
+  await ben.press('Do not send');
+  await holds('Crews (2).txt');
+  await expect(ben.list('Files').getByRole('button')).toHaveText([
+    'Crews (2).txt',
+    'Crews.txt',
+    'Start.heic',
+  ]);
   await add('Crews.txt', Buffer.from('Ada and Ben'));
   await ben.button('Keep both').waitFor();
   await check(ben, 'replace');

@@ -120,7 +120,11 @@ t.test('[FOLD-21] a phone makes a subfolder, replaces a file, and adds none twic
     () => a.folder.parts.ledger.index.target('Members.csv')?.kind === 'deleted',
   );
   await pool.only(phone);
-  t.equal(await phone.add('Members.csv', 'Ada, Ben', 'refuse'), undefined, 'its list may be old');
+  t.equal(await phone.add('Members.csv', 'Ada, Ben', 'refuse'), 'isThere');
+  await pool.until(
+    'it is sent again, because the list may be old',
+    () => phone.shown?.waiting === 1,
+  );
   await pool.only(a, phone);
   await a.holds(tree);
 });
@@ -226,8 +230,14 @@ t.test("[FOLD-21] a new phone undoes anybody's deletion from the backup", async 
   t.equal(await restore(late, 'Minutes'), 0);
   t.equal(text(await late.read('Minutes/May')), 'second');
   await pool.until('the backup has it', () => late.shown?.waiting === 0);
+  await pool.only();
+  // The page opens the folder, and the person renames before the backup has answered.
+  await pool.only(late);
+  await late.act((it, ...folder) => it.renameInFolder(...folder, 'Minutes/May', 'June'));
+  await pool.pass(1_000);
+  await pool.until('the backup has the name', () => late.shown?.waiting === 0);
   await pool.only(a);
-  await a.holds({ Minutes: '/', 'Minutes/May': 'second' });
+  await a.holds({ Minutes: '/', 'Minutes/June': 'second' });
 });
 
 t.test('[FOLD-21] files of one name from two phones reach all computers by mail', async (t) => {

@@ -146,7 +146,7 @@ export const sharedFolders = {
       isLocal: true,
     }),
     /**
-     * @internal Resolves once the file is durable on this device, or with `isThere` if the folder has it already. If another file has
+     * @internal Resolves once the file is durable on this device, or with `isThere` if it is listed already. If another file has
      * its name, it gets a number, unless `ifTaken` says otherwise.
      */
     addToFolder:

@@ -214,7 +214,9 @@ export class GuestFolder {
     let isThere = false;
     const added = await this.#change((writer) => {
       const changes = adding(index, place, content, writer);
-      isThere = changes.length === 0;
+      isThere =
+        typeof changes !== 'string' &&
+        changes.every(({ path }) => index.target(path)?.data === data);
       return changes;
     }, carried);
     return added.ok ? succeeded(isThere ? 'isThere' : undefined) : added;
@@ -229,6 +231,7 @@ export class GuestFolder {
   async rename(path: string, typed: string): Acted {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
+    await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
     // A version from an earlier visit may be on no computer any more, and the new name would wait for it for ever.
     const [{ index }, { isCurrent }, own] = [this.guest, this, this.#waitingBatches()];
     if (!isCurrent && [...versionsIn(index, path)].some(({ batch }) => !own.has(batch)))

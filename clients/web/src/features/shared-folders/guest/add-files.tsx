@@ -2,7 +2,7 @@
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { Plus } from 'lucide-react';
-import { type ReactNode, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { fileSource } from '../../../platform/adapters/file-source.ts';
 import { useServices } from '../../../platform/services.ts';
 import { askAboutLocation } from '../../../shell/location/open-questions.ts';
@@ -89,6 +89,15 @@ export function useAdding() {
   const [progress, setProgress] = useState({ value: 0, max: 0 });
   const [there, setThere] = useState<readonly File[]>([]);
   const [question, setQuestion] = useState<Question>();
+  const isShown = useRef(true);
+  useEffect(() => {
+    isShown.current = true;
+    return () => {
+      isShown.current = false;
+    };
+  }, []);
+  // A question that disappears with the dialog is declined.
+  useEffect(() => () => question?.answer(undefined), [question]);
   useLeaveGuard(busy);
   useWakeLock(busy);
   const add = (target: Target, files: readonly File[]) => {
@@ -99,10 +108,13 @@ export function useAdding() {
         setProgress(({ value, max }) => ({ value: value + 1, max }));
         if (isThere) setThere((before) => [...before, file]);
       },
-      ask: (taken) =>
-        new Promise<Answer>((answer) => setQuestion({ taken, answer })).finally(() =>
-          setQuestion(undefined),
-        ),
+      async ask(taken) {
+        // Nobody can be asked once the dialog is closed, and this answer loses nothing.
+        if (!isShown.current) return 'keepBoth';
+        const answered = await new Promise<Answer>((answer) => setQuestion({ taken, answer }));
+        setQuestion(undefined);
+        return answered;
+      },
     };
     void run(() => addAll(rockpool, target, files, reports));
   };
