@@ -176,7 +176,8 @@ export async function keepMinutes(club: Club): Promise<void> {
         buffer: Buffer.from(smallPicture()),
       };
       await dialog.locator('input[type=file]').setInputFiles(file);
-      await dialog.getByText('waits in the mailbox for a computer').waitFor();
+      await it.button('Jetty.png').waitFor();
+      await dialog.getByText('Up to date').waitFor();
       await it.press('March.txt');
       await dialog.getByText(MINUTES).waitFor();
     },
