@@ -1,8 +1,10 @@
 import type { Platform } from '../../base/ports.ts';
+import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
+import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
 import { BackupParcels } from './backup/backup-parcels.ts';
@@ -20,6 +22,16 @@ export interface FolderMail extends BackupHost {
   fileBytesMax(): number | undefined;
   /** The members' devices (hex) that cannot keep a directory. */
   guests(): readonly string[];
+  mailbox(): MailboxFacts;
+}
+
+interface MailboxFacts extends Pick<PoolMailbox, 'files'> {
+  /** It may have parcels of which this device does not know yet. */
+  readonly isUnread: boolean;
+  /** Why it takes no parcel now. */
+  readonly obstacle: 'unreachable' | 'noRoom' | undefined;
+  /** Its limit for a file, also while it has no room. Undefined until it has answered. */
+  readonly limitBytes: number | undefined;
 }
 
 export interface PlatformWithFolders extends Platform {
@@ -36,6 +48,19 @@ export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
   // A topic has one listener, and in an agent that is the code that keeps the folders.
   const { topics }: PlatformWithTopics = engine.platform;
   return { pool: (room) => (topics?.['folders'] ? forAgent(engine, room) : new Guest(room)) };
+}
+
+function mailboxFacts(engine: FeatureContext, room: Room): MailboxFacts {
+  const offer = engine.view().me?.mailbox;
+  const { files = {}, isFetching, trouble } = room.view().mailbox ?? {};
+  const isReached = room.host.session.online && trouble !== 'down' && !offer?.isDown;
+  const isFull = (offer?.usedPercent ?? 0) >= MAILBOX_USED_PERCENT_MAX;
+  return {
+    files,
+    isUnread: isReached && isFetching === true,
+    obstacle: isReached ? (isFull ? 'noRoom' : undefined) : 'unreachable',
+    limitBytes: offer?.fileBytesMax || undefined,
+  };
 }
 
 function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedFolders> {
@@ -56,13 +81,15 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
     [...room.members.all().values()].flatMap(({ devices }) =>
       [...devices].flatMap(([id, { kind }]) => (kind === 'browser' || kind === 'phone' ? id : [])),
     );
-  const mail = { pool: room.id, room, records, parcels, backup, fileBytesMax, guests };
+  const mailbox = () => mailboxFacts(engine, room);
+  const mail = { pool: room.id, room, records, parcels, backup, fileBytesMax, guests, mailbox };
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {
     readers: [parcels, backup],
     onPublished: changing.request,
     actions: {
+      foldersOnlyOn: async (device) => succeeded(await records.onlyOn(device)),
       startFolder: refuse,
       setFolderBackup: refuse,
       listFolder: refuse,

@@ -14,11 +14,45 @@ export type FolderState =
   | 'noPool'
   | 'failed';
 
+/**
+ * @public
+ * `sending`, `unsent` and `notBackedUp` take the place of `upToDate`, `waiting` and `alone` while there are unsent changes.
+ * `unchecked`: the backup cannot be reached, and may have changes that this device lacks.
+ */
+export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp' | 'unchecked';
+
+/**
+ * @public
+ * `noRoom`, `tooLarge` and `unreachable` are about the mailbox or the backup. `needsComputer`: another computer must be on.
+ */
+export type UnsentReason = 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
+
+/** @public */
+export interface UnsentChanges {
+  /** The files and directories that were added, changed or deleted. */
+  readonly changes: number;
+  /** Omitted while they are being sent. */
+  readonly reason?: UnsentReason;
+  /** It is the pool's backup that lacks them. */
+  readonly isForBackup?: true;
+}
+
+/** @public */
+export interface BackupFit {
+  /** The size of the folder's files. */
+  readonly bytes: number;
+  /** What folders could still add to the pool's backup before. */
+  readonly roomBytes: number;
+}
+
 export interface SharedFolder {
   readonly id: string;
   readonly name: string;
   readonly pool: { readonly id: string; readonly name: string };
   readonly state: FolderState;
+  /** The state that the app shows, which also counts what has not left this device. Agents up to 0.4.0 omit it. */
+  readonly overall?: OverallFolderState;
+  readonly unsent?: UnsentChanges;
   /** Other devices of the folder that are online. */
   readonly devices: number;
   /** Omitted if all members may write. */
@@ -28,17 +62,23 @@ export interface SharedFolder {
   readonly isReadOnly?: boolean;
   readonly isOnDemand?: boolean;
   readonly binBytes?: number;
-  /** Another connected device has everything that this device shares. */
+  /** Another connected device, or the pool's backup, has everything that this device shares. */
   readonly hasSecondCopy?: boolean;
   readonly failure?: string;
   /** It has changes that only a newer version can read. */
   readonly needsUpdate?: true;
   /** A connected device has changes that count only if they come from a writer. */
   readonly needsWriter?: true;
-  /** A device has sent changes that the mailbox lacks, and is off. */
+  /** A device has sent changes that the mailbox or the backup lacks, and is off. */
   readonly needsSender?: true;
   /** Always-on devices keep a copy. */
   readonly isKept?: true;
+  /** The pool's backup keeps it. */
+  readonly isBackedUp?: true;
+  /** This person has shared it, and has not said yet whether the backup may keep it. */
+  readonly needsBackupChoice?: true;
+  /** Only in the answer to `share`, if the backup keeps the folder. */
+  readonly backupFit?: BackupFit;
 }
 
 export interface FolderCounts {
@@ -68,13 +108,13 @@ export interface FolderDevice {
   readonly name?: string;
   readonly person: string;
   readonly isConnected: boolean;
-  /** Omitted if unknown, as for an agent of an older version. */
+  /** Omitted if unknown, as for an agent of an older version, or for one that is away while files change here. */
   readonly lacks?: { readonly files: number; readonly bytes: number };
   /** When it last lacked nothing. */
   readonly inStepMs?: number;
   /** Its folder is paused, or has not compared its files yet. */
   readonly isStopped?: true;
-  /** The changes of this device that it lacks wait in the mailbox. */
+  /** The changes of this device that it lacks wait in the mailbox or the backup. */
   readonly isInMailbox?: true;
   /** It fetches only some files. */
   readonly isOnDemand?: true;

@@ -56,17 +56,6 @@ export function reasonInWords(reason: string): string {
   return /^E[A-Z]+$/.test(reason) ? t('systemError', { code: reason }) : t('unexpectedError');
 }
 
-export function stateInWords({ state, people, here }: FolderSummary): string {
-  if (state === 'offered' && people.length === 0) return t('allOff');
-  if (state === 'offered') return t('offeredBy', { names: listInWords(people) });
-  if (state === 'working' && here?.neededFiles)
-    return t('fetching', {
-      count: here.neededFiles,
-      size: bytesInWords(here.neededBytes - here.arrivedBytes),
-    });
-  return t(`state.${state}`);
-}
-
 export function writersInWords({ writers }: FolderSummary): string {
   if (writers === undefined) return t('allWrite');
   const names = listInWords(writers.map((it) => it || t('formerMember')));
@@ -85,13 +74,14 @@ export function authorInWords({ person, device, isThisDevice }: FolderAuthorship
   return isThisDevice ? t('thisComputer') : computerInWords(person, device);
 }
 
-export function peerInWords(peer: FolderPeer): string {
+/** `waiting` says where the changes of this computer wait for it. */
+export function peerInWords(peer: FolderPeer, waiting: string): string {
   const { isConnected, isStopped, isInMailbox, lacks, inStepMs } = peer;
   const hasAll = lacks?.files === 0;
   return facts(
     t(isConnected ? (isStopped ? 'peer.stopped' : 'peer.connected') : 'peer.away'),
     lacks && !hasAll && t('peer.lacks', { count: lacks.files, size: bytesInWords(lacks.bytes) }),
-    isInMailbox && t('peer.inMailbox'),
+    isInMailbox && waiting,
     hasAll && isConnected && t('peer.hasAll'),
     !isConnected && inStepMs !== undefined && t('peer.inStep', { time: whenInWords(inStepMs) }),
   );

@@ -5,14 +5,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
 import type { FolderDetails, FolderHere, FolderSummary } from '@rockpool/client-core/window';
 import type { RequestContext } from '../../../agent/request.ts';
+import { backupChoiceOf, isInBackup } from '../backup-facts.ts';
 import {
-  awaitedParcels,
   devicesOf,
   hasSecondCopy,
   isKept,
+  needsSender,
   needsWriter,
   offeredRow,
-  stateOf,
+  standingOf,
   toldBeforeOf,
 } from '../folder-facts.ts';
 import { isOnDemand } from '../folder-settings.ts';
@@ -33,7 +34,7 @@ export async function nextSummaries(context: RequestContext, known: string | und
   }
 }
 
-function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderSummary[] {
+export function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderSummary[] {
   const all = new Map<string, OfferedFolder>();
   for (const [id, { settings }] of folders.joined) all.set(id, { ...settings, devices: [] });
   for (const offered of folders.offered()) all.set(offered.id, offered);
@@ -43,7 +44,8 @@ function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderS
     const people = offered.devices.flatMap((device) => host?.describe(device).person ?? []);
     return {
       ...{ id, name, poolId: pool.id, people: [...new Set(people)] },
-      state: folder ? stateOf(folders, folder) : 'offered',
+      ...(folder ? standingOf(folders, folder) : { state: 'offered', overall: 'offered' }),
+      ...(isInBackup(folders, offered) && { isBackedUp: true }),
       ...(writers && { writers: writers.map((it) => it.name) }),
       ...(folder && { here: hereOf({ folders, folder }) }),
     };
@@ -54,7 +56,10 @@ function hereOf({ folders, folder }: Subject): FolderHere {
   const { settings, parts, puller, scanner, failure } = folder;
   const { counts, lacked, batches } = parts.ledger;
   const needed = isOnDemand(settings) ? { files: 0, bytes: 0 } : lacked;
-  const question = questionOf({ folders, folder });
+  const [question, backupChoice] = [
+    questionOf({ folders, folder }),
+    backupChoiceOf(folders, folder),
+  ];
   return {
     directory: settings.root,
     isReadOnly: folder.hasPool && !parts.mayWrite(),
@@ -68,10 +73,11 @@ function hereOf({ folders, folder }: Subject): FolderHere {
     hasSecondCopy: hasSecondCopy(folders, folder),
     revision: batches.newestSeq,
     ...(question && { question }),
+    ...(backupChoice && { backupChoice }),
     ...(question === 'failed' && failure !== undefined && { failure }),
     ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
     ...(needsWriter(folders, folder) && { needsWriter: true }),
-    ...(awaitedParcels(folders, folder) === 'away' && { needsSender: true }),
+    ...(needsSender(folders, folder) && { needsSender: true }),
     ...(isKept(folders, folder) && { isKept: true }),
     ...(folder.upkeep.hasOtherTool && { hasOtherTool: true }),
   };

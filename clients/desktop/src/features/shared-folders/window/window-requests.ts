@@ -22,12 +22,14 @@ import {
 } from '../../../agent/request.ts';
 import { windowRequests } from '../../../agent/window-requests.ts';
 import { AgentError } from '../../../platform/agent-errors.ts';
-import { rowsFor } from '../folder-actions.ts';
+import { backupFit } from '../backup-facts.ts';
+import { join, rowsFor } from '../folder-actions.ts';
 import { restoreVersion } from '../folder-past.ts';
 import type { FolderRequest } from '../folder-request.ts';
 import { type FolderRow, rowsOf } from '../folder-rows.ts';
 import { questionOf } from '../folder-troubles.ts';
 import { type FolderTask, freeFiles, want } from '../folder-waits.ts';
+import { hurry, sendLastChanges, withStayingChanges } from '../last-changes.ts';
 import { NAMED_FILES_MAX, PREVIEWED_DIRECTORIES_MAX, WANTED_PATHS_MAX } from '../limits.ts';
 import { reasonOf } from '../problem.ts';
 import { countExistingFiles, EXISTING_FILES_MAX } from '../requests.ts';
@@ -36,7 +38,7 @@ import { conflictsIn, filesIn, problemsIn, spaceOf } from './file-lists.ts';
 import type { Lister } from './page.ts';
 import { changeList, deletedList, momentList, versionList } from './past-lists.ts';
 import { directoryFor, nearestOnDisk } from './places.ts';
-import { detailsOf, nextSummaries } from './summaries.ts';
+import { detailsOf, nextSummaries, summariesOf } from './summaries.ts';
 
 const path: Shape<string> = (value) =>
   typeof value === 'string' && isFolderPath(value) ? undefined : 'must be a path in the folder';
@@ -46,6 +48,15 @@ const place = { choice: anyId, isInside: flag };
 export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   sharedFolders: request(map({}, { digest: anyId }), ({ digest }, context) =>
     nextSummaries(context, digest),
+  ),
+  unsentFolders: request(
+    map({ waits: flag }),
+    async ({ waits }, { sharedFolders: folders, rockpool }) => {
+      hurry(folders);
+      const staying = waits ? await sendLastChanges(folders) : withStayingChanges(folders);
+      const ids = staying.map(({ settings }) => settings.id);
+      return summariesOf(rockpool.view(), folders).filter(({ id }) => ids.includes(id));
+    },
   ),
   folderDetails: request(map({ folder }), (input, context) => detailsOf(taskOf(context, input))),
   folderChanges: list(changeList),
@@ -61,7 +72,10 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
     return { directory, files, hasMore: files === EXISTING_FILES_MAX };
   }),
   shareFolder: request(
-    map({ name, poolId: anyId, othersOnlyRead: flag }, { ...place, isKept: flag }),
+    map(
+      { name, poolId: anyId, othersOnlyRead: flag },
+      { ...place, isKept: flag, isBackedUp: flag },
+    ),
     async (input, context) => {
       const path = directoryFor(context, input);
       if (input.choice === undefined || input.isInside) await makeDirectory(path);
@@ -71,9 +85,11 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
         name: input.name,
         pool: input.poolId,
         isKept: input.isKept === true,
+        ...(input.isBackedUp !== undefined && { isBackedUp: input.isBackedUp }),
         ...writers,
       };
-      return rowsOf(await run(context, { action: 'share', ...asked }), 'folder')[0]?.id ?? '';
+      const { rockpool, sharedFolders: folders } = context;
+      return (await join({ rockpool, folders }, { action: 'share', ...asked })).settings.id;
     },
   ),
   previewFolder: request(map({ folder }), (input, context) => {
@@ -113,6 +129,18 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   ),
   setFolderKept: request(map({ folder, isKept: flag }), async (input, context) => {
     await runOn(context, input, { action: 'set', isKept: input.isKept });
+  }),
+  setFolderBackedUp: request(map({ folder, isBackedUp: flag }), async (input, context) => {
+    await runOn(context, input, { action: 'set', isBackedUp: input.isBackedUp });
+  }),
+  backupFit: request(map({ poolId: anyId }, { folder, choice: anyId }), async (input, context) => {
+    const { poolId, folder, choice } = input;
+    const ledger =
+      folder === undefined ? undefined : taskOf(context, { folder }).folder.parts.ledger;
+    const bytes = ledger ? ledger.counts.bytes + ledger.lacked.bytes : 0;
+    const content = choice === undefined ? bytes : chosenPath(context.caller, choice);
+    const fit = await backupFit(context.sharedFolders, poolId, content, context.gone);
+    return fit ? { fit } : {};
   }),
   joinFolder: request(
     map({ folder, sharesExisting: flag }, { ...place, leftOut: array(path, WANTED_PATHS_MAX) }),
