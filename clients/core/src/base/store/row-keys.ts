@@ -167,6 +167,8 @@ export const rowKeys = {
   outgoingContent: 'outgoingContent/',
   /** Prefix that is followed by the id of a batch that a guest has of this shared folder. */
   folderBatches: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}/`,
+  /** Prefix that is followed by the stream of a parcel in the backup. The row has the head of that parcel. */
+  folderHeads: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}.heads/`,
   fileSettings: 'fileSettings',
   relayQuota: 'relayQuota',
   hashPages: (blob: string) => `hashes/${blob}/`,

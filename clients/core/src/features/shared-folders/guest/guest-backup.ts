@@ -2,7 +2,6 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../../base/store/row-keys.ts';
-import type { Room } from '../../../pool/room.ts';
 import type { BackupHost } from '../backup/copy.ts';
 import { FolderBackup } from '../backup/folder-backup.ts';
 import { decoded } from '../batch-rules.ts';
@@ -15,10 +14,6 @@ export interface GuestHost extends BackupHost {
   readonly topic: GuestTopic;
   readonly parcels: Parcels;
   onChanged(): void;
-}
-
-export function headRowsOf(room: Room, folder: string): string {
-  return rowKeys.folderBatches(room.ref[1], `${folder}.heads`);
 }
 
 /** The guest's own parcels that it has read. Their batches are in its index. */
@@ -61,7 +56,7 @@ export class GuestBackup extends FolderBackup {
   constructor(host: GuestHost, guest: GuestIndex) {
     const { room, records, topic } = host;
     const { platform, writer } = room.host;
-    const [prefix, own] = [headRowsOf(room, guest.id), new OwnParcels()];
+    const [prefix, own] = [rowKeys.folderHeads(room.ref[1], guest.id), new OwnParcels()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
       (this.state()?.trouble === 'noRoom' ||

@@ -22,8 +22,7 @@ import { isWriter } from '../batch-rules.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
-import { headRowsOf } from './guest-backup.ts';
-import { GuestFolder } from './guest-folder.ts';
+import type { GuestFolder } from './guest-folder.ts';
 import { GuestTopic } from './guest-topic.ts';
 
 const NONCE_BYTES = 16;
@@ -186,7 +185,10 @@ export class Guest implements Part {
       ...{ room: this.#room, topic: this.#topic, parcels: this.#parcels },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
-    const opening = this.#folders.get(id) ?? GuestFolder.open(host, id, definition);
+    // Most people never open a folder.
+    const open = async () =>
+      (await import('./guest-folder.ts')).GuestFolder.open(host, id, definition);
+    const opening = this.#folders.get(id) ?? open();
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
       this.#folders.delete(id);
@@ -266,7 +268,9 @@ export class Guest implements Part {
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
     for (const id of gone) {
-      const prefixes = [headRowsOf(room, id), rowKeys.folderBatches(room.ref[1], id)];
+      const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) =>
+        it(room.ref[1], id),
+      );
       const rows = await Promise.all(prefixes.map((it) => platform.store.list(it)));
       await Promise.all(rows.flat().map(([key]) => writer.erase(key)));
     }
