@@ -11,12 +11,14 @@ import t from 'tap';
 import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
+import { unpackParcel } from '../../clients/core/src/features/shared-folders/parcel-file.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
 import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
 import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
+import { HEAD_ROWS } from '../../clients/desktop/src/features/shared-folders/parcels/backup.ts';
 import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/owed.ts';
 import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
@@ -378,6 +380,23 @@ for (const [commit, forms] of rare.rareSamples()) {
       const owed = new Owed(new Rows(eve.device.store, 'folder'));
       await owed.load();
       t.same([...owed.to(1)], ['batch']);
+      await eve.stop();
+    });
+  }
+
+  const backedUp = later?.backedUp;
+  if (backedUp !== undefined) {
+    t.test(`${commit}: a device knows what the backup has of a shared folder`, async (t) => {
+      const eve = await openAlone(backedUp);
+      const folder = eve.pool.guestFolders?.find(({ name }) => name === 'Saved');
+      t.has(folder, { isBackedUp: true, waiting: 0 });
+      const listing = eve.rockpool.listFolder(eve.pool.id, folder?.id ?? '', { count: 9 });
+      t.has((await eve.succeeds(listing)).rows, [{ path: 'kept', size: 1 }]);
+      const [[, head] = []] = await new Rows(eve.device.store, 'folder').list(HEAD_ROWS);
+      const read = async (offset: number, length: number) =>
+        head?.subarray(offset, offset + length) ?? Uint8Array.of();
+      const parcel = await unpackParcel({ size: (head?.length ?? 0) + 1, read });
+      t.same([parcel?.batches.length, parcel?.times?.length, parcel?.files.size], [1, 1, 1]);
       await eve.stop();
     });
   }

@@ -45,6 +45,7 @@ export interface RareForms {
     restorable?: KeptDevice;
     /** Not in 08f46f77. It has added a file to a shared folder, and has the rows of a computer that owes a batch. */
     guest?: KeptDevice;
+    backedUp?: KeptDevice;
     /** Not in 08f46f77. Its page has ended before it offered a file. */
     sending?: KeptDevice;
     /** Not in 08f46f77. The same device with summaries of its pools. */

@@ -454,6 +454,21 @@ new (await ofAgent('shared-folders/parcels/owed')).Owed(folderRows).begin(1, ['b
 await folderRows.write(async () => {});
 later.guest = await eve.keep();
 
+// Eve has started a folder in the backup. A computer stores the same head of its parcel, under another key.
+await club.visit(eve, async (e) => {
+  await e.succeeds(e.rockpool.setBackup(club.poolId, true));
+  const folder = await e.succeeds(e.rockpool.startFolder(club.poolId, 'Saved'));
+  await e.succeeds(
+    e.rockpool.addToFolder(club.poolId, folder, '', fileOf('kept', Uint8Array.of(8))),
+  );
+  await club.world.time.pass(10_000);
+});
+const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
+for (const [key, head] of await eve.store.list('folderBatch/'))
+  if (key.includes('.heads/')) folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
+await folderRows.write(async () => {});
+later.backedUp = await eve.keep();
+
 // Gil's page ends between the two links of an account with only a paper key.
 const gil = keptDevice(new TestWorld().device());
 const page = gil.open(gil.world.adminFragment);

@@ -7,7 +7,7 @@ import { keepOutranked } from './outranked.ts';
 import { ParcelPace } from './parcel-pace.ts';
 import type { ParcelsHost } from './sender.ts';
 
-const HEAD_ROWS = 'p/';
+export const HEAD_ROWS = 'p/';
 
 export class ComputerBackup extends FolderBackup {
   readonly #host: ParcelsHost;
