@@ -8,8 +8,10 @@ import { parseArgs } from 'node:util';
 import { conversationBench } from './src/conversation/conversation-bench.ts';
 import { desktopBench } from './src/desktop/desktop-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
+import { editsBench } from './src/folder/edits-bench.ts';
 import { folderBench } from './src/folder/folder-bench.ts';
 import { listingBench } from './src/folder/listing-bench.ts';
+import { openingBench } from './src/folder/opening-bench.ts';
 import { groupsBench } from './src/groups/groups-bench.ts';
 import { growthBench } from './src/growth/growth-bench.ts';
 import {
@@ -53,6 +55,8 @@ const BENCHES: readonly Bench[] = [
   failoverBench,
   folderBench,
   listingBench,
+  openingBench,
+  editsBench,
   groupsBench,
   growthBench,
   heavyBench,
@@ -99,7 +103,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --rounds N   the number of measurements of each contestant
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
                folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos;
-               listing: N times 5,000 files;
+               listing: N times 5,000 files; folder-open: N times 25,000 files; folder-edits: N times 250 edits;
                scale: N times 5 seconds; heavy: the time at rest; years: the number of people
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})

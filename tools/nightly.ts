@@ -6,6 +6,7 @@ import { type Command, runInTurn } from './run-in-turn.ts';
 import { STAGES } from './test-stages.ts';
 
 const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
+const FOLDERS_POOL = 'clients/desktop/test/shared-folders-random-pool.long.test.ts';
 
 const parts = new Map<string, Command>([
   // Without TEST_SEED, each night tries other seeds than CI.
@@ -31,6 +32,7 @@ const parts = new Map<string, Command>([
   ],
   ['mutants', ['npm', 'run', 'mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
+  ['sim:folders-pool', ['env', 'FOLDER_SEEDS=1-60', 'FOLDER_STEPS=30', 'node', FOLDERS_POOL]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
   ...nightlyJourneys().map(
     (name) => [name, ['npm', 'run', 'e2e', '--', name, '--tier', 'nightly']] as const,

@@ -245,6 +245,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'e2e/main.ts', files: ['e2e', 'tools/test-bundle.ts'], packages: 'any', node: true },
   { path: 'bench', files: ['bench', 'tools/test-bundle.ts'], packages: 'any', node: true },
   {
+    path: 'bench/src/folder/edits-bench.ts',
+    files: ['bench', 'clients/desktop/test/kit'],
+    packages: [],
+    node: true,
+  },
+  {
     path: 'tools/release',
     files: [
       'tools/release',

@@ -26,21 +26,23 @@ const STEP_MS = 50;
 const WAIT_MAX_MS = 60_000;
 
 export class Member {
+  readonly name: string;
+  readonly isComputer: boolean;
   readonly root: string;
   readonly device: TestDevice;
   /** Makes it an always-on device from its next start on. */
   diskLimitBytes: number | undefined;
   readonly #pool: FolderPool;
-  readonly #isComputer: boolean;
   #running:
     | { client: TestClient; folders?: SharedFolders; kept?: KeptFolders | undefined }
     | undefined;
 
-  constructor(pool: FolderPool, name: string, isComputer: boolean) {
+  constructor(pool: FolderPool, name: string, isComputer: boolean, samePerson?: Member) {
     this.#pool = pool;
-    this.#isComputer = isComputer;
+    this.name = name;
+    this.isComputer = isComputer;
     this.root = join(pool.directory, name);
-    this.device = pool.world.device();
+    this.device = pool.world.device(samePerson?.device.authenticator);
     if (isComputer) this.device.kind = 'desktop';
     this.device.poolsSleep = !isComputer;
     mkdirSync(this.root);
@@ -90,7 +92,7 @@ export class Member {
     const kept = limit
       ? new KeptFolders(dataDirectory, limit, new Log(undefined, 'test'))
       : undefined;
-    const folders = this.#isComputer
+    const folders = this.isComputer
       ? await SharedFolders.load({
           ...{ store: this.device.store, dataDirectory, timing: TIMING },
           ...(kept && { keptDirectory: kept.directory, openTree: kept.openTree }),
@@ -110,6 +112,22 @@ export class Member {
     this.#running = undefined;
     await this.#pool.during(kept?.stop().then(() => folders?.close()) ?? folders?.close());
     await client?.stop();
+  }
+
+  /** Nothing leaves it any more, and nobody is told. */
+  async losePower(): Promise<void> {
+    const { peers, cluster } = this.#pool.world;
+    for (const network of [peers, cluster]) network.losePower(this.client.tab);
+    cluster.keepOut(this.client.tab);
+    await this.stop();
+  }
+
+  /** With the person's passkey. */
+  async signIn(): Promise<void> {
+    const { client } = this;
+    await client.succeeds(client.rockpool.signIn());
+    await this.#pool.until('it has the pool', () => client.view.pools.length > 0);
+    client.rockpool.setActivePool(client.pool.id);
   }
 
   write(path: string, content: string | Uint8Array): void {
@@ -231,6 +249,8 @@ export class FolderPool {
   readonly world = new TestWorld();
   readonly mailbox = this.world.cluster.mailbox;
   readonly directory: string;
+  /** Called after each step of time. */
+  onStep: (() => void) | undefined;
   readonly #members: Member[] = [];
 
   private constructor(directory: string) {
@@ -266,6 +286,13 @@ export class FolderPool {
     return member;
   }
 
+  /** An empty device of the same person, which is off. */
+  furtherDevice(name: string, of: Member): Member {
+    const member = new Member(this, name, !name.startsWith('phone'), of);
+    this.#members.push(member);
+    return member;
+  }
+
   /** The bytes of the files in the mailbox. */
   get fileBytes(): number {
     const files = this.mailbox.disk.items.filter(({ kind }) => kind === 'file');
@@ -289,6 +316,7 @@ export class FolderPool {
         throw new Error(`timed out: ${typeof what === 'string' ? what : what()}`);
       await this.world.time.pass(STEP_MS);
       await sleep(1);
+      this.onStep?.();
     }
   }
 

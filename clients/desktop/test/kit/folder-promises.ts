@@ -1,0 +1,101 @@
+// For the random test of a pool: what people have written, what they were told is backed up, and what follows from that for
+// each device that says it is up to date. It knows nothing of batches and parcels.
+
+/** By path: the size of a file. No two contents have the same size, so a phone's list says as much as a disk. */
+export type Sizes = ReadonlyMap<string, number>;
+
+/** News needs this long to reach a device that is on. */
+const NEWS_MS = 5_000;
+
+interface Content {
+  readonly text: string;
+  /** The sizes of what people who saw it have put in its place. */
+  readonly successors: number[];
+  isDeleted: boolean;
+}
+
+/** A device has this content, or has taken it away from the path `from`. */
+interface Change {
+  readonly size: number;
+  readonly from?: string;
+}
+
+export class Promises<Device> {
+  /** Rises with everything that may turn a claim false. */
+  revision = 0;
+  readonly #contents = new Map<number, Content>();
+  /** The changes of each device that were not called backed up yet. */
+  readonly #unsafe = new Map<Device, Change[]>();
+  /** The others, with the time at which they first were. */
+  readonly #safe = new Map<string, Change & { readonly ms: number }>();
+
+  /** Returns the text for a new file of about this size. */
+  draft(bytes: number): string {
+    const size = bytes + this.#contents.size;
+    const text = `v${size};`.padEnd(size, '.');
+    this.#contents.set(size, { text, successors: [], isDeleted: false });
+    return text;
+  }
+
+  onWritten(device: Device, size: number): void {
+    this.#add(device, { size });
+  }
+
+  textOf(size: number): string | undefined {
+    return this.#contents.get(size)?.text;
+  }
+
+  /** A person who sees this content at the path renames it, deletes it, or replaces it by the content with the size `fate`. */
+  takeAway(device: Device, from: string, size: number, fate: 'renamed' | 'deleted' | number): void {
+    const content = this.#contents.get(size);
+    if (content === undefined) throw new Error(`nobody has written what is at ${from}`);
+    if (fate === 'deleted') content.isDeleted = true;
+    if (typeof fate === 'number') content.successors.push(fate);
+    this.#add(device, { size, from });
+  }
+
+  /** The device says that its own changes are backed up and, with `sizes`, all these files. */
+  onBackedUp(device: Device, ms: number, sizes: Sizes = new Map()): void {
+    const held = [...sizes.values()].map((size): Change => ({ size }));
+    for (const change of [...(this.#unsafe.get(device) ?? []), ...held]) {
+      const key = `${change.size} ${change.from}`;
+      if (!this.#safe.has(key)) this.#safe.set(key, { ...change, ms });
+    }
+    this.#unsafe.delete(device);
+  }
+
+  /** What it alone had may be gone. */
+  onDestroyed(device: Device): void {
+    this.#unsafe.delete(device);
+  }
+
+  /** An old copy of these files comes back, and what was done to them before this time is forgotten. */
+  onRescued(sizes: Sizes, forgottenMs: number): void {
+    for (const [key, { size, from = '', ms }] of this.#safe)
+      if (sizes.get(from) === size && ms < forgottenMs) this.#safe.delete(key);
+  }
+
+  hasUnsafe(device: Device): boolean {
+    return this.#unsafe.has(device);
+  }
+
+  /** What speaks against these files being up to date on a device that has been on since `startedMs`. */
+  against(sizes: Sizes, nowMs: number, startedMs = nowMs): readonly string[] {
+    const knownMs = Math.max(startedMs, nowMs - NEWS_MS);
+    const known = [...this.#safe.values()].filter(({ ms }) => ms <= knownMs);
+    const here = new Set(sizes.values());
+    const lives = (size: number): boolean => {
+      const { isDeleted = false, successors = [] } = this.#contents.get(size) ?? {};
+      return here.has(size) || isDeleted || successors.some(lives);
+    };
+    return known.flatMap(({ size, from }) => {
+      if (from === undefined) return lives(size) ? [] : `it lacks v${size}`;
+      return sizes.get(from) === size ? `it still has v${size} at ${from}` : [];
+    });
+  }
+
+  #add(device: Device, change: Change): void {
+    this.#unsafe.set(device, [...(this.#unsafe.get(device) ?? []), change]);
+    this.revision++;
+  }
+}
