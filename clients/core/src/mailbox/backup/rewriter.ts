@@ -112,6 +112,9 @@ export class Rewriter {
           },
         );
         cleaned.add(place);
+        // Nobody has deleted anything here, and the other records may be all that names a folder's files.
+        const isRoutine = (it: HeldRecord) => !this.#isRetracted(it) || isParcel(it);
+        if (!isStored && records.every(isRoutine)) continue;
         if (!isStored || !this.#isOwn(part))
           replaced.push({ ...part, range: [item.from, item.to] });
       }
@@ -147,6 +150,10 @@ export class Rewriter {
         index.ofLog(logKey).map((it) => ({ ...it, ...allItemsOf(it.stream), logKey })),
       );
   }
+}
+
+function isParcel({ header }: HeldRecord): boolean {
+  return header.kind === 'parcel' || header.kind === 'backupParcel';
 }
 
 async function open(item: Item, part: LogPart): Promise<readonly HeldRecord[] | undefined> {

@@ -1,0 +1,45 @@
+// What the random test of a pool has found, each in the fewest steps.
+import t, { type Test } from 'tap';
+import { FolderPool, type Member } from './kit/folder-pool.ts';
+
+/** A computer has shared a folder, which the backup has. */
+async function backedUp<Name extends string>(test: Test, names: readonly Name[]) {
+  const all = await FolderPool.of(test, ['a', ...names]);
+  const { pool, a } = all;
+  await a.client.succeeds(a.client.rockpool.setBackup(a.client.pool.id, true));
+  a.write('plan', 'first');
+  await a.share();
+  await isSaved(pool, a);
+  return all;
+}
+
+async function isSaved(pool: FolderPool, { folders, folder }: Member, trouble?: string) {
+  await pool.during(folder.scanNow());
+  await pool.until('it has sent all that can go', () => {
+    const state = folders.parcelsOf(folder)?.backup.state();
+    const isSent = trouble ? state?.trouble === trouble : state?.files === 0;
+    return !folder.isBusy && state?.reading === 'done' && isSent;
+  });
+  await pool.pass(3_000);
+}
+
+t.test('[BKP-11] the end of a parcel takes no record out of a full backup', async (t) => {
+  const { pool, phone, phone2 } = await backedUp(t, ['phone', 'phone2']);
+  await pool.only(phone);
+  await phone.lists(['plan']);
+  const { backup } = pool.mailbox;
+  const puts = () => backup.requests.filter(({ name }) => name === 'put').length;
+  // The phone withdraws its own parcel once the backup has the file and its record. By then nothing more fits.
+  pool.onStep = () => {
+    if (phone.shown?.waiting === 0) backup.quotas.poolBytes = 1;
+  };
+  const before = puts();
+  await phone.add('photo', 'photo');
+  await pool.until('it has left', () => puts() > before && backup.quotas.poolBytes === 1);
+  await pool.pass(10_000);
+  pool.onStep = undefined;
+  await pool.only();
+  pool.mailbox.restore();
+  await pool.only(phone2);
+  await phone2.lists(['photo', 'plan']);
+});
