@@ -1,5 +1,6 @@
 // What the random test of a pool has found, each in the fewest steps.
 import t, { type Test } from 'tap';
+import { DAY_MS } from '../src/features/shared-folders/limits.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 /** A computer has shared a folder, which the backup has. */
@@ -43,3 +44,27 @@ t.test('[BKP-11] the end of a parcel takes no record out of a full backup', asyn
   await pool.only(phone2);
   await phone2.lists(['photo', 'plan']);
 });
+
+t.test(
+  '[FOLD-14] the last version in the backup outlasts a later one that had no room',
+  async (t) => {
+    const { pool, a, b } = await backedUp(t, ['b']);
+    await pool.only();
+    pool.mailbox.fileBytesMax = 300_000;
+    await pool.only(a);
+    a.write('plan', 'second'.padEnd(400_000));
+    await isSaved(pool, a, 'tooLarge');
+    await pool.only();
+    pool.world.time.jump(35 * DAY_MS);
+    await pool.only(b);
+    await b.join();
+    await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+    await pool.only();
+    pool.world.time.jump(40 * DAY_MS);
+    await pool.only(b);
+    await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+    await pool.pass(10_000);
+    await b.ask({ action: 'giveUp', folder: 'Club' });
+    await b.holds({ plan: 'first' });
+  },
+);

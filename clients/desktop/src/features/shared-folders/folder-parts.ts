@@ -59,7 +59,7 @@ export interface FolderParts {
   /** The parcels that are here and not confirmed yet. Downloads ask them first. */
   readonly parcels: Set<Pick<Source, 'get'>>;
   /** Downloads ask it last. Undefined until the pool's records are read. */
-  backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state'>;
+  backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state' | 'stored'>;
   settings(): FolderSettings;
   change(settings: Partial<FolderSettings>): Promise<void>;
   /** Throws a Problem while the folder has no pool. */

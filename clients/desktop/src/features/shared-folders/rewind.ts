@@ -73,10 +73,15 @@ export async function givenUp(
 ): Promise<readonly Rewound[]> {
   const { ledger } = parts;
   const files = filesOf(history);
+  const backedUp = (await parts.backup?.stored.versionsOf(new Set(paths))) ?? [];
+  const inBackup = Map.groupBy(backedUp, ({ path }) => path);
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
-    const former = ledger.held(path) ?? (await previousOf(parts, path, files.get(path)));
+    const former =
+      ledger.held(path) ??
+      (await previousOf(parts, path, files.get(path))) ??
+      (await previousOf(parts, path, inBackup.get(path)));
     const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
     return [
       { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },

@@ -1,6 +1,7 @@
 // [FOLD-24] What the backup has of one folder: reads the manifests of its parcels, and ranges of their files.
 
 import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
+import { type FolderChange, readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
 import { Turns } from '../../../base/turns.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { Room } from '../../../pool/room.ts';
@@ -158,6 +159,30 @@ export class StoredFolder {
     return content ?? { batches: [], files: new Map(), get: async () => undefined };
   }
 
+  async unpackDated(parcel: BackupParcel, head: Bytes) {
+    const { batches, times, files } = await this.unpack(parcel, head);
+    const dated = batches.map((bytes, at) => ({
+      ...{ id: toHex(sha256Bytes(bytes)), bytes, changes: changesIn(bytes) },
+      timeMs: Math.min(times?.[at] ?? Infinity, parcel.timeMs),
+    }));
+    return { dated, files };
+  }
+
+  /** The files that these paths have had, the oldest first. The backup keeps them for longer than a device remembers them. */
+  async versionsOf(paths: ReadonlySet<string>): Promise<readonly FolderChange[]> {
+    const heads = new Map(paths.size > 0 ? await this.#copy.heads.list() : []);
+    const found = [];
+    for (const parcel of this.listed()) {
+      const head = heads.get(parcel.key);
+      for (const { changes, timeMs } of head ? (await this.unpackDated(parcel, head)).dated : [])
+        found.push({
+          timeMs,
+          files: changes.filter((it) => it.kind === 'file' && paths.has(it.path)),
+        });
+    }
+    return found.sort((a, b) => a.timeMs - b.timeMs).flatMap(({ files }) => files);
+  }
+
   async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {
     const [copy, { platform, session }] = [this.#copy, this.#room.host];
     if (!head || !equalBytes(await platform.crypto.sha256(head), parcel.hash)) return false;
@@ -177,4 +202,10 @@ export class StoredFolder {
     await this.note(parcel, head);
     return true;
   }
+}
+
+function changesIn(bytes: Bytes) {
+  const batch = readFolderBatch(bytes);
+  const changes = batch.ok ? readFolderChanges(batch.value.changes) : undefined;
+  return changes?.ok ? changes.value : [];
 }

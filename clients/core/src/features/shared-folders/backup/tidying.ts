@@ -1,8 +1,7 @@
 // [FOLD-25] Finds the parcels that a folder's backup needs no more, and those that are worth packing anew.
 
-import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
+import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
-import { readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
 import { neededItems, sharesOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import { LINE_BYTES, type ParcelContent } from '../parcel-file.ts';
@@ -45,11 +44,7 @@ export async function planTidying(tidying: Tidying) {
 async function weigh({ stored, parcels, inUse, sinceMs }: Tidying) {
   const opened = await Promise.all(
     parcels.map(async ([of, head]) => {
-      const { batches, times, files } = await stored.unpack(of, head);
-      const dated = batches.map((bytes, at) => ({
-        ...{ id: toHex(sha256Bytes(bytes)), bytes, changes: changesIn(bytes) },
-        timeMs: Math.min(times?.[at] ?? Infinity, of.timeMs),
-      }));
+      const { dated, files } = await stored.unpackDated(of, head);
       return { of, dated, files, items: stored.manifestOf(of)?.items ?? new Map<string, number>() };
     }),
   );
@@ -85,10 +80,4 @@ function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying)
   const either: ParcelContent['get'] = async (...part) =>
     (await get(...part)) ?? stored.get(...part);
   return { batches, times, files, get: either };
-}
-
-function changesIn(bytes: Bytes) {
-  const batch = readFolderBatch(bytes);
-  const changes = batch.ok ? readFolderChanges(batch.value.changes) : undefined;
-  return changes?.ok ? changes.value : [];
 }
