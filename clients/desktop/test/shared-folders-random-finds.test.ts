@@ -68,3 +68,19 @@ t.test(
     await b.holds({ plan: 'first' });
   },
 );
+
+t.test('[FOLD-14] a file is not given up because the backup cannot be reached', async (t) => {
+  const { pool, b } = await backedUp(t, ['b']);
+  await pool.only(b);
+  await b.join({ isOnDemand: true });
+  await isSaved(pool, b);
+  pool.mailbox.backup.state = 'down';
+  await b.ask({ action: 'get', folder: 'Club' });
+  await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  t.equal(b.folder.parts.ledger.index.target('plan')?.kind, 'file');
+  await pool.only();
+  pool.mailbox.backup.state = 'up';
+  await pool.only(b);
+  await b.holds({ plan: 'first' });
+});

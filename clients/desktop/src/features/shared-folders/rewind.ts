@@ -78,6 +78,8 @@ export async function givenUp(
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
+    // The backup has it, and only does not answer now.
+    if (parts.backup?.isOn && parts.backup.stored.items().has(target.data)) return [];
     const former =
       ledger.held(path) ??
       (await previousOf(parts, path, files.get(path))) ??
