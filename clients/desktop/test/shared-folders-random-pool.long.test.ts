@@ -27,16 +27,17 @@ async function found(test: Test, seed: number): Promise<Club> {
   const { pool, ...named } = await FolderPool.of(test, names);
   const club = new Club(pool, Object.values(named) as Member[]);
   const [a, ...others] = club.computers as [Member, ...Member[]];
+  for (const { client } of club.devices) await client.succeeds(client.rockpool.setRestorable(true));
+  await pool.pass(3_000);
   const { client } = a;
   await client.succeeds(client.rockpool.setBackup(client.pool.id, true));
   // Neither rule may touch a folder.
   const rules = [{ history: 'sinceJoining' }, { keptDays: 7 }][seed % 4] as { keptDays?: number };
   if (rules) await client.succeeds(client.rockpool.setRules(client.pool.id, rules));
-  for (const { client } of club.devices) await client.succeeds(client.rockpool.setRestorable(true));
   for (let at = 0; at < 12; at++) steps.write(club, a, `kept/${at}.txt`, 100);
   await a.share();
   for (const computer of others) await computer.join();
-  await settle(club, club.devices);
+  await settle(club);
   return club;
 }
 
@@ -44,13 +45,15 @@ async function found(test: Test, seed: number): Promise<Club> {
 async function eventually(club: Club, what: string, holds: () => boolean | Promise<boolean>) {
   for (let minute = 0; minute < SETTLING.minutes; minute++) {
     if (await club.within(SETTLING.watchedMs, holds)) return;
+    for (const it of minute > 0 ? club.computers : []) if (it.isOn) await steps.giveUp(club, it);
     await club.pool.world.time.pass(60_000 - SETTLING.watchedMs);
   }
   const states = club.devices.map((it) => `${it.name}: ${club.describe(it)}`);
   throw new Error(`it never came to hold that ${what}\n${states.join('\n')}`);
 }
 
-async function settle(club: Club, devices: readonly Member[]): Promise<Sizes> {
+async function settle(club: Club): Promise<Sizes> {
+  const { devices } = club;
   await club.only(...devices);
   const [first, ...others] = devices.filter((it) => it.isComputer) as [Member, ...Member[]];
   await eventually(
@@ -68,8 +71,7 @@ async function openAll(club: Club, phone: Member): Promise<Sizes> {
   await eventually(club, 'the new phone shows the folder', () => phone.shown !== undefined);
   await eventually(club, 'its list is current', async () => (await club.listed(phone)).isCurrent);
   const { sizes } = await club.listed(phone);
-  await steps.open(club, phone, sizes);
-  return sizes;
+  return steps.open(club, phone, sizes);
 }
 
 /** Every computer is destroyed. After 60 days, a new phone and then a new computer come, each alone. */
@@ -85,12 +87,16 @@ async function disaster(test: Test, { club, dice }: steps.Step): Promise<readonl
   for (const it of removed) await steps.remove(club, phone, it);
   const opened = await openAll(club, phone);
   test.strictSame(club.promises.against(opened, club.nowMs), [], 'a new phone opens all');
+  await steps.add({ club, dice }, phone);
+  await eventually(club, 'its own file is backed up', () => club.isDone(phone));
+  const listed = await openAll(club, phone);
   await club.only();
   const computer = await club.further(lost, 'computer');
   await computer.join();
-  const fetched = await settle(club, [computer]);
+  await eventually(club, 'it has all', () => club.isDone(computer) || club.awaitsSender(computer));
+  const fetched = sizesOn(computer) ?? new Map();
   test.strictSame(club.promises.against(fetched, club.nowMs), [], 'a new computer gets all');
-  return [opened, fetched];
+  return [opened, listed, fetched];
 }
 
 t.setTimeout(300_000 * (LAST - FIRST + 1));
@@ -106,8 +112,14 @@ for (let seed = FIRST; seed <= LAST; seed++) {
         if (count === Math.floor(STEPS * 0.7)) await disaster(t, next());
       }
       steps.serversWork({ club });
-      const agreed = await settle(club, club.devices);
-      t.strictSame(await disaster(t, next()), [agreed, agreed], 'both have just what was there');
+      const agreed = await settle(club);
+      club.promises.onBackedUp('a computer', club.nowMs);
+      const [opened, listed, fetched] = await disaster(t, next());
+      t.strictSame([opened, fetched], [agreed, listed], 'both have just what was there');
+      t.ok(
+        club.computers.every((it) => club.isDone(it)),
+        'the computer misses nobody',
+      );
     } catch (error) {
       t.error(error);
     }

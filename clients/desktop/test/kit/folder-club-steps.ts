@@ -4,7 +4,7 @@ import { renameSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextRound } from 'node:timers/promises';
 import { isWithin } from '@rockpool/client-core/folder-paths';
-import { isConflictCopy } from '../../src/features/shared-folders/folder-index/conflict-names.ts';
+import { isConflictCopy } from '@rockpool/client-core/folders';
 import { DAY_MS } from '../../src/features/shared-folders/limits.ts';
 import { type Club, sizesOn } from './folder-club.ts';
 import type { Member } from './folder-pool.ts';
@@ -15,6 +15,8 @@ const PATHS = ['plan.txt', 'notes.txt', 'image.jpg', 'trip/map.txt', 'trip/image
 /** The last one has two blocks. */
 const BYTES = [100, 100, 100, 40_000, 300_000];
 const PATIENCE_MS = 20_000;
+/** What the server counts for a small item. */
+const ITEM_BYTES_MIN = 20_000;
 /** A phone may refuse a change for these reasons, which it tells its person. */
 const REFUSALS = /^FOLDER_(FILE_AWAY|PATH_UNKNOWN)$/;
 
@@ -78,17 +80,14 @@ async function onPhone(step: Step, phone: Member): Promise<void> {
   );
   const { sizes } = await club.listed(phone);
   const [kind, [top, taken]] = [dice.below(5), pickPresent(dice, sizes)];
-  try {
-    if (kind === 2) await open(club, phone, taken);
-    else if (kind > 2 || taken.size === 0) await add(step, phone);
-    else await takeAway(club, phone, top, kind === 0 ? 'renamed' : 'deleted');
-  } catch (error) {
-    if (!(error instanceof Error && REFUSALS.test(error.message))) throw error;
-    club.note(`is refused with ${error.message}`, phone);
-  }
+  await unlessRefused(club, phone, () => {
+    if (kind === 2) return open(club, phone, taken);
+    if (kind > 2 || taken.size === 0) return add(step, phone);
+    return takeAway(club, phone, top, kind === 0 ? 'renamed' : 'deleted');
+  });
 }
 
-async function add({ club, dice }: Step, phone: Member): Promise<void> {
+export async function add({ club, dice }: Step, phone: Member): Promise<void> {
   const [path, text] = [
     dice.pick(PATHS.slice(0, 3)) ?? '',
     club.promises.draft(dice.pick(BYTES) ?? 0),
@@ -116,13 +115,37 @@ async function takeAway(club: Club, phone: Member, top: string, fate: 'renamed' 
   });
 }
 
-export async function open(club: Club, phone: Member, files: Sizes): Promise<void> {
+/** Resolves to those that open. */
+export async function open(club: Club, phone: Member, files: Sizes): Promise<Sizes> {
+  const opened = new Map<string, number>();
   for (const path of files.keys()) {
-    const text = String(await phone.read(path));
-    club.checked.opens++;
-    if (text !== club.promises.textOf(text.length))
-      club.deny(phone, `opens ${path}`, ['it is damaged']);
+    await unlessRefused(club, phone, async () => {
+      const text = String(await phone.read(path));
+      club.checked.opens++;
+      opened.set(path, text.length);
+      const isWhole = text === club.promises.textOf(text.length);
+      club.deny(phone, `opens ${path}`, isWhole ? [] : ['it is damaged']);
+    });
   }
+  return opened;
+}
+
+async function unlessRefused(club: Club, phone: Member, act: () => Promise<unknown>) {
+  try {
+    await act();
+  } catch (error) {
+    if (!(error instanceof Error && REFUSALS.test(error.message))) throw error;
+    club.note(`is refused with ${error.message}`, phone);
+  }
+}
+
+/** Content that was only on a destroyed computer will never come, and the folder asks a person what to do. */
+export async function giveUp(club: Club, computer: Member): Promise<void> {
+  const reasons = new Set(computer.folder.puller.problems.values());
+  if (club.destroyed.size === 0 || computer.state !== 'incomplete' || !reasons.has('unavailable'))
+    return;
+  const rows = await computer.ask({ action: 'giveUp', folder: 'Club' });
+  club.note(`gives up ${JSON.stringify(rows)}`, computer);
 }
 
 /** One or two devices come on, make changes and wait a while. They stay on, stop, or lose power. */
@@ -164,12 +187,17 @@ export function serversFail(step: Step): void {
   const { mailbox } = step.club.pool;
   const { backup } = mailbox;
   const stored = backup.disk.items.filter(({ isDeleted }) => !isDeleted);
-  const usedBytes = stored.reduce((sum, { data }) => sum + data.length, 0);
+  const usedBytes = stored.reduce(
+    (sum, { data }) => sum + Math.max(data.length, ITEM_BYTES_MIN),
+    0,
+  );
   const quota = (share: number, roomBytes = 0) => ({ poolBytes: (usedBytes + roomBytes) / share });
   const troubles = {
-    'the backup has room for small files': () => Object.assign(backup.quotas, quota(0.7, 30_000)),
+    'the backup has room for small files': () => Object.assign(backup.quotas, quota(0.7, 100_000)),
     'the backup has no room for folders': () => Object.assign(backup.quotas, quota(0.8)),
     'the backup has no room for records': () => Object.assign(backup.quotas, quota(1)),
+    'the backup has no room even for replacements': () => Object.assign(backup.quotas, quota(3)),
+    'files of two blocks are too large': () => Object.assign(mailbox, { fileBytesMax: 500_000 }),
     'the backup is down': () => Object.assign(backup, { state: 'down' }),
     'the mailbox is full': () => Object.assign(mailbox, { state: 'full' }),
     'mailbox and backup are down': () => Object.assign(mailbox, { state: 'down' }),

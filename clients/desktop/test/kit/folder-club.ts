@@ -13,7 +13,7 @@ const FALSE_CLAIMS_MAX = 3;
 
 export class Club {
   readonly pool: FolderPool;
-  readonly promises = new Promises<Member>();
+  readonly promises = new Promises<Member | 'a computer'>();
   /** The devices that are not destroyed. */
   readonly devices: Member[];
   /** With the ids by which their people can remove them. */
@@ -24,6 +24,8 @@ export class Club {
   readonly #ids = new Map<Member, string>();
   readonly #startedMs = new Map<Member, number>();
   readonly #compared = new Map<Member, string>();
+  /** The phones whose waiting changes a computer may have taken. For a phone, that ends the wait as the backup does. */
+  readonly #mayBeTaken = new Set<Member>();
   readonly #beganMs: number;
   #count = 0;
 
@@ -33,6 +35,8 @@ export class Club {
     this.#beganMs = this.nowMs;
     for (const device of devices) this.#noteId(device);
     pool.onStep = () => {
+      for (const it of this.computers.some(({ isOn }) => isOn) ? this.devices : [])
+        if (!it.isComputer && this.promises.hasUnsafe(it)) this.#mayBeTaken.add(it);
       for (const device of this.devices) if (device.isOn) this.#check(device);
     };
   }
@@ -65,19 +69,33 @@ export class Club {
 
   describe(device: Member): string {
     if (!device.isOn) return 'off';
-    if (!device.isComputer) return JSON.stringify(device.shown);
+    if (!device.isComputer)
+      return JSON.stringify(device.shown, ['isOnline', 'isBackedUp', 'backupTrouble', 'waiting']);
     if (device.folders.joined.size === 0) return 'not joined';
     const { folders, folder } = device;
-    const { id, name, pool, path, binBytes, ...row } = rowOf(device);
+    const { state, overall } = rowOf(device);
     const files = [...(sizesOn(device) ?? [])].filter(([path]) => !path.startsWith('kept/'));
     const backup = folders.parcelsOf(folder)?.backup.state();
-    return JSON.stringify([row, backup, [...folder.puller.problems], Object.fromEntries(files)]);
+    return JSON.stringify([
+      state,
+      overall,
+      backup,
+      [...folder.puller.problems],
+      Object.fromEntries(files),
+    ]);
   }
 
   /** Whether it tells its person that nothing is left to do. */
   isDone(device: Member): boolean {
     if (!device.isComputer) return device.shown?.isBackedUp === true && device.shown.waiting === 0;
     return device.folders.joined.size > 0 && rowOf(device).overall === 'upToDate';
+  }
+
+  /** Whether it has all that can come, and says that further changes are on a device that is off. */
+  awaitsSender(computer: Member): boolean {
+    const { overall, unsent, needsSender } = rowOf(computer);
+    const hasProblems = computer.folder.puller.problems.size > 0;
+    return overall === 'incomplete' && needsSender === true && !unsent && !hasProblems;
   }
 
   /** People wait for this long at most. Resolves to whether it came to hold. */
@@ -118,7 +136,9 @@ export class Club {
     this.note('is destroyed', device);
     this.devices.splice(this.devices.indexOf(device), 1);
     this.destroyed.set(device, this.#ids.get(device) ?? '');
-    this.promises.onDestroyed(device);
+    for (const it of [device, 'a computer' as const, ...this.#mayBeTaken])
+      this.promises.onDestroyed(it);
+    this.#mayBeTaken.clear();
   }
 
   /** An empty device of the same person. */
@@ -145,12 +165,14 @@ export class Club {
     // A search has all paths in one answer, and each file's name has a dot.
     const { rows, isCurrent, isPartial } = await phone.list({ words: '.' });
     const sizes = new Map(rows.flatMap((it) => (it.kind === 'file' ? [[it.path, it.size]] : [])));
-    if (isCurrent && !isPartial) {
+    // Otherwise the page says that the list may be out of date.
+    const isSaid = isCurrent && !isPartial && phone.shown?.backupTrouble !== 'unreachable';
+    if (isSaid) {
       this.checked.listIsCurrent++;
       const reasons = this.promises.against(sizes, atMs, this.#startedMs.get(phone) ?? 0);
       this.deny(phone, 'calls its list current', reasons);
     }
-    return { sizes, isCurrent: isCurrent && !isPartial };
+    return { sizes, isCurrent: isSaid };
   }
 
   #noteId(device: Member): void {
@@ -162,6 +184,7 @@ export class Club {
     const isDone = this.isDone(device);
     if (!device.isComputer) {
       if (!isDone || !promises.hasUnsafe(device)) return;
+      if (this.#mayBeTaken.delete(device)) return promises.onHandedOver(device, 'a computer');
       this.checked.backedUpByPhone++;
       this.note('says that its changes are backed up', device);
       promises.onBackedUp(device, nowMs);

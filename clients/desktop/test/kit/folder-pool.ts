@@ -74,7 +74,7 @@ export class Member {
 
   /** The folder as a guest sees it. */
   get shown() {
-    return this.client.pool.guestFolders?.[0];
+    return this.client.view.pools[0]?.guestFolders?.[0];
   }
 
   /** The bytes of all files that its engine stores. */

@@ -64,6 +64,11 @@ export class Promises<Device> {
     this.#unsafe.delete(device);
   }
 
+  onHandedOver(from: Device, to: Device): void {
+    for (const change of this.#unsafe.get(from) ?? []) this.#add(to, change);
+    this.#unsafe.delete(from);
+  }
+
   /** What it alone had may be gone. */
   onDestroyed(device: Device): void {
     this.#unsafe.delete(device);
