@@ -71,15 +71,16 @@ export async function givenUp(
   history: readonly DatedBatch[],
   paths: readonly string[],
 ): Promise<readonly Rewound[]> {
-  const { ledger } = parts;
+  const { ledger, backup } = parts;
   const files = filesOf(history);
-  const backedUp = (await parts.backup?.stored.versionsOf(new Set(paths))) ?? [];
+  const backedUp = (await backup?.stored.versionsOf(new Set(paths))) ?? [];
   const inBackup = Map.groupBy(backedUp, ({ path }) => path);
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
     // The backup has it, and only does not answer now.
-    if (parts.backup?.isOn && parts.backup.stored.items().has(target.data)) return [];
+    const isAway = backup?.isOn && backup.reading === 'coming';
+    if (isAway && backup.stored.items().has(target.data)) return [];
     const former =
       ledger.held(path) ??
       (await previousOf(parts, path, files.get(path))) ??
