@@ -71,12 +71,20 @@ export async function givenUp(
   history: readonly DatedBatch[],
   paths: readonly string[],
 ): Promise<readonly Rewound[]> {
-  const { ledger } = parts;
+  const { ledger, backup } = parts;
   const files = filesOf(history);
+  const backedUp = (await backup?.stored.versionsOf(new Set(paths))) ?? [];
+  const inBackup = Map.groupBy(backedUp, ({ path }) => path);
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
-    const former = ledger.held(path) ?? (await previousOf(parts, path, files.get(path)));
+    // The backup has it, and only does not answer now.
+    const isAway = backup?.isOn && backup.reading === 'coming';
+    if (isAway && backup.stored.items().has(target.data)) return [];
+    const former =
+      ledger.held(path) ??
+      (await previousOf(parts, path, files.get(path))) ??
+      (await previousOf(parts, path, inBackup.get(path)));
     const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
     return [
       { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },
