@@ -43,7 +43,7 @@ journey.use({
 
 journey(
   'rockpool open shows the agent in a window: messages, files, calls and links',
-  tags({ tier: 'ci', features: ['window', 'tray', 'get-app'] }),
+  tags({ tier: 'ci', features: ['window', 'quit', 'tray', 'get-app'] }),
   async ({ onCluster: test, directory: installers }) => {
     const desk = await AgentDevice.create();
     const desktop = await Desktop.start(desk.directory);

@@ -26,6 +26,7 @@ import { polls } from './features/polls/feature.tsx';
 import { poolList } from './features/pool-list/feature.tsx';
 import { pools } from './features/pools/feature.tsx';
 import { profiles } from './features/profiles/feature.tsx';
+import { quit } from './features/quit/feature.tsx';
 import { reactions } from './features/reactions/feature.tsx';
 import { restore } from './features/restore/feature.tsx';
 import { ringing } from './features/ringing/feature.tsx';
@@ -71,6 +72,7 @@ export const FEATURES: readonly Feature[] = [
   install,
   getApp,
   window,
+  quit,
   profiles,
   settings,
   polls,

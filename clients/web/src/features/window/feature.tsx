@@ -1,6 +1,6 @@
 // The page as the window of an agent.
 
-import { Gauge, Power, Wifi } from 'lucide-react';
+import { Gauge, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
@@ -8,7 +8,6 @@ import { SavedBar } from './saved-note.tsx';
 import { t, WindowNote } from './window-notes.tsx';
 
 const LimitsDialog = dialogOnUse(async () => (await import('./limits-dialog.tsx')).LimitsDialog);
-const QuitDialog = dialogOnUse(async () => (await import('./quit-dialog.tsx')).QuitDialog);
 const NearbyDialog = dialogOnUse(async () => (await import('./nearby-dialog.tsx')).NearbyDialog);
 
 export const inWindow: Feature = {
@@ -17,12 +16,10 @@ export const inWindow: Feature = {
   dialogs: {
     limits: LimitsDialog,
     computers: NearbyDialog,
-    quit: QuitDialog,
   },
   settings: [
     { dialog: 'computers', Icon: Wifi, label: () => t('nearby'), hint: () => t('nearbyHint') },
     { dialog: 'limits', Icon: Gauge, label: () => t('limits'), hint: () => t('limitsHint') },
-    { dialog: 'quit', Icon: Power, label: () => t('quit.title'), hint: () => t('quit.hint') },
   ],
 };
 

@@ -8,8 +8,8 @@ import { useAction } from '../../ui/use-action.ts';
 import { usePolled } from '../../ui/use-polled.ts';
 import { FolderList } from '../shared-folders/folder-list.tsx';
 import { t as ofFolders } from '../shared-folders/state-words.ts';
-import { useAgent } from './agent-work.ts';
-import { quitting, t } from './window-notes.tsx';
+import { useAgent } from '../window/agent-work.ts';
+import { quitting, t } from '../window/window-notes.tsx';
 
 const UNSENT_POLL_MS = 500;
 

@@ -1,0 +1,18 @@
+// Quit in the agent's window. It is a feature of its own, because it shows both the window's and the shared folders' parts.
+
+import { Power } from 'lucide-react';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import type { Feature } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { t } from '../window/window-notes.tsx';
+
+const QuitDialog = dialogOnUse(async () => (await import('./quit-dialog.tsx')).QuitDialog);
+
+const inWindow: Feature = {
+  dialogs: { quit: QuitDialog },
+  settings: [
+    { dialog: 'quit', Icon: Power, label: () => t('quit.title'), hint: () => t('quit.hint') },
+  ],
+};
+
+export const quit: Feature = isAgentWindow ? inWindow : {};
