@@ -184,7 +184,10 @@ export class Club {
     const isDone = this.isDone(device);
     if (!device.isComputer) {
       if (!isDone || !promises.hasUnsafe(device)) return;
-      if (this.#mayBeTaken.delete(device)) return promises.onHandedOver(device, 'a computer');
+      if (this.#mayBeTaken.delete(device)) {
+        promises.onHandedOver(device, 'a computer');
+        return;
+      }
       this.checked.backedUpByPhone++;
       this.note('says that its changes are backed up', device);
       promises.onBackedUp(device, nowMs);
