@@ -4,6 +4,7 @@ import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { type Acted, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
+import type { IfTaken } from './folder-index/guest-changes.ts';
 
 /** @internal */
 export interface GuestFolderView {
@@ -12,6 +13,8 @@ export interface GuestFolderView {
   /** A computer that has it is online. */
   readonly isOnline: boolean;
   readonly mayWrite: boolean;
+  /** Only the backup has it. */
+  readonly hasNoComputer?: true;
   /** The pool's backup keeps it. */
   readonly isBackedUp?: true;
   /** Why the backup lacks changes of this device, or cannot be read. */
@@ -41,8 +44,10 @@ export interface GuestRow {
   readonly size: number;
   readonly files: number;
   readonly modifiedMs: number;
-  /** It is a change of this device that no computer has taken yet. */
+  /** It is a change of this device that neither the backup nor a computer has taken yet. */
   readonly isWaiting?: true;
+  /** It is a file that only computers have, and none is on. */
+  readonly isAway?: true;
 }
 
 /** @internal */
@@ -52,12 +57,20 @@ export interface GuestPage {
   /** Of the whole folder. */
   readonly files: number;
   readonly bytes: number;
-  /** A connected computer has named all its files. Otherwise the rows are what this device has seen before. */
+  /** A connected computer or the backup has named all its files. Otherwise the rows are what this device has seen before. */
   readonly isCurrent: boolean;
   /** Some files are not listed. */
   readonly isPartial: boolean;
   /** No computer is on, and what they have left in the mailbox is on its way. */
   readonly isFetching: boolean;
+  /** The files whose content the backup lacks, apart from those that wait here. Omitted until all of the backup is read. */
+  readonly notBackedUp?: number;
+}
+
+/** @internal A file, or a directory that went as a whole. */
+export interface GuestDeletion extends GuestRow {
+  /** 0 if it is not known. */
+  readonly deletedMs: number;
 }
 
 declare module '../../view/pool.ts' {
@@ -81,6 +94,10 @@ const ERRORS = {
   FOLDER_FILE_AWAY: {
     message: 'No computer that has this file is online.',
     remedy: 'Try again when one of them is on.',
+  },
+  FOLDER_NOT_KEPT: {
+    message: 'Neither the backup nor a computer that is on has this any more.',
+    remedy: 'Try again when another computer with the folder is on.',
   },
   FOLDER_READ_ONLY: {
     message: 'You can only read this folder here.',
@@ -132,14 +149,33 @@ export const sharedFolders = {
     openFolderFile: inPool<(poolId: Id, folder: Id, path: string) => Acted<FileSource>>({
       isLocal: true,
     }),
-    /** @internal Resolves once the file is durable on this device. If its name is taken, it gets a number. */
+    /**
+     * @internal Resolves once the file is durable on this device, or with `isThere` if it is listed already. If another file has
+     * its name, it gets a number, unless `ifTaken` says otherwise.
+     */
     addToFolder:
       inPool<
-        (poolId: Id, folder: Id, directory: string, file: FileSource, modifiedMs?: number) => Acted
+        (
+          poolId: Id,
+          folder: Id,
+          directory: string,
+          file: FileSource,
+          modifiedMs?: number,
+          ifTaken?: IfTaken,
+        ) => Acted<'isThere' | undefined>
       >(),
+    /** @internal */
+    makeSubfolder: inPool<(poolId: Id, folder: Id, directory: string, name: string) => Acted>(),
     /** @internal This and the next one also take a directory. */
     renameInFolder: inPool<(poolId: Id, folder: Id, path: string, name: string) => Acted>(),
     /** @internal */
     deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
+    /** @internal The newest deletions that can be undone now or, with `path`, only that one. */
+    listDeletedInFolder: inPool<
+      (poolId: Id, folder: Id, path?: string) => Acted<readonly GuestDeletion[]>
+    >({ isLocal: true }),
+    /** @internal Resolves with the number of files that stay deleted, because nobody has their content. */
+    restoreInFolder:
+      inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),
   },
 } as const;

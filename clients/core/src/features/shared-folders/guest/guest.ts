@@ -22,8 +22,7 @@ import { isWriter } from '../batch-rules.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
-import { headRowsOf } from './guest-backup.ts';
-import { GuestFolder } from './guest-folder.ts';
+import type { GuestFolder } from './guest-folder.ts';
 import { GuestTopic } from './guest-topic.ts';
 
 const NONCE_BYTES = 16;
@@ -37,8 +36,13 @@ export class Guest implements Part {
     setFolderBackup: (id, isOn) => this.#setBackup(id, isOn),
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
     openFolderFile: (id, path) => this.#with(id, (it) => it.openFile(path)),
-    addToFolder: (id, directory, file, modifiedMs) =>
-      this.#writing(id, (it) => it.add(directory, file, modifiedMs)),
+    addToFolder: (id, directory, file, modifiedMs, ifTaken) =>
+      this.#writing(id, (it) => it.add(directory, file, modifiedMs, ifTaken)),
+    makeSubfolder: (id, directory, name) =>
+      this.#writing(id, (it) => it.makeDirectory(directory, name)),
+    listDeletedInFolder: (id, path) => this.#with(id, (it) => it.listDeleted(path)),
+    restoreInFolder: (id, path, deletedMs) =>
+      this.#writing(id, (it) => it.restore(path, deletedMs)),
     renameInFolder: (id, path, name) => this.#writing(id, (it) => it.rename(path, name)),
     deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
   };
@@ -135,8 +139,9 @@ export class Guest implements Part {
         this.#records.isBackedUp(id),
       ];
       const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
+      const computers = this.#records.computersOf(id);
       // Only a computer that writes records reads parcels.
-      const takers = this.#records.computersOf(id).filter(({ writes }) => writes);
+      const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.host, definition, this.#room.deviceId);
       const waiting = folder?.waiting() ?? parcels.untaken(id);
@@ -153,6 +158,7 @@ export class Guest implements Part {
         name: definition.name,
         isOnline: online.length > 0,
         mayWrite: mayWrite && (isBackedUp || takers.length > 0),
+        ...(computers.length + online.length === 0 && { hasNoComputer: true }),
         ...(isBackedUp && { isBackedUp }),
         ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
@@ -162,6 +168,8 @@ export class Guest implements Part {
           left?.unreadCount,
           saved?.reading,
           saved?.trouble,
+          saved && folder?.backup.stored.items().size,
+          online.length,
           pool.mailbox?.listed?.length,
           waiting.length,
         ].join(),
@@ -177,7 +185,10 @@ export class Guest implements Part {
       ...{ room: this.#room, topic: this.#topic, parcels: this.#parcels },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
-    const opening = this.#folders.get(id) ?? GuestFolder.open(host, id, definition);
+    // Most people never open a folder.
+    const open = async () =>
+      (await import('./guest-folder.ts')).GuestFolder.open(host, id, definition);
+    const opening = this.#folders.get(id) ?? open();
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
       this.#folders.delete(id);
@@ -239,7 +250,7 @@ export class Guest implements Part {
     });
   }
 
-  #writing(id: string, run: (folder: GuestFolder) => Acted): Acted {
+  #writing<T>(id: string, run: (folder: GuestFolder) => Acted<T>): Acted<T> {
     return this.#with(id, async (folder) =>
       this.#mayWrite(id) ? run(folder) : failed('FOLDER_READ_ONLY'),
     );
@@ -257,7 +268,9 @@ export class Guest implements Part {
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
     for (const id of gone) {
-      const prefixes = [headRowsOf(room, id), rowKeys.folderBatches(room.ref[1], id)];
+      const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) =>
+        it(room.ref[1], id),
+      );
       const rows = await Promise.all(prefixes.map((it) => platform.store.list(it)));
       await Promise.all(rows.flat().map(([key]) => writer.erase(key)));
     }
