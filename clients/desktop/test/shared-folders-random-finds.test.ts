@@ -45,29 +45,30 @@ t.test('[BKP-11] the end of a parcel takes no record out of a full backup', asyn
   await phone2.lists(['photo', 'plan']);
 });
 
-t.test(
-  '[FOLD-14] the last version in the backup outlasts a later one that had no room',
-  async (t) => {
-    const { pool, a, b } = await backedUp(t, ['b']);
-    await pool.only();
-    pool.mailbox.fileBytesMax = 300_000;
-    await pool.only(a);
-    a.write('plan', 'second'.padEnd(400_000));
-    await isSaved(pool, a, 'tooLarge');
-    await pool.only();
-    pool.world.time.jump(35 * DAY_MS);
-    await pool.only(b);
-    await b.join();
-    await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
-    await pool.only();
-    pool.world.time.jump(40 * DAY_MS);
-    await pool.only(b);
-    await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
-    await pool.pass(10_000);
-    await b.ask({ action: 'giveUp', folder: 'Club' });
-    await b.holds({ plan: 'first' });
-  },
-);
+t.test('[FOLD-14] a backed-up version outlasts a later one that had no room', async (t) => {
+  const { pool, a, b, phone } = await backedUp(t, ['b', 'phone']);
+  await pool.only();
+  pool.mailbox.fileBytesMax = 300_000;
+  await pool.only(a);
+  a.write('plan', 'second'.padEnd(400_000));
+  await isSaved(pool, a, 'tooLarge');
+  await pool.only();
+  pool.world.time.jump(35 * DAY_MS);
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  await t.rejects(phone.read('plan'), /FOLDER_FILE_AWAY/);
+  t.equal(String(await phone.read('plan', true)), 'first');
+  await pool.only(b);
+  await b.join();
+  await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+  await pool.only();
+  pool.world.time.jump(40 * DAY_MS);
+  await pool.only(b);
+  await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+  await pool.pass(10_000);
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  await b.holds({ plan: 'first' });
+});
 
 t.test('[FOLD-14] a file is not given up because the backup cannot be reached', async (t) => {
   const { pool, b } = await backedUp(t, ['b']);

@@ -242,8 +242,8 @@ export class Member {
     );
   }
 
-  async read(path: string): Promise<Buffer> {
-    const file = await this.act((it, ...folder) => it.openFolderFile(...folder, path));
+  async read(path: string, isEarlier = false): Promise<Buffer> {
+    const file = await this.act((it, ...folder) => it.openFolderFile(...folder, path, isEarlier));
     return Buffer.from(await this.#pool.during(file.read(0, file.size)));
   }
 }

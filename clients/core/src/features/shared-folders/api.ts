@@ -145,8 +145,13 @@ export const sharedFolders = {
     listFolder: inPool<(poolId: Id, folder: Id, listing: GuestListing) => Acted<GuestPage>>({
       isLocal: true,
     }),
-    /** @internal Its `read` fetches the parts that it needs, and rejects if no computer sends them. */
-    openFolderFile: inPool<(poolId: Id, folder: Id, path: string) => Acted<FileSource>>({
+    /**
+     * @internal Its `read` fetches the parts that it needs, and rejects if no computer sends them. `isEarlier` is for a file whose
+     * newest content has not reached the backup, and opens the last version that has.
+     */
+    openFolderFile: inPool<
+      (poolId: Id, folder: Id, path: string, isEarlier?: boolean) => Acted<FileSource>
+    >({
       isLocal: true,
     }),
     /**

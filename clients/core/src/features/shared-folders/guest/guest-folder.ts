@@ -179,9 +179,11 @@ export class GuestFolder {
     return { ...page, notBackedUp: lacked.length };
   }
 
-  async openFile(path: string): Acted<FileSource> {
-    const file = this.guest.index.target(path);
-    if (file?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
+  async openFile(path: string, isEarlier = false): Acted<FileSource> {
+    const newest = this.guest.index.target(path);
+    if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
+    const file = isEarlier ? await this.#savedBefore(newest) : newest;
+    if (file === undefined) return failed('FOLDER_FILE_AWAY');
     const { crypto } = this.#host.room.host.platform;
     const own = await this.#parcelHolders(file.data);
     try {
@@ -308,6 +310,14 @@ export class GuestFolder {
       if (!sent.ok) return sent;
     }
     return succeeded(lost);
+  }
+
+  /** [FOLD-25] The computer with the newest content may never come back. */
+  async #savedBefore({ path, data }: FolderChange): Promise<FolderChange | undefined> {
+    const versions = this.#isSaved(data)
+      ? []
+      : await this.backup.stored.versionsOf(new Set([path]));
+    return versions.findLast((it) => this.#isSaved(it.data));
   }
 
   /** An old listing may name what the backup has dropped since. */

@@ -35,7 +35,7 @@ export class Guest implements Part {
     startFolder: (name) => this.#start(name),
     setFolderBackup: (id, isOn) => this.#setBackup(id, isOn),
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
-    openFolderFile: (id, path) => this.#with(id, (it) => it.openFile(path)),
+    openFolderFile: (id, path, isEarlier) => this.#with(id, (it) => it.openFile(path, isEarlier)),
     addToFolder: (id, directory, file, modifiedMs, ifTaken) =>
       this.#writing(id, (it) => it.add(directory, file, modifiedMs, ifTaken)),
     makeSubfolder: (id, directory, name) =>

@@ -21,7 +21,7 @@ import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { bytesInWords } from '../../../ui/words.ts';
 import { Content } from '../../files/preview/viewer-dialog.tsx';
 import { saveContent, slicesOf } from '../../files/save-to-disk.ts';
-import { Lead } from '../parts.tsx';
+import { Lead, Note } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { facts, nameOf, whenInWords } from '../words.ts';
 import { t } from './texts.ts';
@@ -41,17 +41,21 @@ export function OpenedFile(
   const { pool, folder, row, onChoose } = props;
   const { rockpool } = useServices();
   const [opened, setOpened] = useState<
-    ActionResult<FileSource> & { readonly wasOnline: boolean }
+    ActionResult<FileSource> & { readonly wasOnline: boolean; readonly earlier?: FileSource }
   >();
   const { isOnline } = folder;
   // A file that was away opens by itself when a computer comes.
   const isDue = opened === undefined || (!opened.ok && isOnline && !opened.wasOnline);
   useEffect(() => {
     if (!isDue || row.kind !== 'file') return;
-    const opening = rockpool.openFolderFile(pool.id, folder.id, row.path);
-    void opening.then((result) => setOpened({ ...result, wasOnline: isOnline }));
+    const open = (isEarlier: boolean) =>
+      rockpool.openFolderFile(pool.id, folder.id, row.path, isEarlier);
+    void open(false).then(async (result) => {
+      const earlier = result.ok ? undefined : await open(true);
+      setOpened({ ...result, wasOnline: isOnline, ...(earlier?.ok && { earlier: earlier.value }) });
+    });
   }, [rockpool, pool.id, folder.id, row, isDue, isOnline]);
-  const file = opened?.ok ? opened.value : undefined;
+  const file = opened?.ok ? opened.value : opened?.earlier;
   const { save, busy, failure, progress } = useSaving(file);
   return (
     <>
@@ -62,6 +66,7 @@ export function OpenedFile(
       </p>
       {opened === undefined && row.kind === 'file' && <p role="status">{common('loading')}</p>}
       {opened?.ok === false && <Failure error={opened.error} />}
+      {opened?.earlier && <Note text={t('earlier')} />}
       {file && <Preview file={file} />}
       {progress}
       {failure}
