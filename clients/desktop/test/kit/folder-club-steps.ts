@@ -92,9 +92,14 @@ export async function add({ club, dice }: Step, phone: Member): Promise<void> {
     dice.pick(PATHS.slice(0, 3)) ?? '',
     club.promises.draft(dice.pick(BYTES) ?? 0),
   ];
-  await phone.add(path, text);
+  const { sizes, isCurrent } = await club.listed(phone);
+  // While other devices are on, the test cannot tell which file the person replaces.
+  const isAlone = club.devices.every((it) => it === phone || !it.isOn);
+  const before = isAlone && isCurrent && dice.below(3) > 0 ? sizes.get(path) : undefined;
+  await phone.add(path, text, before === undefined ? undefined : 'replace');
+  if (before !== undefined) club.promises.takeAway(phone, path, before, text.length);
   club.promises.onWritten(phone, text.length);
-  club.note(`adds v${text.length} as ${path}`, phone);
+  club.note(`adds v${text.length} as ${path}${before ? ` over v${before}` : ''}`, phone);
   await club.listed(phone);
 }
 
@@ -120,7 +125,7 @@ export async function open(club: Club, phone: Member, files: Sizes): Promise<Siz
   const opened = new Map<string, number>();
   for (const path of files.keys()) {
     await unlessRefused(club, phone, async () => {
-      const text = String(await phone.read(path));
+      const text = String(await phone.read(path).catch((cause) => readEarlier(phone, path, cause)));
       club.checked.opens++;
       opened.set(path, text.length);
       const isWhole = text === club.promises.textOf(text.length);
@@ -128,6 +133,12 @@ export async function open(club: Club, phone: Member, files: Sizes): Promise<Siz
     });
   }
   return opened;
+}
+
+/** The page does the same, and says so. */
+function readEarlier(phone: Member, path: string, cause: unknown): Promise<Buffer> {
+  if (cause instanceof Error && cause.message === 'FOLDER_FILE_AWAY') return phone.read(path, true);
+  throw cause;
 }
 
 async function unlessRefused(club: Club, phone: Member, act: () => Promise<unknown>) {

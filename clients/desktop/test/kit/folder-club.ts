@@ -163,7 +163,7 @@ export class Club {
   async listed(phone: Member): Promise<{ readonly sizes: Sizes; readonly isCurrent: boolean }> {
     const atMs = this.nowMs;
     // A search has all paths in one answer, and each file's name has a dot.
-    const { rows, isCurrent, isPartial } = await phone.list({ words: '.' });
+    const { rows, isCurrent, isPartial, notBackedUp } = await phone.list({ words: '.' });
     const sizes = new Map(rows.flatMap((it) => (it.kind === 'file' ? [[it.path, it.size]] : [])));
     // Otherwise the page says that the list may be out of date.
     const isSaid = isCurrent && !isPartial && phone.shown?.backupTrouble !== 'unreachable';
@@ -171,6 +171,9 @@ export class Club {
       this.checked.listIsCurrent++;
       const reasons = this.promises.against(sizes, atMs, this.#startedMs.get(phone) ?? 0);
       this.deny(phone, 'calls its list current', reasons);
+      // The page then says "Up to date".
+      const isSaved = notBackedUp === 0 && !rows.some(({ isWaiting }) => isWaiting);
+      if (isSaved) this.promises.onFound(sizes, this.nowMs);
     }
     return { sizes, isCurrent: isSaid };
   }
@@ -209,7 +212,8 @@ export class Club {
     ]);
     if (!isDone) return;
     if (promises.hasUnsafe(device)) this.note('says that it is up to date', device);
-    promises.onBackedUp(device, nowMs, sizes);
+    promises.onBackedUp(device, nowMs);
+    promises.onFound(sizes, nowMs);
   }
 }
 

@@ -54,14 +54,16 @@ export class Promises<Device> {
     this.#add(device, { size, from });
   }
 
-  /** The device says that its own changes are backed up and, with `sizes`, all these files. */
-  onBackedUp(device: Device, ms: number, sizes: Sizes = new Map()): void {
-    const held = [...sizes.values()].map((size): Change => ({ size }));
-    for (const change of [...(this.#unsafe.get(device) ?? []), ...held]) {
-      const key = `${change.size} ${change.from}`;
-      if (!this.#safe.has(key)) this.#safe.set(key, { ...change, ms });
-    }
+  /** The device says that its own changes are backed up. */
+  onBackedUp(device: Device, ms: number): void {
+    this.#promise(this.#unsafe.get(device) ?? [], ms);
     this.#unsafe.delete(device);
+  }
+
+  /** A device says that the backup has these files. */
+  onFound(sizes: Sizes, ms: number): void {
+    const held = [...sizes.values()].map((size) => ({ size }));
+    this.#promise(held, ms);
   }
 
   onHandedOver(from: Device, to: Device): void {
@@ -97,6 +99,13 @@ export class Promises<Device> {
       if (from === undefined) return lives(size) ? [] : `it lacks v${size}`;
       return sizes.get(from) === size ? `it still has v${size} at ${from}` : [];
     });
+  }
+
+  #promise(changes: readonly Change[], ms: number): void {
+    for (const change of changes) {
+      const key = `${change.size} ${change.from}`;
+      if (!this.#safe.has(key)) this.#safe.set(key, { ...change, ms });
+    }
   }
 
   #add(device: Device, change: Change): void {
