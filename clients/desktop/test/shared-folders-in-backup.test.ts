@@ -293,5 +293,54 @@ t.test('[FOLD-24] an interrupted upload goes on, or leaves nothing behind', asyn
   backup.state = 'up';
   await pool.only(a);
   await saves(a);
-  await pool.until('the first attempt is dropped', () => bytes() < 12_100_000);
+  t.notOk(
+    backup.disk.items.some((it) => it.kind === 'file' && it.isDeleted),
+    'also after a restart',
+  );
+
+  await begins('third');
+  await pool.only();
+  a.remove('third');
+  backup.state = 'up';
+  await pool.only(a);
+  await pool.until('the attempt is dropped', () => bytes() < 12_100_000);
 });
+
+t.test(
+  '[FOLD-14] a replacement goes back in time, also after the backup was short of room',
+  async (t) => {
+    const { pool, a, b, backup, bytes, saves, wait } = await withBackup(t, ['a', 'b']);
+    backup.quotas.poolBytes = 2_000_000;
+    await pool.only(a);
+    a.write('notes', 'good');
+    a.write('film', randomBytes(900_000));
+    await a.share();
+    await saves(a);
+    await wait(1);
+    const timeMs = Math.floor(pool.world.time.nowMs());
+    await wait(1);
+    await pool.only(a);
+    const film = randomBytes(800_000);
+    a.write('film', film);
+    await saves(a);
+    a.remove('film');
+    await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 1);
+    a.write('large', randomBytes(2_000_000));
+    await saves(a);
+    await wait(4);
+    await pool.only(a);
+    await pool.until('the old film has gone', () => bytes() < 100_000);
+    a.remove('large');
+    a.write('notes', 'spoiled');
+    await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 1);
+    await saves(a);
+
+    await pool.only(b);
+    await b.join();
+    await b.holds({ notes: 'spoiled' });
+    await b.ask({ action: 'restore', folder: 'Club', path: 'notes', timeMs });
+    await b.holds({ notes: 'good' });
+    const changes = await b.ask({ action: 'changes', folder: 'Club', path: 'film' });
+    t.equal(changes.filter(({ event }) => event === 'change').length, 3, 'the history is whole');
+  },
+);

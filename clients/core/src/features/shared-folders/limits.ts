@@ -44,13 +44,15 @@ export const FOR_GUESTS = {
 const DAY_MS = 86_400_000;
 /**
  * The parcels in the backup. One is closed at `usualBytes`. Beyond `smallCountMax` parcels under `smallBytes`, the smaller half is
- * merged. What is replaced or deleted stays for `keptMs`, or for `shortKeptMs` while room is short. The parcels of a folder that was
+ * merged. What is replaced or deleted stays for `keptMs`, and its content only for `shortKeptMs` while room is short. The parcels of a folder that was
  * taken out of the backup go after `endedMs`. Somebody else's parcel is left alone for `youngMs`, because its batches may follow.
  */
 export const IN_BACKUP = {
   usualBytes: 32 * 2 ** 20,
   smallBytes: 8 * 2 ** 20,
   smallCountMax: 32,
+  /** From this size on, an upload goes on after a restart. */
+  resumedBytes: 4 * 2 ** 20,
   keptMs: 30 * DAY_MS,
   shortKeptMs: 3 * DAY_MS,
   endedMs: 7 * DAY_MS,

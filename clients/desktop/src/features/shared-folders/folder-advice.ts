@@ -47,8 +47,10 @@ export function reasonInWords(reason: string): string {
 /** Why changes stay, and what helps. */
 export function obstacleInWords({ reason, isForBackup }: UnsentChanges): string {
   const place = isForBackup ? 'backup' : 'mailbox';
+  if (reason === 'noRoom' && isForBackup)
+    return 'The backup is full. Deleted files make room after three days, and whoever runs the servers can give it more.';
   if (reason === 'noRoom')
-    return `The ${place} is full. Whoever runs the servers can give it more room.`;
+    return 'The mailbox is full. Whoever runs the servers can give it more room.';
   if (reason === 'unreachable') return `The ${place} cannot be reached.`;
   if (reason === 'tooLarge')
     return `A file is too large for the ${place}, and goes only to a computer that is on.`;

@@ -175,11 +175,12 @@ export class BackupParcels implements RecordReader {
     }
   }
 
-  begin(): Upload {
+  begin(earlier?: Upload): Upload {
     const { random } = this.#room.host.platform;
     const name = concatBytes(this.#namePrefix, random.bytes(RANDOM_BYTES));
-    this.#begun.add(toHex(name));
-    return { name, secret: random.bytes(SECRET_BYTES) };
+    const upload = earlier ?? { name, secret: random.bytes(SECRET_BYTES) };
+    this.#begun.add(toHex(upload.name));
+    return upload;
   }
 
   /** What it has put goes with the next `dropUnfinished`. */

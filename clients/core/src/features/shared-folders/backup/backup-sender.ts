@@ -1,15 +1,32 @@
 // [FOLD-25] Uploads what a copy owes to the backup, packs worn parcels anew, and drops those that are needed no more.
 
-import { equalBytes } from '@rockpool/protocol';
+import {
+  bytes,
+  bytesUpTo,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  map,
+  oneOf,
+  uint,
+} from '@rockpool/protocol';
 import { NotNow } from '../../../mailbox/task.ts';
 import { itemsOf } from '../folder-index/backup-plan.ts';
-import { IN_BACKUP } from '../limits.ts';
-import { type ParcelContent, packParcel } from '../parcel-file.ts';
+import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
+import { type ParcelContent, packParcel, unpackParcel } from '../parcel-file.ts';
 import { BackupDebts } from './backup-debts.ts';
 import type { BackupParcel, Upload } from './backup-parcels.ts';
 import type { BackupHost, Copy } from './copy.ts';
-import type { StoredFolder } from './stored-folder.ts';
+import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
+
+const begunShape = map({
+  v: oneOf(1),
+  name: bytes(32),
+  secret: bytes(32),
+  head: bytesUpTo(MANIFEST_BYTES_MAX),
+  size: uint(),
+});
 
 export class BackupSender {
   readonly debts: BackupDebts;
@@ -18,6 +35,8 @@ export class BackupSender {
   readonly #copy: Copy;
   /** It outlasts a failure of the network, so that a long upload goes on where it has stopped. */
   #begun: { readonly upload: Upload; readonly content: ParcelContent } | undefined;
+  #hasResumed = false;
+  #hasRow = false;
   #usualBytes = IN_BACKUP.usualBytes;
   #fullUntilMs = -Infinity;
   #tidiedMs = -Infinity;
@@ -44,6 +63,7 @@ export class BackupSender {
   async sendDue(look: () => Promise<void>): Promise<boolean> {
     const { debts } = this;
     const due = () => this.#copy.due(debts.sendable());
+    if (!this.#hasResumed) await this.#resume();
     if (this.#begun === undefined) {
       if (this.isRefused || due().length === 0) return false;
       await look();
@@ -52,6 +72,7 @@ export class BackupSender {
       const nowMs = Math.floor(this.#host.room.host.session.nowMs());
       this.#copy.onSending?.(isFull);
       this.#begin({ batches, files, times: batches.map(() => nowMs), get: this.#copy.get });
+      this.#remember();
     }
     return this.#send();
   }
@@ -66,7 +87,7 @@ export class BackupSender {
       this.#replacedLost().length > 0;
     const isSettled = () =>
       this.debts.unnamed().length === 0 && stored.unread().every((it) => stored.isLost(it));
-    if (!isDue || this.#begun || !isSettled()) return false;
+    if (!isDue || this.#begun || !this.#hasResumed || !isSettled()) return false;
     await look();
     const heads = new Map(await this.#copy.heads.list());
     const listed = stored.listed().filter((it) => backup.isNamed(it));
@@ -79,7 +100,10 @@ export class BackupSender {
     const { needless, successor } = await planTidying({
       ...{ stored, parcels: parcels.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
       inUse: itemsOf(this.#copy.index),
-      sinceMs: nowMs - (isShort ? IN_BACKUP.shortKeptMs : IN_BACKUP.keptMs),
+      sinceMs: {
+        content: nowMs - (isShort ? IN_BACKUP.shortKeptMs : IN_BACKUP.keptMs),
+        batches: nowMs - IN_BACKUP.keptMs,
+      },
       mayChange: (it) =>
         backup.mayDrop(it) && it.timeMs <= nowMs - (backup.isOwn(it) ? 0 : IN_BACKUP.youngMs),
     });
@@ -110,8 +134,46 @@ export class BackupSender {
     });
   }
 
-  #begin(content: ParcelContent): void {
-    this.#begun = { upload: this.#host.backup.begin(), content };
+  #begin(content: ParcelContent, earlier?: Upload): void {
+    this.#begun = { upload: this.#host.backup.begin(earlier), content };
+  }
+
+  /** A laptop on a slow line would never finish a film if each start began it again. */
+  #remember(): void {
+    if (this.#begun === undefined) return;
+    const { head, size } = packParcel(this.#begun.content);
+    this.#hasRow = size >= IN_BACKUP.resumedBytes;
+    const row = this.#hasRow && encodeCbor({ v: 1, ...this.#begun.upload, head, size });
+    if (row) this.#copy.heads.put(BEGUN_ROW, row);
+  }
+
+  async #resume(): Promise<void> {
+    const [copy, row] = [this.#copy, this.#stored.begunRow];
+    const read = row && decodeCbor(row, begunShape, row.length);
+    const { head, size = 0 } = read?.ok ? read.value : {};
+    const content =
+      head &&
+      (await unpackParcel({ size, read: async (at, length) => head.subarray(at, at + length) }));
+    const owed = new Set([...this.debts.owed().values()].flatMap(({ files }) => [...files.keys()]));
+    const hashes = [...(content?.files.keys() ?? [])];
+    [this.#hasResumed, this.#hasRow] = [true, row !== undefined];
+    if (
+      read?.ok &&
+      content &&
+      hashes.some((it) => owed.has(it)) &&
+      hashes.every((it) => copy.has(it))
+    )
+      this.#begin(
+        { ...content, get: copy.get },
+        { name: read.value.name, secret: read.value.secret },
+      );
+    else this.#end();
+  }
+
+  #end(): void {
+    this.close();
+    if (this.#hasRow) this.#copy.heads.put(BEGUN_ROW, undefined);
+    this.#hasRow = false;
   }
 
   /** False if the backup has no room for it. */
@@ -123,7 +185,7 @@ export class BackupSender {
       await backup.send(this.#copy.id, begun.upload, file);
     } catch (cause) {
       if (cause instanceof NotNow && cause.reason !== 'full') throw cause;
-      this.close();
+      this.#end();
       // Most often a file has changed while it was packed. One that keeps changing must not hold back the others.
       this.#usualBytes = Math.min(this.#usualBytes, file.size) / 2;
       // Each further attempt is an upload for nothing, unless the servers say how much room there is.
@@ -135,7 +197,7 @@ export class BackupSender {
     }
     const parcel = this.#stored.all().find(({ name }) => equalBytes(name, begun.upload.name));
     if (parcel) await this.#stored.note(parcel, file.head);
-    this.close();
+    this.#end();
     this.#usualBytes = IN_BACKUP.usualBytes;
     return true;
   }

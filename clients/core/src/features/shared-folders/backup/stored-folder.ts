@@ -13,6 +13,9 @@ import type { Copy } from './copy.ts';
 /** The manifests that are read in one go. */
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
 
+/** Among the heads: the long upload that is under way. */
+export const BEGUN_ROW = 'begun';
+
 export interface Manifest extends Pick<ParcelContent, 'files' | 'get'> {
   /** The bytes of each batch and file, by its hash. */
   readonly items: ReadonlyMap<string, number>;
@@ -20,6 +23,8 @@ export interface Manifest extends Pick<ParcelContent, 'files' | 'get'> {
 
 export class StoredFolder {
   isLoaded = false;
+  /** As it was when the folder opened. */
+  begunRow: Bytes | undefined;
   readonly #room: Room;
   readonly #parcels: BackupParcels;
   readonly #copy: Copy;
@@ -101,7 +106,11 @@ export class StoredFolder {
   }
 
   async #load(): Promise<void> {
-    this.#rows ??= new Map(await this.#copy.heads.list());
+    if (this.#rows === undefined) {
+      this.#rows = new Map(await this.#copy.heads.list());
+      this.begunRow = this.#rows.get(BEGUN_ROW);
+      this.#rows.delete(BEGUN_ROW);
+    }
     for (const parcel of this.#rows.size > 0 ? this.unread() : []) {
       const head = this.#rows.get(parcel.key);
       this.#rows.delete(parcel.key);

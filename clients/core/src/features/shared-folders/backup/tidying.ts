@@ -17,8 +17,8 @@ export interface Tidying {
   readonly parcels: readonly (readonly [BackupParcel, Bytes])[];
   /** The items of this device's own index. A change that has not gone yet may name them. */
   readonly inUse: ReadonlySet<string>;
-  /** What was replaced before this time may go. */
-  readonly sinceMs: number;
+  /** What was replaced before these times may go. Batches take little room, and without them the history would have holes. */
+  readonly sinceMs: { readonly content: number; readonly batches: number };
   readonly bytesMax: number;
   mayChange(parcel: BackupParcel): boolean;
   /** The content from this device, which saves its download. */
@@ -49,11 +49,11 @@ async function weigh({ stored, parcels, inUse, sinceMs }: Tidying) {
     }),
   );
   const there = stored.itemsIn(opened.map(({ of }) => of));
-  const needed = neededItems(
-    opened.flatMap(({ dated }) => dated),
-    there,
-    sinceMs,
-  );
+  const all = opened.flatMap(({ dated }) => dated);
+  const needed = neededItems(all, there, sinceMs.content);
+  const history =
+    sinceMs.batches < sinceMs.content ? neededItems(all, there, sinceMs.batches) : needed;
+  for (const { id } of all) if (history.has(id)) needed.add(id);
   return sharesOf(opened, { has: (item) => needed.has(item) || inUse.has(item) });
 }
 

@@ -21,6 +21,7 @@ export class ComputerBackup extends FolderBackup {
     const { ledger, bin, stop, wake } = folder.parts;
     const { batches, rows } = ledger;
     const turn = new UploadTurn(host, () => this.stored.all().at(-1)?.key);
+    let earliestMs = Infinity;
     const isShared = (path: string) => !ledger.held(path)?.isUnshared;
     super(mail, {
       ...{ id: folder.settings.id, definition: folder.settings.definition },
@@ -35,6 +36,7 @@ export class ComputerBackup extends FolderBackup {
       add: (bytes, changes, madeMs) => {
         if (ledger.index.size >= VERSIONS_MAX || stop.aborted) return false;
         ledger.addBatch(bytes, changes, { madeMs });
+        earliestMs = Math.min(earliestMs, madeMs);
         return true;
       },
       revision: () => `${batches.newestSeq} ${ledger.generation.number} ${ledger.counts.files}`,
@@ -56,6 +58,9 @@ export class ComputerBackup extends FolderBackup {
           : isRunning() && folder.parts.mayWrite() && !folder.puller.isBusy,
       onChanged: (hasRead) => {
         if (hasRead) folder.puller.retry('unavailable');
+        // [FOLD-14] The backup has all batches of the last 30 days.
+        if (earliestMs < (folder.settings.historySinceMs ?? Infinity) && this.reading === 'done')
+          folder.change({ historySinceMs: earliestMs }).catch(folder.parts.fail);
         // The end of that turn tells whoever shows the state.
         wake();
       },
