@@ -1,5 +1,6 @@
 // What the random test of a pool has found, each in the fewest steps.
 import t, { type Test } from 'tap';
+import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { DAY_MS } from '../src/features/shared-folders/limits.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
 
@@ -84,4 +85,49 @@ t.test('[FOLD-14] a file is not given up because the backup cannot be reached', 
   pool.mailbox.backup.state = 'up';
   await pool.only(b);
   await b.holds({ plan: 'first' });
+});
+
+t.test('[FOLD-25] "up to date" waits for the record of a phone', async (t) => {
+  const { pool, a, phone, phone2 } = await backedUp(t, ['phone', 'phone2']);
+  await pool.only(a, phone);
+  await phone.lists(['plan']);
+  await pool.until('they are connected', () => phone.client.connectedDevices === 1);
+  const { backup } = pool.mailbox;
+  const parcels = () => a.folders.mailOf(a.client.pool.id)?.backup.all().length ?? 0;
+  const [before, { disk }] = [parcels(), backup];
+  await phone.add('photo', 'photo');
+  await pool.until('the computer has the record', () => parcels() > before);
+  await phone.losePower();
+  // The phone has put its file, and none of its records has arrived.
+  const files = backup.disk.items.filter(({ kind }) => kind === 'file');
+  const others = disk.items.filter(({ kind }) => kind !== 'file');
+  backup.restore({ ...disk, items: [...others, ...files] });
+  await pool.only();
+  await pool.only(a);
+  await a.holds({ plan: 'first', photo: 'photo' });
+  const overall = () => standingOf(a.folders, a.folder).overall;
+  await pool.until('it is up to date', () => overall() === 'upToDate');
+  await a.losePower();
+  pool.mailbox.restore();
+  await pool.only(phone2);
+  await phone2.lists(['photo', 'plan']);
+});
+
+t.test('[FOLD-25] a phone whose sign-in has expired still sends what it has kept', async (t) => {
+  const { pool, a, phone } = await backedUp(t, ['phone']);
+  await pool.only(phone);
+  await phone.lists(['plan']);
+  pool.mailbox.state = 'down';
+  await phone.add('photo', 'photo');
+  await pool.only();
+  pool.mailbox.state = 'up';
+  pool.world.time.jump(100 * DAY_MS);
+  await pool.only(phone);
+  await phone.signIn();
+  await pool.until('it has sent it', async () => (await phone.list()).notBackedUp === 0);
+  await pool.until('its copy is gone', async () => (await phone.storedBytes()) === 0);
+  t.equal(phone.shown?.waiting, 0);
+  await pool.only(a);
+  await a.signIn();
+  await a.holds({ plan: 'first', photo: 'photo' });
 });

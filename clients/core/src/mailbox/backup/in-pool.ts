@@ -158,7 +158,7 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   /** For shared folders, whose parcels are files that no entry offers. */
-  get visit(): Pick<Visit, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll'> {
+  get visit(): Pick<Visit, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll' | 'tasks'> {
     return this.#visit;
   }
 

@@ -37,11 +37,11 @@ export class BackupDebts {
     return this.#against(this.#stored.items(unnamed));
   }
 
-  /** The own parcels whose records the backup is known to lack. */
+  /** The parcels whose records the backup does not list. Another device may have gone before it has put its own. */
   unnamed(): readonly BackupParcel[] {
     const backup = this.#backup;
     if (!backup.hasListedRecords) return [];
-    return this.#stored.listed().filter((it) => backup.isOwn(it) && !backup.isNamed(it));
+    return this.#stored.listed().filter((it) => !backup.isNamed(it));
   }
 
   fits(size: number, room = this.#backup.lastRoom ?? Infinity): boolean {

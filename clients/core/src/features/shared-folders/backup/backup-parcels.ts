@@ -45,6 +45,7 @@ export class BackupParcels implements RecordReader {
   readonly #known = new Map<string, BackupParcel>();
   /** The parcels that were known when the last look began. Only of these does the listing say that they are lost. */
   #looked = new WeakSet<BackupParcel>();
+  readonly #sought = new WeakSet<BackupParcel>();
   /** The names (hex) of the uploads that may go on. */
   readonly #begun = new Set<string>();
   readonly #ending: Task;
@@ -141,6 +142,13 @@ export class BackupParcels implements RecordReader {
     const [log, seq] = recordPlace(id);
     const ranges = this.#backup.parts.index.ofLog(log).flatMap(({ stream }) => stream.ranges);
     return ranges.some(([from, to]) => from <= seq && seq < to);
+  }
+
+  /** The records are listed only now and then, and so one that came from its author would seem to be lacking for some seconds. */
+  lookForRecords(parcels: readonly BackupParcel[]): void {
+    const fresh = parcels.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
+    for (const parcel of fresh) this.#sought.add(parcel);
+    if (fresh.length > 0) this.#backup.visit.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
   /** [FOLD-26] Whether the device (hex) runs a release that reads no parcel from the backup. */

@@ -78,6 +78,11 @@ export class FolderBackup {
     };
   }
 
+  /** Whether it has parcels that an empty device would not find yet. */
+  get hasUnnamed(): boolean {
+    return this.#sender.debts.unnamed().length > 0;
+  }
+
   /** The batches and the content of the copy that an empty device would not find in the backup. Undefined while that is not known. */
   lacked(): ReadonlySet<string> | undefined {
     if (!this.isOn || !this.#knowsAll) return undefined;
@@ -210,7 +215,9 @@ export class FolderBackup {
     if (may('tidy') && (await sender.tidy(isShort, this.#look))) void write.run();
     // Nothing else tells that there is room again, or that the records have arrived.
     if (isShort) this.#lookWithin(IN_BACKUP.pauseMs);
-    const isUnnamed = sender.debts.unnamed().length > 0;
+    const unnamed = sender.debts.unnamed();
+    const isUnnamed = unnamed.length > 0;
+    this.#host.backup.lookForRecords(unnamed);
     if (isUnnamed && !sender.isRefused) write.runAfter(IN_BACKUP.soonMs);
     if (`${isUnnamed} ${isShort}` !== this.#told) this.#copy.onChanged(false);
     this.#told = `${isUnnamed} ${isShort}`;

@@ -174,7 +174,7 @@ export class GuestFolder {
     };
     const rows = inListOrder(all).slice(0, count).map(marked);
     const page = { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
-    if (saved?.reading !== 'done') return page;
+    if (saved?.reading !== 'done' || this.backup.hasUnnamed) return page;
     const lacked = [...versionsIn(index, '')].filter((it) => isLacked(it) && !isLitter(it.path));
     return { ...page, notBackedUp: lacked.length };
   }

@@ -169,6 +169,7 @@ export class Guest implements Part {
           saved?.reading,
           saved?.trouble,
           saved && folder?.backup.stored.items().size,
+          saved && folder?.backup.hasUnnamed,
           online.length,
           pool.mailbox?.listed?.length,
           waiting.length,
