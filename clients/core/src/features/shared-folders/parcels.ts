@@ -50,6 +50,7 @@ export class Parcels implements RecordReader {
   readonly #room: Room;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
+  isGuest = false;
   /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
   isCovered: (parcel: Parcel, device: string) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
@@ -81,8 +82,12 @@ export class Parcels implements RecordReader {
     return found.filter((it) => isFromComputer(it) && it.size <= FOR_GUESTS.bytesMax).reverse();
   }
 
-  isOwn({ device }: Parcel): boolean {
-    return this.#room.members.newestId(device) === this.#room.deviceId;
+  isOwn({ device, to, root, size }: Parcel): boolean {
+    const { members, deviceId, authors, userId, host } = this.#room;
+    if (members.newestId(device) === deviceId) return true;
+    // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
+    const mayBeOwn = this.isGuest && to === undefined && authors.userOf(device) === userId;
+    return mayBeOwn && host.swarm.file(fileId(root, size))?.complete === true;
   }
 
   /** By the number of a copy. Only that copy's computer can confirm, and a guest's parcel only if it writes. */

@@ -77,6 +77,7 @@ export class Guest implements Part {
     this.#topic = room.topics.add('folders', (host) => new GuestTopic(hostOf(room, host)));
     this.#records = new FolderRecords(room, changed);
     this.#parcels = new Parcels(room, this.#records, changed);
+    this.#parcels.isGuest = true;
     this.#parcels.isCovered = (parcel, device) => this.#isCovered(parcel, device);
     this.#backup = new BackupParcels(room, this.#records, changed);
     this.#changed = changed;
