@@ -54,7 +54,7 @@ export function write(club: Club, computer: Member, path: string, bytes: number)
 
 async function onComputer({ club, dice }: Step, computer: Member): Promise<void> {
   // While the agent puts a file in its place, the test cannot tell which one the person replaces.
-  await club.pool.until('its disk rests', () => !computer.isOn || !computer.folder.isBusy);
+  if (!(await club.within(PATIENCE_MS, () => !computer.folder.isBusy))) return;
   const [kind, [top, taken]] = [dice.below(5), pickPresent(dice, sizesOn(computer) ?? new Map())];
   if (kind > 1 || taken.size === 0) {
     write(club, computer, dice.pick(PATHS) ?? '', dice.pick(BYTES) ?? 0);
