@@ -28,6 +28,8 @@ export class Promises<Device> {
   readonly #unsafe = new Map<Device, Change[]>();
   /** The others, with the time at which they first were. */
   readonly #safe = new Map<string, Change & { readonly ms: number }>();
+  /** The files that a rescue copy has brought. Whoever took away the earlier one did not see them. */
+  readonly #sharedAnew = new Set<string>();
 
   /** Returns the text for a new file of about this size. */
   draft(bytes: number): string {
@@ -76,10 +78,13 @@ export class Promises<Device> {
     this.#unsafe.delete(device);
   }
 
-  /** An old copy of these files comes back, and what was done to them before this time is forgotten. */
+  /** These files are shared anew, unless they were called backed up, and were not taken away before `forgottenMs`. */
   onRescued(sizes: Sizes, forgottenMs: number): void {
-    for (const [key, { size, from = '', ms }] of this.#safe)
-      if (sizes.get(from) === size && ms < forgottenMs) this.#safe.delete(key);
+    for (const [from, size] of sizes) {
+      const goneMs = this.#safe.get(keyOf({ size, from }))?.ms ?? Infinity;
+      const isKnown = this.#safe.has(keyOf({ size })) && goneMs >= forgottenMs;
+      if (!isKnown) this.#sharedAnew.add(keyOf({ size, from }));
+    }
   }
 
   hasUnsafe(device: Device): boolean {
@@ -97,13 +102,14 @@ export class Promises<Device> {
     };
     return known.flatMap(({ size, from }) => {
       if (from === undefined) return lives(size) ? [] : `it lacks v${size}`;
+      if (this.#sharedAnew.has(keyOf({ size, from }))) return [];
       return sizes.get(from) === size ? `it still has v${size} at ${from}` : [];
     });
   }
 
   #promise(changes: readonly Change[], ms: number): void {
     for (const change of changes) {
-      const key = `${change.size} ${change.from}`;
+      const key = keyOf(change);
       if (!this.#safe.has(key)) this.#safe.set(key, { ...change, ms });
     }
   }
@@ -112,4 +118,8 @@ export class Promises<Device> {
     this.#unsafe.set(device, [...(this.#unsafe.get(device) ?? []), change]);
     this.revision++;
   }
+}
+
+function keyOf({ size, from }: Change): string {
+  return `${size} ${from}`;
 }
