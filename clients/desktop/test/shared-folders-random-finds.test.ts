@@ -131,3 +131,21 @@ t.test('[FOLD-25] a phone whose sign-in has expired still sends what it has kept
   await a.signIn();
   await a.holds({ plan: 'first', photo: 'photo' });
 });
+
+t.test('[FOLD-20] a phone forgets what only a lost computer had', async (t) => {
+  const { pool, a, b, phone } = await backedUp(t, ['b', 'phone']);
+  await pool.only();
+  pool.mailbox.state = 'down';
+  await pool.only(a, phone);
+  a.write('plan', 'never backed up');
+  a.write('notes', 'never backed up');
+  await phone.lists(['notes', 'plan']);
+  await pool.only();
+  pool.mailbox.state = 'up';
+  await pool.only(b);
+  await b.join();
+  await b.holds({ plan: 'first' });
+  await pool.only(b, phone);
+  await phone.lists(['plan']);
+  t.equal(String(await phone.read('plan')), 'first');
+});

@@ -114,6 +114,24 @@ export class GuestFolder {
     return this.guest.isCurrent || (this.backup.isOn && this.backup.reading === 'done');
   }
 
+  /**
+   * [FOLD-20] Whether it lists changes that neither the backup nor the connected computer has. Their computer may be lost, and they
+   * would hide the versions that exist.
+   */
+  get isOutlived(): boolean {
+    const [{ guest, backup }, { records, parcels }] = [this, this.#host];
+    if (!backup.isOn || backup.reading !== 'done' || guest.isPartial) return false;
+    if (!guest.isCurrent && records.computersOf(guest.id).length > 0) return false;
+    const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
+    const [sent, there] = [new Set(own.flatMap(({ batches }) => batches)), backup.stored.items()];
+    return guest.unlisted().some((id) => !there.has(id) && !sent.has(id));
+  }
+
+  close(): void {
+    this.backup.close();
+    this.guest.follow(undefined);
+  }
+
   get #isReadingBackup(): boolean {
     const state = this.backup.state();
     return state?.reading === 'coming' && state.trouble !== 'unreachable';
@@ -150,7 +168,8 @@ export class GuestFolder {
   }
 
   list({ path = '', words = '', count }: GuestListing): GuestPage {
-    const [{ index }, { isCurrent }, saved] = [this.guest, this, this.backup.state()];
+    const [{ index }, saved] = [this.guest, this.backup.state()];
+    const isCurrent = this.isCurrent && !this.isOutlived;
     const isPartial =
       this.guest.isPartial || (!isCurrent && (this.left.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');

@@ -47,6 +47,8 @@ export class GuestIndex {
   readonly #batches = new Set<string>();
   /** Those of them that are kept only for the last version of a deleted path. */
   readonly #replaced = new Set<string>();
+  /** Those from earlier visits that no computer has listed since. */
+  readonly #unlisted = new Set<string>();
   /** The `after` of the `list` that has no answer yet. */
   #awaited: number | undefined;
   #hasMissed = false;
@@ -61,6 +63,11 @@ export class GuestIndex {
 
   get hasRoom(): boolean {
     return this.index.size < GUEST_VERSIONS_MAX;
+  }
+
+  /** The current batches from earlier visits that no computer has listed since. */
+  unlisted(): readonly string[] {
+    return [...this.#unlisted].filter((id) => this.#batches.has(id) && !this.#replaced.has(id));
   }
 
   /** Without a link, it follows nobody. */
@@ -78,6 +85,7 @@ export class GuestIndex {
     if (this.#batches.has(id)) return;
     this.#batches.add(id);
     if (storedId === undefined) this.#host.onBatch?.(id, bytes);
+    else this.#unlisted.add(id);
     const { unused, released } = this.deleted.add(id, changes);
     for (const batch of unused) this.#replaced.add(batch);
     for (const batch of [...unused, ...released]) {
@@ -91,6 +99,7 @@ export class GuestIndex {
   async onIds(link: ComputerLink, frame: Extract<FolderFrame, { type: 'ids' }>): Promise<void> {
     if (link !== this.link || frame.after !== this.#awaited) return;
     this.#awaited = undefined;
+    for (const id of frame.ids) this.#unlisted.delete(toHex(id));
     const lacking = frame.ids.map(toHex).filter((id) => !this.#batches.has(id));
     await Promise.all(lacking.map((id) => this.#fetch(link, id)));
     // Meanwhile it may have begun anew.

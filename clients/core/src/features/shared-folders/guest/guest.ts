@@ -57,6 +57,7 @@ export class Guest implements Part {
   readonly #opened = new Map<string, GuestFolder>();
   readonly #tidying: Soon;
   readonly #turns = new Turns();
+  #erasing: Promise<unknown> = Promise.resolve();
   /** The folders that records named when this device last looked. */
   #recorded: readonly string[] = [];
   #view: Partial<PoolView> = {};
@@ -97,6 +98,7 @@ export class Guest implements Part {
     for (const folder of this.#opened.values()) {
       this.#topic.host.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
       folder.backup.check();
+      if (folder.isOutlived) this.#tidying.request();
     }
   }
 
@@ -190,13 +192,13 @@ export class Guest implements Part {
     // Most people never open a folder.
     const open = async () =>
       (await import('./guest-folder.ts')).GuestFolder.open(host, id, definition);
-    const opening = this.#folders.get(id) ?? open();
+    const opening = this.#folders.get(id) ?? this.#erasing.then(open);
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
       this.#folders.delete(id);
       throw cause;
     });
-    if (!this.#opened.has(id)) {
+    if (!this.#opened.has(id) && this.#folders.get(id) === opening) {
       this.#opened.set(id, folder);
       this.onPublished();
       this.#tidying.request();
@@ -262,20 +264,36 @@ export class Guest implements Part {
     return this.#room.view().guestFolders?.find((it) => it.id === id)?.mayWrite === true;
   }
 
+  /** An index cannot take a batch back, so the whole list is fetched again. */
+  async #beginAnew(id: string, folder: GuestFolder): Promise<void> {
+    folder.close();
+    for (const map of [this.#folders, this.#opened, this.#topic.opened]) map.delete(id);
+    const erasing = this.#erase(id);
+    // The failure is reported below.
+    this.#erasing = Promise.allSettled([erasing]);
+    await erasing;
+    await this.#with(id, async () => succeeded());
+    this.#room.changed();
+  }
+
+  async #erase(id: string): Promise<void> {
+    const { ref, host } = this.#room;
+    await host.writer.settled();
+    const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) => it(ref[1], id));
+    const rows = await Promise.all(prefixes.map((it) => host.platform.store.list(it)));
+    await Promise.all(rows.flat().map(([key]) => host.writer.erase(key)));
+  }
+
   /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
   async #tidy(): Promise<void> {
     const [room, parcels] = [this.#room, this.#parcels];
-    const { platform, writer } = room.host;
+    const { platform } = room.host;
     await room.allEntries();
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
-    for (const id of gone) {
-      const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) =>
-        it(room.ref[1], id),
-      );
-      const rows = await Promise.all(prefixes.map((it) => platform.store.list(it)));
-      await Promise.all(rows.flat().map(([key]) => writer.erase(key)));
-    }
+    for (const id of gone) await this.#erase(id);
+    for (const [id, folder] of [...this.#opened])
+      if (folder.isOutlived) await this.#beginAnew(id, folder);
     if (!this.#records.mayWrite || room.scope.isClosed) return;
     const own = parcels.all().filter((it) => parcels.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {
