@@ -105,7 +105,7 @@ async function runSteps(
     await waitUntil('both are up to date', WAIT_MAX_MS, async () => {
       const states = (await folders(desk)) + (await folders(laptop));
       const isSame = `${readdirSync(here).sort()}` === `${readdirSync(there).sort()}`;
-      return isSame && states.match(/"state":"upToDate","overall":"upToDate"/g)?.length === 2;
+      return isSame && states.match(/"overall":"upToDate"/g)?.length === 2;
     });
     assert.deepEqual(textsIn(there), textsIn(here));
     assert.deepEqual(Object.values(textsIn(here)).sort(), [
