@@ -4,6 +4,7 @@ import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { planAnEvent, sendAPlace } from '../kit/messages/events.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -14,10 +15,19 @@ const WHAT = 'What do you bring?';
 
 journey(
   'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
-  tags({ tier: 'ci', features: ['polls'] }),
+  tags({ tier: 'ci', features: ['polls', 'events', 'places'] }),
   async ({ onCluster: test }) => {
-    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
-    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
+    const ada = await test.person('ada', {
+      ...CALM,
+      viewport: { width: 1280, height: 800 },
+      timezoneId: 'Europe/Berlin',
+    });
+    const ben = await test.person('ben', {
+      ...CALM,
+      ...PHONE,
+      colorScheme: 'dark',
+      timezoneId: 'America/New_York',
+    });
     await test.step('two people meet', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Harbour');
@@ -64,6 +74,28 @@ journey(
       await answerSays(ben, 'A net', /0 votes$/);
       await answerSays(ben, 'A bucket', /1 vote\s*Ada$/);
       await hasFocus(net);
+    });
+    await test.step('an event is planned, answered in another zone, repeated and cancelled', () =>
+      planAnEvent(ada, ben));
+    await test.step('a phone sends its place', () => sendAPlace(ben, ada));
+    await test.step('people here join by one code, and read what was said', async () => {
+      await ada.press('New pool');
+      await ada.press('Chat with people here');
+      const dialog = ada.page.getByRole('dialog', { name: 'Chat with people here' });
+      await dialog.getByText('gets a lasting account').waitFor();
+      await dialog.getByRole('textbox', { name: 'Pool name' }).fill('On the ferry');
+      await ada.press('Create pool');
+      const link = await dialog.getByRole('textbox', { name: 'Invite link' }).inputValue();
+      await dialog.getByText(/100 people/).waitFor();
+      await looksRight(ada, 'here');
+      await ada.press('Go to the conversation');
+      await ada.page.getByRole('heading', { name: 'On the ferry' }).first().waitFor();
+      await ada.say('Who else is seasick?');
+      await ben.joinAsMember(link);
+      await ben.reads('Who else is seasick?');
+      if (!(await ada.button('Pool settings').isVisible())) await ada.press('Members and files');
+      await ada.press('Pool settings');
+      await expect(ada.page.getByLabel('How long the pool keeps messages')).toHaveValue('1');
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },

@@ -9,6 +9,7 @@ import { broadcasts } from './features/broadcasts/feature.tsx';
 import { calls } from './features/calls/feature.tsx';
 import { chats } from './features/chats/feature.tsx';
 import { doctor } from './features/doctor/feature.tsx';
+import { events } from './features/events/feature.tsx';
 import { fileLinks } from './features/file-links/feature.tsx';
 import { files } from './features/files/feature.tsx';
 import { forwarding } from './features/forwarding/feature.tsx';
@@ -22,6 +23,7 @@ import { moderation } from './features/moderation/feature.tsx';
 import { notifications } from './features/notifications/feature.tsx';
 import { ownDevices } from './features/own-devices/feature.tsx';
 import { pins } from './features/pins/feature.tsx';
+import { places } from './features/places/feature.tsx';
 import { polls } from './features/polls/feature.tsx';
 import { poolList } from './features/pool-list/feature.tsx';
 import { pools } from './features/pools/feature.tsx';
@@ -75,6 +77,9 @@ export const FEATURES: readonly Feature[] = [
   quit,
   profiles,
   settings,
+  places,
+  // An event is a poll, so it must be asked first.
+  events,
   polls,
   typing,
 ];

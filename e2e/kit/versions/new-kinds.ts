@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import type { ClientView, SendOptions } from '@rockpool/client-core';
+import { pollOfPlan } from '../../../clients/web/src/features/events/plan.ts';
+import { textOfSpot } from '../../../clients/web/src/features/places/map-links.ts';
 import { type ClusterTest, report } from '../journey.ts';
 import type { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
@@ -185,7 +187,8 @@ export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<v
 }
 
 /** In a pool that shows newcomers nothing earlier, a released device still shows every later text and file that it can read. */
-export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): Promise<void> {
+export async function converseWithReleased(pool: MixedPool): Promise<void> {
+  const { cam, dora, isLevel1 } = pool;
   const { rockpool } = cam;
   const { poolId } = unwrap(await rockpool.createPool('Notes'));
   const say = async (text: string, options?: SendOptions) =>
@@ -223,6 +226,34 @@ export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): 
   await dora.until('an album is single files', () => names().length === photos.length);
   assert.deepEqual(names(), photos);
   assert.ok(dora.pool.entries.every(({ kind }) => kind !== 'unreadable'));
+  await planWithReleased(pool, poolId);
+}
+
+/** Every release reads an event and a place, and one that has polls answers the event. */
+async function planWithReleased({ cam, dora, isLevel3 }: MixedPool, poolId: string): Promise<void> {
+  const plan = {
+    title: 'Sailing',
+    start: '2099-03-28T19:00',
+    zone: 'Europe/Berlin',
+    place: 'Pier 3',
+  };
+  const poll = pollOfPlan(plan, ['Yes', 'Maybe', 'No']);
+  const { entryId } = unwrap(await cam.rockpool.createPoll(poolId, poll));
+  const spot = { latitude: 54.32133, longitude: 10.13489, accuracyMetres: 12 };
+  unwrap(await cam.rockpool.sendText(poolId, textOfSpot(spot)));
+  await dora.reads([
+    '📅 Sailing · 2099-03-28 19:00 (Europe/Berlin) · Pier 3\n1. ✅ Yes\n2. ❔ Maybe\n3. ❌ No',
+    '📍 https://www.openstreetmap.org/?mlat=54.32133&mlon=10.13489&zoom=17 (±12 m)',
+  ]);
+  // Polls came with the last release of level 2.
+  if (!isLevel3 && !('vote' in dora.rockpool)) return;
+  const pollIn = ({ pools }: ClientView) => {
+    const entry = pools.find(({ id }) => id === poolId)?.entries.find(({ id }) => id === entryId);
+    return entry?.kind === 'text' ? entry.poll : undefined;
+  };
+  await dora.until('the event is a poll', (view) => pollIn(view) !== undefined);
+  unwrap(await dora.rockpool.vote(poolId, entryId, [1]));
+  await cam.until('she may come', (view) => pollIn(view)?.options[1]?.voters.length === 1);
 }
 
 async function shows({ page }: Person, words: string): Promise<void> {

@@ -30,6 +30,8 @@ export interface MessageTraits {
   readonly railLine?: string;
   /** It travels as a whisper, but looks like any other message. */
   readonly hidesWhisper?: boolean;
+  /** It is a poll whose closing means something else, for which its feature has an action. */
+  readonly hasOwnClosing?: boolean;
   /** It stands out, and has its own heading. */
   readonly isImportant?: boolean;
 }

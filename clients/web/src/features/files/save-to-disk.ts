@@ -108,12 +108,16 @@ export async function handOut(
   return end !== 'closed';
 }
 
-function download(file: Blob | URL, name: string): void {
+/** The default type is generic, so that no browser opens received HTML in this origin. */
+export function download(
+  file: Blob | URL,
+  name: string,
+  type: 'application/octet-stream' | 'text/calendar' = 'application/octet-stream',
+): void {
   const link = document.createElement('a');
   if (file instanceof URL) link.href = file.href;
   else {
-    // Use a generic type, so that no browser opens received HTML in this origin.
-    link.href = URL.createObjectURL(file.slice(0, file.size, 'application/octet-stream'));
+    link.href = URL.createObjectURL(file.slice(0, file.size, type));
     setTimeout(() => URL.revokeObjectURL(link.href), LINK_LIFE_MS);
   }
   link.download = name;

@@ -7,6 +7,7 @@ import { inSharedPool } from '../../shell/dialogs.tsx';
 import type { Feature, PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { type Message, maySend, mayWrite } from '../../shell/rights.ts';
+import { messageTraits } from '../../shell/traits.ts';
 import { AskDialog } from './ask-dialog.tsx';
 import { PollCard } from './poll-card.tsx';
 import { t } from './texts.ts';
@@ -32,7 +33,8 @@ export const polls: Feature = {
       Icon: CircleStop,
       label: () => t('close'),
       isAllowed(entry, rights) {
-        return pollOf(entry)?.mayClose === true && maySend(rights);
+        const { hasOwnClosing } = messageTraits(entry);
+        return pollOf(entry)?.mayClose === true && !hasOwnClosing && maySend(rights);
       },
       run: (_entry, { open }) => open(ClosePoll),
     },

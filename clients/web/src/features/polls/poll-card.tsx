@@ -2,7 +2,7 @@
 // checkboxes, because the arrow keys would vote for each radio button that they pass.
 
 import type { Id, TextEntry } from '@rockpool/client-core';
-import { useId, useState } from 'react';
+import { type ReactNode, useId, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
@@ -29,7 +29,13 @@ export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
   );
 }
 
-function Voting(props: { readonly entryId: Id; readonly poll: Poll; readonly tabIndex: number }) {
+export function Voting(props: {
+  readonly entryId: Id;
+  readonly poll: Poll;
+  readonly tabIndex: number;
+  /** Replaces the line below the question. */
+  readonly about?: ReactNode;
+}) {
   const { poll, tabIndex } = props;
   const { rockpool } = useServices();
   const { poolId } = useMessageContext();
@@ -53,8 +59,8 @@ function Voting(props: { readonly entryId: Id; readonly poll: Poll; readonly tab
     <div className="poll" data-multiple={poll.isMultiple}>
       <fieldset aria-describedby={id} disabled={poll.isClosed}>
         <legend dir="auto">{poll.question}</legend>
-        <p id={id} className="soft small">
-          {t(rule)} · {t('voters', { count: poll.voterCount })}
+        <p id={id} className={props.about ? undefined : 'soft small'}>
+          {props.about ?? `${t(rule)} · ${t('voters', { count: poll.voterCount })}`}
         </p>
         {[...poll.options.keys()].map((place) => (
           <Option

@@ -1,6 +1,6 @@
 import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
-import { Link, MonitorSmartphone } from 'lucide-react';
+import { Link, MonitorSmartphone, QrCode } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -123,9 +123,14 @@ export function CreatePoolDialog(props: { readonly onClose: () => void }) {
         }}
       />
       <JoinButton />
+      <Button look="quiet" icon={<QrCode aria-hidden="true" />} onClick={() => openDialog('here')}>
+        {peopleHereInWords()}
+      </Button>
     </Dialog>
   );
 }
+
+export const peopleHereInWords = () => t('peopleHere');
 
 /** An agent's window does not read links from its address. */
 function JoinButton() {

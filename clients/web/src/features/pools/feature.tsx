@@ -17,6 +17,9 @@ import { useNamesakeNote, useSecondOwnerNote, useStaleLinkNote } from './pool-no
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 
 const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
+const PeopleHereDialog = dialogOnUse(
+  async () => (await import('./people-here-dialog.tsx')).PeopleHereDialog,
+);
 const SettingsDialog = dialogOnUse(
   async () => (await import('./rules/settings-dialog.tsx')).SettingsDialog,
 );
@@ -28,6 +31,7 @@ export const pools: Feature = {
   dialogs: {
     'new-pool': notBorrowed<DialogProps>(CreatePoolDialog),
     join: notBorrowed<DialogProps>(JoinDialog),
+    here: notBorrowed<DialogProps>(PeopleHereDialog),
     settings: inSharedPool(SettingsDialog),
     rename: inSharedPool(RenamePoolDialog),
     leave: notBorrowed(inSharedPool(LeaveDialog)),

@@ -129,7 +129,7 @@ function useNewcomer({ members }: PoolView, inviteId: string | undefined) {
   return members.findLast(({ userId }) => !before.members.some((it) => it.userId === userId));
 }
 
-function ShownLink(props: {
+export function ShownLink(props: {
   readonly invite: MadeInvite & { readonly usesLeft: number };
   /** Whether this link was made for the number of people that is selected in the dialog. */
   readonly isChosen: boolean;

@@ -1,0 +1,110 @@
+// Planning, repeating and cancelling an event.
+
+import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
+import { toCleanLine } from '@rockpool/protocol';
+import { type FormEvent, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import type { PoolProps, PopupProps } from '../../shell/feature.ts';
+import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
+import { useMessageContext } from '../../shell/message/message-context.ts';
+import { mayWrite } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { eventOf, type Plan } from './event-text.ts';
+import { inMenu } from './menu-texts.ts';
+import { DAY_MS, nextWeek, pollOfPlan, startMsOf } from './plan.ts';
+import { answersInWords, ownZone, t } from './texts.ts';
+
+/** Two of these, the time and the zone fit into the question of a poll. */
+const LENGTH_MAX = 120;
+/** The text of an event has a year of four digits. */
+const START = /^\d{4}-\d\d-\d\dT\d\d:\d\d$/;
+
+export function PlanDialog(
+  props: PoolProps & { readonly first?: Plan; readonly onClose: () => void },
+) {
+  const { pool, first, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [plan, setPlan] = useState(first ?? { title: '', start: '', zone: ownZone(), place: '' });
+  const field = (name: keyof Plan) => ({
+    value: plan[name],
+    onChange: ({ target }: { target: HTMLInputElement }) =>
+      setPlan({ ...plan, [name]: target.value }),
+  });
+  const leftMs = START.test(plan.start) ? startMsOf(plan) - Date.now() : Number.NaN;
+  const keptDays = pool.rules?.keptDays ?? 0;
+  const send = async (event: FormEvent) => {
+    event.preventDefault();
+    const poll = pollOfPlan(plan, answersInWords());
+    if ((await run(() => rockpool.createPoll(pool.id, poll))).ok) onClose();
+  };
+  return (
+    <Dialog title={inMenu(first ? 'repeat' : 'plan')} onClose={onClose}>
+      <form className="dialog-form" onSubmit={send}>
+        <TextField label={t('title')} dir="auto" maxLength={LENGTH_MAX} {...field('title')} />
+        <TextField
+          label={t('start')}
+          type="datetime-local"
+          max="9999-12-31T23:59"
+          hint={leftMs <= 0 ? t('past') : t('zone', { zone: plan.zone })}
+          {...field('start')}
+        />
+        <TextField label={t('place')} dir="auto" maxLength={LENGTH_MAX} {...field('place')} />
+        {keptDays > 0 && leftMs > keptDays * DAY_MS && <Caution>{t('expires')}</Caution>}
+        {error !== undefined && <Failure error={error} />}
+        <Button
+          look="primary"
+          type="submit"
+          busy={busy}
+          disabled={toCleanLine(plan.title) === '' || !(leftMs > 0)}
+        >
+          {t('send')}
+        </Button>
+      </form>
+    </Dialog>
+  );
+}
+
+function usePool(): PoolView | undefined {
+  const { poolId } = useMessageContext();
+  return useView().pools.find(({ id }) => id === poolId);
+}
+
+export function RepeatDialog({ entry, onClose }: PopupProps) {
+  const pool = usePool();
+  const event = eventOf(entry);
+  return pool && event && <PlanDialog {...{ pool, onClose }} first={nextWeek(event, Date.now())} />;
+}
+
+export function CancelDialog(props: PopupProps) {
+  const { entry } = props;
+  const pool = usePool();
+  const [isSaid, setSaid] = useState(false);
+  const cancel = async (rockpool: Rockpool, poolId: Id) => {
+    // Closing a poll notifies nobody, so a reply does. It goes first: if the page stops in between, people know, and the
+    // event can be cancelled again.
+    if (!isSaid && pool && mayWrite(pool)) {
+      const text = `${t('cancel.said')} ${eventOf(entry)?.title}`;
+      const said = await rockpool.sendText(poolId, text, { replyTo: entry.id });
+      if (!said.ok) return said;
+      setSaid(true);
+    }
+    const closed = await rockpool.closePoll(poolId, entry.id);
+    if (closed.ok) props.onClose();
+    return closed;
+  };
+  return (
+    <ConfirmAtMessage
+      {...props}
+      title={t('cancel.title')}
+      effect={t('cancel.effect')}
+      confirm={inMenu('cancel')}
+      action={cancel}
+    />
+  );
+}

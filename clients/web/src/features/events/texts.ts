@@ -1,0 +1,27 @@
+import english from '../../../messages/en/events.json' with { type: 'json' };
+import { formatter } from '../../platform/language/formatter.ts';
+import { texts } from '../../platform/language/texts.ts';
+import type { Plan } from './event-text.ts';
+import { offsetMs, startMsOf } from './plan.ts';
+
+export const t = texts('events', english);
+
+export const answersInWords = () => [t('yes'), t('maybe'), t('no')];
+
+const timeFormat = formatter(
+  (locale, timeZone: string) =>
+    new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeStyle: 'short', timeZone }),
+);
+
+export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+export function startInWords(plan: Plan): string {
+  return timeFormat(ownZone()).format(startMsOf(plan));
+}
+
+/** Undefined if the clocks of this device show the same as those of the event's zone. */
+export function startThereInWords(plan: Plan): string | undefined {
+  const startMs = startMsOf(plan);
+  if (offsetMs(startMs, plan.zone) === offsetMs(startMs, ownZone())) return undefined;
+  return t('there', { zone: plan.zone, time: timeFormat(plan.zone).format(startMs) });
+}

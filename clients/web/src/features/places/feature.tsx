@@ -1,0 +1,35 @@
+// Sending where one is, as a card that opens the reader's map.
+
+import { MapPin } from 'lucide-react';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { inPool } from '../../shell/dialogs.tsx';
+import type { Feature } from '../../shell/feature.ts';
+import { maySend, mayWrite } from '../../shell/rights.ts';
+import { dialogOnUse, onUse } from '../../ui/on-use.tsx';
+import { inMenu } from './menu-texts.ts';
+import { spotOf } from './place-text.ts';
+
+const screens = () => import('./place-screens.tsx');
+const Card = onUse(
+  loadedSoon(async () => (await screens()).PlaceCard),
+  ({ text }) => text,
+);
+const PlaceDialog = dialogOnUse(async () => (await screens()).PlaceDialog);
+
+export const places: Feature = {
+  dialogs: {
+    place: inPool(
+      (props) => mayWrite(props.pool) && maySend(props.pool) && <PlaceDialog {...props} />,
+    ),
+  },
+  addChoices: [
+    // The dialog sends to everybody, which somebody who is whispering would not expect.
+    ({ pool, whisperTo }) =>
+      mayWrite(pool) && maySend(pool) && whisperTo === undefined
+        ? { text: inMenu('send'), Icon: MapPin, choose: () => openDialog('place') }
+        : undefined,
+  ],
+  messageTraits: [(entry) => spotOf(entry) && { words: `📍 ${inMenu('place')}` }],
+  messageBodies: [{ takes: (entry) => spotOf(entry) !== undefined, Body: Card }],
+};

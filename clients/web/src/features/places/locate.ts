@@ -1,0 +1,48 @@
+// Finds where this device is. A phone's first fix often comes from the network, and a better one follows within seconds.
+
+import type { Spot } from './place-text.ts';
+
+export const GOOD_METRES = 100;
+/** How long to wait for a good fix after the first one. */
+const BETTER_WAIT_MS = 8_000;
+/** The time that the person takes to give permission does not count. */
+const FIRST_WAIT_MS = 20_000;
+
+export interface Located {
+  readonly state: 'searching' | 'found' | 'refused' | 'unavailable';
+  /** The best so far. */
+  readonly spot?: Spot;
+}
+
+/** Returns the function that stops it. */
+export function locate(
+  geolocation: Pick<Geolocation, 'watchPosition' | 'clearWatch'>,
+  after: (ms: number, run: () => void) => () => void,
+  tell: (located: Located) => void,
+): () => void {
+  let spot: Spot | undefined;
+  let cancelWait: (() => void) | undefined;
+  const stop = () => {
+    cancelWait?.();
+    geolocation.clearWatch(watch);
+  };
+  const end = (located: Located) => {
+    stop();
+    tell(located);
+  };
+  const watch = geolocation.watchPosition(
+    ({ coords: { latitude, longitude, accuracy } }) => {
+      if (spot === undefined || accuracy <= spot.accuracyMetres)
+        spot = { latitude, longitude, accuracyMetres: accuracy };
+      if (accuracy <= GOOD_METRES) return end({ state: 'found', spot });
+      cancelWait ??= after(BETTER_WAIT_MS, () => spot && end({ state: 'found', spot }));
+      tell({ state: 'searching', spot });
+    },
+    ({ code, PERMISSION_DENIED }) => {
+      if (code === PERMISSION_DENIED) end({ state: 'refused' });
+      else if (spot === undefined) end({ state: 'unavailable' });
+    },
+    { enableHighAccuracy: true, timeout: FIRST_WAIT_MS },
+  );
+  return stop;
+}

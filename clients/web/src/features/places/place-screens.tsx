@@ -1,0 +1,87 @@
+import { MapPin } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import english from '../../../messages/en/places.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { useServices } from '../../platform/services.ts';
+import type { MessageBodyProps, PoolProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { GOOD_METRES, type Located, locate } from './locate.ts';
+import { degreesOf, mapLink, textOfSpot } from './map-links.ts';
+import { inMenu } from './menu-texts.ts';
+import { type Spot, spotOf } from './place-text.ts';
+import './places.css';
+
+const t = texts('places', english);
+
+export function PlaceCard({ entry, tabIndex, mark }: MessageBodyProps) {
+  const spot = spotOf(entry);
+  return (
+    spot && (
+      <>
+        <MapLink {...{ spot, tabIndex }} />
+        {mark}
+      </>
+    )
+  );
+}
+
+/** It shows no map, because the server of the tiles would learn the place. */
+function MapLink({ spot, tabIndex }: { readonly spot: Spot; readonly tabIndex?: number }) {
+  const metres = Math.ceil(spot.accuracyMetres);
+  return (
+    <a
+      className="place-card"
+      href={mapLink(spot, navigator.userAgent)}
+      target="_blank"
+      rel="noreferrer"
+      tabIndex={tabIndex}
+    >
+      <MapPin aria-hidden="true" />
+      <span>
+        <strong>{t('open')}</strong>
+        <span className="small">
+          <bdi dir="ltr">{degreesOf(spot).join(', ')}</bdi>
+        </span>
+        <span className="small">{t(metres > GOOD_METRES ? 'roughly' : 'within', { metres })}</span>
+      </span>
+    </a>
+  );
+}
+
+function after(ms: number, run: () => void): () => void {
+  const timer = setTimeout(run, ms);
+  return () => clearTimeout(timer);
+}
+
+export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [{ state, spot }, setLocated] = useState<Located>({ state: 'searching' });
+  const isSearching = state === 'searching';
+  useEffect(
+    () => (isSearching ? locate(navigator.geolocation, after, setLocated) : undefined),
+    [isSearching],
+  );
+  const isRough = spot !== undefined && spot.accuracyMetres > GOOD_METRES;
+  const send = async () => {
+    if (spot && (await run(() => rockpool.sendText(pool.id, textOfSpot(spot)))).ok) onClose();
+  };
+  return (
+    <Dialog title={inMenu('send')} onClose={onClose}>
+      <p role="status">{t(state)}</p>
+      {spot && <MapLink spot={spot} />}
+      {isRough && <Caution>{t('approximate')}</Caution>}
+      {error !== undefined && <Failure error={error} />}
+      {!isSearching && (isRough || spot === undefined) && (
+        <Button onClick={() => setLocated({ state: 'searching' })}>{t('again')}</Button>
+      )}
+      <Button look="primary" busy={busy} disabled={spot === undefined} onClick={send}>
+        {t('send')}
+      </Button>
+    </Dialog>
+  );
+}

@@ -1,0 +1,22 @@
+// A place as a text with a link, which every release can open. Pure.
+
+import type { Message } from '../../shell/rights.ts';
+
+/** In degrees, with the radius in which the device was. */
+export interface Spot {
+  readonly latitude: number;
+  readonly longitude: number;
+  readonly accuracyMetres: number;
+}
+
+const PLACE =
+  /^📍 https:\/\/www\.openstreetmap\.org\/\?mlat=(-?\d+\.\d+)&mlon=(-?\d+\.\d+)&zoom=17 \(±(\d{1,8}) m\)$/u;
+
+/** Undefined for any other message. */
+export function spotOf(entry: Message): Spot | undefined {
+  const found = entry.kind === 'text' ? PLACE.exec(entry.text) : null;
+  if (found === null) return undefined;
+  const [, latitude = 0, longitude = 0, accuracyMetres = 0] = found.map(Number);
+  const isOnEarth = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180;
+  return isOnEarth ? { latitude, longitude, accuracyMetres } : undefined;
+}
