@@ -22,6 +22,14 @@ function readBack(plan: Plan) {
 
 const utcOf = (plan: Plan) => readBack(plan).startDate.toString();
 
+t.test('an event is the poll that the journey `versions` gives to released devices', async (t) => {
+  const plan = { ...PLAN, title: 'Sailing', start: '2099-03-28T19:00', place: 'Pier 3' };
+  t.same(pollOfPlan(plan, ['Yes', 'Maybe', 'No']), {
+    question: '📅 Sailing · 2099-03-28 19:00 (Europe/Berlin) · Pier 3',
+    options: ['✅ Yes', '❔ Maybe', '❌ No'],
+  });
+});
+
 t.test('another library reads the title, the place and the id', async (t) => {
   const { summary, location, uid, duration } = readBack(PLAN);
   t.same(

@@ -9,6 +9,7 @@ const read = (text: string) => spotOf({ kind: 'text', text } as Message);
 
 t.test('a place comes back from its text, and no other text is one', async (t) => {
   const text = textOfSpot(SPOT);
+  t.equal(text, '📍 https://www.openstreetmap.org/?mlat=-33.85678&mlon=151.21530&zoom=17 (±12 m)');
   t.same(read(text), SPOT);
   t.equal(read(textOfSpot({ ...SPOT, latitude: 1e-9 }))?.latitude, 0);
   t.equal(read(`${text} and more`), undefined);

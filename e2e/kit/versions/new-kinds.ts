@@ -3,8 +3,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import type { ClientView, SendOptions } from '@rockpool/client-core';
-import { pollOfPlan } from '../../../clients/web/src/features/events/plan.ts';
-import { textOfSpot } from '../../../clients/web/src/features/places/map-links.ts';
 import { type ClusterTest, report } from '../journey.ts';
 import type { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
@@ -231,20 +229,13 @@ export async function converseWithReleased(pool: MixedPool): Promise<void> {
 
 /** Every release reads an event and a place, and one that has polls answers the event. */
 async function planWithReleased({ cam, dora, isLevel3 }: MixedPool, poolId: string): Promise<void> {
-  const plan = {
-    title: 'Sailing',
-    start: '2099-03-28T19:00',
-    zone: 'Europe/Berlin',
-    place: 'Pier 3',
-  };
-  const poll = pollOfPlan(plan, ['Yes', 'Maybe', 'No']);
-  const { entryId } = unwrap(await cam.rockpool.createPoll(poolId, poll));
-  const spot = { latitude: 54.32133, longitude: 10.13489, accuracyMetres: 12 };
-  unwrap(await cam.rockpool.sendText(poolId, textOfSpot(spot)));
-  await dora.reads([
-    '📅 Sailing · 2099-03-28 19:00 (Europe/Berlin) · Pier 3\n1. ✅ Yes\n2. ❔ Maybe\n3. ❌ No',
-    '📍 https://www.openstreetmap.org/?mlat=54.32133&mlon=10.13489&zoom=17 (±12 m)',
-  ]);
+  // The page's tests of events and places demand these same texts.
+  const question = '📅 Sailing · 2099-03-28 19:00 (Europe/Berlin) · Pier 3';
+  const place = '📍 https://www.openstreetmap.org/?mlat=-33.85678&mlon=151.21530&zoom=17 (±12 m)';
+  const options = ['✅ Yes', '❔ Maybe', '❌ No'];
+  const { entryId } = unwrap(await cam.rockpool.createPoll(poolId, { question, options }));
+  unwrap(await cam.rockpool.sendText(poolId, place));
+  await dora.reads([`${question}\n1. ✅ Yes\n2. ❔ Maybe\n3. ❌ No`, place]);
   // Polls came with the last release of level 2.
   if (!isLevel3 && !('vote' in dora.rockpool)) return;
   const pollIn = ({ pools }: ClientView) => {
