@@ -4,6 +4,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { joinedRow } from '../../src/features/shared-folders/folder-facts.ts';
 import { BIN_DAYS, DAY_MS } from '../../src/features/shared-folders/limits.ts';
+import { treeOf } from './folder-devices.ts';
 import type { FolderPool, Member } from './folder-pool.ts';
 import { Promises, type Sizes } from './folder-promises.ts';
 
@@ -156,7 +157,7 @@ export class Club {
     cpSync(from.root, to.root, { recursive: true, preserveTimestamps: true });
     rmSync(join(to.root, '.rockpool'), { recursive: true, force: true });
     // The manual promises to recognise old copies for this long.
-    this.promises.onRescued(sizesOn(to) ?? new Map(), this.nowMs - BIN_DAYS * DAY_MS);
+    this.promises.onRescued(sizesIn(treeOf(to.root)), this.nowMs - BIN_DAYS * DAY_MS);
   }
 
   /** What a phone lists. If it calls the list current, that is checked. */
