@@ -149,3 +149,29 @@ t.test('[FOLD-20] a phone forgets what only a lost computer had', async (t) => {
   await phone.lists(['plan']);
   t.equal(String(await phone.read('plan')), 'first');
 });
+
+t.test('[FOLD-25] a version stays whose successor had no room and was renamed', async (t) => {
+  const { pool, a, b, phone } = await backedUp(t, ['b', 'phone']);
+  await pool.only();
+  pool.mailbox.fileBytesMax = 300_000;
+  await pool.only(a);
+  a.write('plan', 'second'.padEnd(400_000));
+  await isSaved(pool, a, 'tooLarge');
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  await phone.act((it, ...folder) => it.renameInFolder(...folder, 'plan', 'route'));
+  await pool.until('it has left', () => phone.shown?.waiting === 0);
+  await pool.only();
+  pool.world.time.jump(35 * DAY_MS);
+  // Its owner's computer drops what is needed no more.
+  await pool.only(a);
+  await isSaved(pool, a, 'tooLarge');
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  t.equal(String(await phone.read('route', true)), 'first');
+  await pool.only(b);
+  await b.join();
+  await pool.until('it misses the file', () => b.folder.puller.problems.has('route'));
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  await b.holds({ route: 'first' });
+});

@@ -73,8 +73,7 @@ export async function givenUp(
 ): Promise<readonly Rewound[]> {
   const { ledger, backup } = parts;
   const files = filesOf(history);
-  const backedUp = (await backup?.stored.versionsOf(new Set(paths))) ?? [];
-  const inBackup = Map.groupBy(backedUp, ({ path }) => path);
+  const inBackup = paths.length > 0 ? await backup?.stored.past() : undefined;
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
@@ -84,7 +83,7 @@ export async function givenUp(
     const former =
       ledger.held(path) ??
       (await previousOf(parts, path, files.get(path))) ??
-      (await previousOf(parts, path, inBackup.get(path)));
+      (await previousOf(parts, path, inBackup?.(target)));
     const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
     return [
       { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },

@@ -177,19 +177,29 @@ export class StoredFolder {
     return { dated, files };
   }
 
-  /** The files that these paths have had, the oldest first. The backup keeps them for longer than a device remembers them. */
-  async versionsOf(paths: ReadonlySet<string>): Promise<readonly FolderChange[]> {
-    const heads = new Map(paths.size > 0 ? await this.#copy.heads.list() : []);
-    const found = [];
+  /**
+   * Returns the versions that came before a file, also under its former names, the oldest first. The backup keeps them for longer than
+   * a device remembers them.
+   */
+  async past(): Promise<(file: FolderChange) => readonly FolderChange[]> {
+    const heads = new Map(await this.#copy.heads.list());
+    const batches = [];
     for (const parcel of this.listed()) {
       const head = heads.get(parcel.key);
-      for (const { changes, timeMs } of head ? (await this.unpackDated(parcel, head)).dated : [])
-        found.push({
-          timeMs,
-          files: changes.filter((it) => it.kind === 'file' && paths.has(it.path)),
-        });
+      if (head) batches.push(...(await this.unpackDated(parcel, head)).dated);
     }
-    return found.sort((a, b) => a.timeMs - b.timeMs).flatMap(({ files }) => files);
+    const all = batches.sort((a, b) => a.timeMs - b.timeMs).flatMap(({ changes }) => changes);
+    const files = all.filter(({ kind }) => kind === 'file');
+    const [byPath, byData] = [
+      Map.groupBy(files, (it) => it.path),
+      Map.groupBy(files, (it) => it.data),
+    ];
+    return ({ path, data }) => {
+      const first = byData.get(data)?.[0];
+      const there = first && first.path !== path ? (byPath.get(first.path) ?? []) : [];
+      const renamed = first ? there.slice(0, Math.max(0, there.indexOf(first))) : [];
+      return [...(byPath.get(path) ?? []), ...renamed].filter((it) => it.data !== data);
+    };
   }
 
   async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {

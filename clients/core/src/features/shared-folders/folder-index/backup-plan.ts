@@ -61,10 +61,15 @@ export function neededItems(batches: readonly DatedChanges[], there: Items, sinc
   const needed = itemsOf(index);
   for (const { id, changes } of young) index.add(id, changes);
   const lacked = [...allVersions(index)].filter((it) => hasContent(it) && !there.has(it.data));
-  const lackedPaths = new Set(lacked.map(({ path }) => path));
+  const lackedData = new Set(lacked.map(({ data }) => data));
+  // The file may have been renamed since.
+  const lackedPaths = new Set<string>();
+  for (const { changes } of batches)
+    for (const { path, data } of changes) if (lackedData.has(data)) lackedPaths.add(path);
   for (const { id, timeMs, changes } of batches) {
     for (const { path, data } of changes)
-      if (timeMs >= sinceMs || (lackedPaths.has(path) && there.has(data))) needed.add(id).add(data);
+      if (timeMs >= sinceMs || (lackedPaths.has(path) && (there.has(data) || lackedData.has(data))))
+        needed.add(id).add(data);
   }
   return needed;
 }

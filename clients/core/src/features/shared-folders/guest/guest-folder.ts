@@ -332,11 +332,10 @@ export class GuestFolder {
   }
 
   /** [FOLD-25] The computer with the newest content may never come back. */
-  async #savedBefore({ path, data }: FolderChange): Promise<FolderChange | undefined> {
-    const versions = this.#isSaved(data)
-      ? []
-      : await this.backup.stored.versionsOf(new Set([path]));
-    return versions.findLast((it) => this.#isSaved(it.data));
+  async #savedBefore(newest: FolderChange): Promise<FolderChange | undefined> {
+    if (!this.backup.isOn || this.#isSaved(newest.data)) return undefined;
+    const before = await this.backup.stored.past();
+    return before(newest).findLast((it) => this.#isSaved(it.data));
   }
 
   /** An old listing may name what the backup has dropped since. */
