@@ -175,3 +175,19 @@ t.test('[FOLD-25] a version stays whose successor had no room and was renamed', 
   await b.ask({ action: 'giveUp', folder: 'Club' });
   await b.holds({ route: 'first' });
 });
+
+t.test('[FOLD-21] a phone alone renames no version that the backup does not know', async (t) => {
+  const { pool, a, phone } = await backedUp(t, ['phone']);
+  await pool.only();
+  pool.mailbox.state = 'down';
+  await pool.only(a, phone);
+  a.write('plan', 'second');
+  await pool.until('it is listed', async () => (await phone.list()).rows[0]?.size === 6);
+  await pool.only();
+  pool.mailbox.state = 'up';
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  const renaming = phone.act((it, ...folder) => it.renameInFolder(...folder, 'plan', 'route'));
+  await t.rejects(renaming, /FOLDER_FILE_AWAY/);
+  t.equal(String(await phone.read('plan', true)), 'first');
+});

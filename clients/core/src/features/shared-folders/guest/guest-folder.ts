@@ -255,8 +255,10 @@ export class GuestFolder {
     await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
     // A version from an earlier visit may be on no computer any more, and the new name would wait for it for ever.
     const [{ index }, { isCurrent }, own] = [this.guest, this, this.#waitingBatches()];
-    if (!isCurrent && [...versionsIn(index, path)].some(({ batch }) => !own.has(batch)))
-      return failed('FOLDER_FILE_AWAY');
+    const there = this.backup.stored.items();
+    const isKnown = ({ batch }: Version) =>
+      this.guest.isCurrent || own.has(batch) || (isCurrent && there.has(batch));
+    if (![...versionsIn(index, path)].every(isKnown)) return failed('FOLDER_FILE_AWAY');
     return this.#change((writer) => renaming(this.guest.index, path, name, writer));
   }
 
