@@ -33,6 +33,7 @@ export class FolderBackup {
   /** Undefined until the first look since the backup could be reached. */
   #nextLookMs: number | undefined;
   #isClosed = false;
+  #unnamedSinceMs: number | undefined;
   /** The parts of the state that change without an upload or a look, as the copy has last heard of them. */
   #told = '';
 
@@ -202,7 +203,7 @@ export class FolderBackup {
   }
 
   async #write(): Promise<void> {
-    const [sender, { write }] = [this.#sender, this.#tasks];
+    const [sender, { write }, { scope }] = [this.#sender, this.#tasks, this.#host.room];
     const may = (work: 'send' | 'tidy') =>
       !this.#isClosed &&
       this.isOn &&
@@ -218,7 +219,11 @@ export class FolderBackup {
     const unnamed = sender.debts.unnamed();
     const isUnnamed = unnamed.length > 0;
     this.#host.backup.lookForRecords(unnamed);
-    if (isUnnamed && !sender.isRefused) write.runAfter(IN_BACKUP.soonMs);
+    // A member from whom the history is hidden may not see the records of others for a day.
+    this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
+    const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;
+    if (isUnnamed && !sender.isRefused)
+      write.runAfter(Math.min(IN_BACKUP.pauseMs, Math.max(IN_BACKUP.soonMs, pauseMs)));
     if (`${isUnnamed} ${isShort}` !== this.#told) this.#copy.onChanged(false);
     this.#told = `${isUnnamed} ${isShort}`;
   }
