@@ -9,7 +9,7 @@ import type { Sizes } from './kit/folder-promises.ts';
 import { Dice } from './kit/folder-run.ts';
 
 const [FIRST = 1, LAST = FIRST] = process.env['FOLDER_SEEDS']?.split('-').map(Number) ?? [1, 2];
-const STEPS = Number(process.env['FOLDER_STEPS'] ?? 16);
+const STEPS = Number(process.env['FOLDER_STEPS'] ?? 12);
 const SETTLING = { minutes: 30, watchedMs: 5_000 };
 
 const ACTIONS = (

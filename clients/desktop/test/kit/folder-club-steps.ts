@@ -125,9 +125,11 @@ export async function open(club: Club, phone: Member, files: Sizes): Promise<Siz
   const opened = new Map<string, number>();
   for (const path of files.keys()) {
     await unlessRefused(club, phone, async () => {
-      const text = String(await phone.read(path).catch((cause) => readEarlier(phone, path, cause)));
+      const newest = await phone.read(path).catch(unlessAway);
+      // The page does the same, and says that it is an earlier version.
+      const text = String(newest ?? (await phone.read(path, true)));
       club.checked.opens++;
-      opened.set(path, text.length);
+      opened.set(newest ? path : `before ${path}`, text.length);
       const isWhole = text === club.promises.textOf(text.length);
       club.deny(phone, `opens ${path}`, isWhole ? [] : ['it is damaged']);
     });
@@ -135,10 +137,8 @@ export async function open(club: Club, phone: Member, files: Sizes): Promise<Siz
   return opened;
 }
 
-/** The page does the same, and says so. */
-function readEarlier(phone: Member, path: string, cause: unknown): Promise<Buffer> {
-  if (cause instanceof Error && cause.message === 'FOLDER_FILE_AWAY') return phone.read(path, true);
-  throw cause;
+function unlessAway(cause: unknown): undefined {
+  if (!(cause instanceof Error && cause.message === 'FOLDER_FILE_AWAY')) throw cause;
 }
 
 async function unlessRefused(club: Club, phone: Member, act: () => Promise<unknown>) {
@@ -152,9 +152,10 @@ async function unlessRefused(club: Club, phone: Member, act: () => Promise<unkno
 
 /** Content that was only on a destroyed computer will never come, and the folder asks a person what to do. */
 export async function giveUp(club: Club, computer: Member): Promise<void> {
-  const reasons = new Set(computer.folder.puller.problems.values());
-  if (club.destroyed.size === 0 || computer.state !== 'incomplete' || !reasons.has('unavailable'))
-    return;
+  const problems = [...computer.folder.puller.problems];
+  const paths = problems.flatMap(([path, reason]) => (reason === 'unavailable' ? path : []));
+  if (club.destroyed.size === 0 || computer.state !== 'incomplete' || paths.length === 0) return;
+  club.promises.onGivenUp(paths);
   const rows = await computer.ask({ action: 'giveUp', folder: 'Club' });
   club.note(`gives up ${JSON.stringify(rows)}`, computer);
 }

@@ -28,7 +28,7 @@ export class Promises<Device> {
   readonly #unsafe = new Map<Device, Change[]>();
   /** The others, with the time at which they first were. */
   readonly #safe = new Map<string, Change & { readonly ms: number }>();
-  /** The files that a rescue copy has brought. Whoever took away the earlier one did not see them. */
+  /** The files that a person has brought back. Whoever took them away before did not see that. */
   readonly #sharedAnew = new Set<string>();
 
   /** Returns the text for a new file of about this size. */
@@ -85,6 +85,12 @@ export class Promises<Device> {
       const isKnown = this.#safe.has(keyOf({ size })) && goneMs >= forgottenMs;
       if (!isKnown) this.#sharedAnew.add(keyOf({ size, from }));
     }
+  }
+
+  /** A person asks for the files that were at these paths before, which may be some that were taken away. */
+  onGivenUp(paths: readonly string[]): void {
+    for (const [key, { from = '' }] of this.#safe)
+      if (paths.includes(from)) this.#sharedAnew.add(key);
   }
 
   hasUnsafe(device: Device): boolean {
