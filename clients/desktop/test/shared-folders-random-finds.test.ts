@@ -69,6 +69,16 @@ t.test('[FOLD-14] a backed-up version outlasts a later one that had no room', as
   await pool.pass(10_000);
   await b.ask({ action: 'giveUp', folder: 'Club' });
   await b.holds({ plan: 'first' });
+
+  b.remove('plan');
+  await pool.until('the later one counts again', () => b.folder.puller.problems.has('plan'));
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  await pool.until('it is given up', () => b.state === 'upToDate');
+  t.strictSame(b.tree(), {}, 'giving up undoes no deletion');
+  await pool.only(a);
+  await pool.until('the later one is kept', () =>
+    /^plan\..*conflict/.test(Object.keys(a.tree() ?? {}).join()),
+  );
 });
 
 t.test('[FOLD-14] a file is not given up because the backup cannot be reached', async (t) => {

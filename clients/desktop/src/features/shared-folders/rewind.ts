@@ -8,10 +8,11 @@ import {
   isSameState,
   outranking,
   overruling,
+  withCounter,
 } from '@rockpool/client-core/folders';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { isAvailable } from './download.ts';
-import { GIVEN_UP } from './folder-index/decide.ts';
+import { GIVEN_UP, isDeleted } from './folder-index/decide.ts';
 import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
@@ -84,6 +85,10 @@ export async function givenUp(
       ledger.held(path) ??
       (await previousOf(parts, path, files.get(path))) ??
       (await previousOf(parts, path, inBackup?.(target)));
+    if (former && isDeleted(ledger.index, path, former))
+      return [
+        { change: { ...GIVEN_UP, path, vector: [] }, isAvailable: true, rival: target.vector },
+      ];
     const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
     return [
       { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },
@@ -95,6 +100,9 @@ export async function givenUp(
 export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
   const writer = drawWriter();
   const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
+    // It leaves a person's deletion in the index, which still says that the earlier version may go.
+    if (rival && change.kind === 'deleted')
+      return { ...change, vector: withCounter(rival, writer, 1) };
     if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
     return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
   });

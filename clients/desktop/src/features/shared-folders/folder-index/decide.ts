@@ -28,6 +28,20 @@ export type Plan =
 /** [FOLD-14] A deletion made by a device that could not fetch the file. A device that still has the file has the only copy. */
 export const GIVEN_UP: FolderContent = { ...DELETED, modifiedMs: 1 };
 
+function isGivingUp({ kind, modifiedMs }: FolderContent): boolean {
+  return kind === 'deleted' && modifiedMs === GIVEN_UP.modifiedMs;
+}
+
+/** Whether a person has deleted this version of the path. */
+export function isDeleted(
+  index: FolderIndex,
+  path: string,
+  { vector }: Pick<Known, 'vector'>,
+): boolean {
+  const deletions = index.versions(path).filter((it) => it.kind === 'deleted' && !isGivingUp(it));
+  return deletions.some((it) => covers(it.vector, vector));
+}
+
 const NOTHING: Plan = { action: 'nothing' };
 
 /** [FOLD-6] Content goes to the bin only if a device that had it has replaced it. */
@@ -41,8 +55,9 @@ export function planFor(
   if (target === undefined || target.kind === 'deleted') {
     const stays = known === undefined || known.isUnshared === true;
     if (stays) return NOTHING;
-    const isKept = mayWrite && known.kind === 'file' && target?.modifiedMs === GIVEN_UP.modifiedMs;
-    return isKept ? { action: 'setAside', target } : { action: 'remove' };
+    const isGivenUp = index.versions(path).some(isGivingUp) && !isDeleted(index, path, known);
+    const isKept = mayWrite && known.kind === 'file' && isGivenUp;
+    return target && isKept ? { action: 'setAside', target } : { action: 'remove' };
   }
   if (known === undefined) return { action: 'put', target };
   const isSeen = covers(known.vector, target.vector);
