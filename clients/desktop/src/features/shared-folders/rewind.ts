@@ -8,11 +8,10 @@ import {
   isSameState,
   outranking,
   overruling,
-  withCounter,
 } from '@rockpool/client-core/folders';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { isAvailable } from './download.ts';
-import { GIVEN_UP, isDeleted } from './folder-index/decide.ts';
+import { GIVEN_UP, givingUp, isDeleted } from './folder-index/decide.ts';
 import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
@@ -100,9 +99,7 @@ export async function givenUp(
 export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
   const writer = drawWriter();
   const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
-    // It leaves a person's deletion in the index, which still says that the earlier version may go.
-    if (rival && change.kind === 'deleted')
-      return { ...change, vector: withCounter(rival, writer, 1) };
+    if (rival && change.kind === 'deleted') return givingUp(change.path, rival, writer);
     if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
     return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
   });

@@ -1,6 +1,7 @@
 // What a folder looks after from time to time: its bin, its history, and problems that do not pass.
 
 import { outranking } from '@rockpool/client-core/folders';
+import { givingUp, isDeleted } from './folder-index/decide.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
 import { BIN_LOSS_SHOWN_MS, BIN_WATCH_MS, FREE_BYTES_MIN, RESCAN_MS, SPARES } from './limits.ts';
@@ -109,6 +110,7 @@ export class Upkeep {
     const changes = paths.flatMap((path) => {
       const [held, target] = [ledger.held(path), ledger.index.target(path)];
       if (!mayWrite() || held?.kind !== 'file' || target === undefined) return [];
+      if (isDeleted(ledger.index, path, held)) return givingUp(path, target.vector, drawWriter());
       return { ...held, path, vector: outranking(held.vector, target.vector, drawWriter()) };
     });
     if (changes.length === 0) return;

@@ -42,6 +42,11 @@ export function isDeleted(
   return deletions.some((it) => covers(it.vector, vector));
 }
 
+/** It leaves a person's deletion in the index, which still says that the earlier version may go. */
+export function givingUp(path: string, lost: VersionVector, writer: number): FolderChange {
+  return { ...GIVEN_UP, path, vector: withCounter(lost, writer, 1) };
+}
+
 const NOTHING: Plan = { action: 'nothing' };
 
 /** [FOLD-6] Content goes to the bin only if a device that had it has replaced it. */
