@@ -17,6 +17,7 @@ import { isLeft } from '../../clients/core/testing/apart.ts';
 import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
+import { AccessEnds } from '../../clients/desktop/src/features/paid-access/access-ends.ts';
 import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
 import { HEAD_ROWS } from '../../clients/desktop/src/features/shared-folders/parcels/backup.ts';
 import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/owed.ts';
@@ -397,6 +398,13 @@ for (const [commit, forms] of rare.rareSamples()) {
         head?.subarray(offset, offset + length) ?? Uint8Array.of();
       const parcel = await unpackParcel({ size: (head?.length ?? 0) + 1, read });
       t.same([parcel?.batches.length, parcel?.times?.length, parcel?.files.size], [1, 1, 1]);
+      await eve.stop();
+    });
+
+    t.test(`${commit}: an agent knows when paid access ends`, async (t) => {
+      const eve = await openAlone(backedUp);
+      const ends = await AccessEnds.load(eve.device.store);
+      t.same(ends.all(), [{ pool: 'pool', invite: 'invite', untilMs: 7 }]);
       await eve.stop();
     });
   }

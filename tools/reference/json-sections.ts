@@ -68,7 +68,7 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'rockpool agent',
-    files: /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|pools)\/service/,
+    files: /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|paid-access|pools)\/service/,
     about:
       'The agent prints the [events of pools](#events-of-pools) and those below. Its `file` has `onRequest: true` if the file comes\nonly with `rockpool receive` or `rockpool files get`.',
     events: {
@@ -105,6 +105,7 @@ export const SECTIONS: readonly Section[] = [
       unreachable: 'A device of a member cannot be reached.',
       reached:
         "It can be reached again, so `code`, `reason` and `help` are missing. `through` is the member's device that relays.",
+      accessEnded: 'The agent has removed somebody who came with `pools invite --until`.',
       report: 'A device has broken the rules. Owners get each report once after each start.',
       warning:
         'A pool has two histories, its servers are behind, or it has data that only a newer version can read.',
@@ -135,6 +136,7 @@ export const SECTIONS: readonly Section[] = [
       left: 'The result of `leave`.',
       chat: 'The result of `chat`: the private chat, which is a pool with the name of the other person.',
       invited: 'The result of `invite`.',
+      extended: 'The result of `extend`.',
       withdrawn: 'The result of `withdraw`.',
       removed: 'The result of `remove`.',
       role: 'The result of `owner` and `member`.',

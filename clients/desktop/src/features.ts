@@ -15,6 +15,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/window/index.ts'),
     import('./features/own-devices/index.ts'),
     import('./features/pools/index.ts'),
+    import('./features/paid-access/index.ts'),
     import('./features/messages/index.ts'),
     import('./features/polls/index.ts'),
     import('./features/files/index.ts'),

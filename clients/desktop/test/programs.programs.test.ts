@@ -5,8 +5,10 @@ import { once } from 'node:events';
 import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MediaChunk, TextEntry } from '@rockpool/client-core';
 import { fileOf } from '@rockpool/client-core/testing';
+import { Webhook } from 'standardwebhooks';
 import t, { type Test } from 'tap';
 import { connect, RockpoolError } from '../src/connect.ts';
 import { COMMAND, TestNode } from '../testing/index.ts';
@@ -15,6 +17,8 @@ import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
+const SHOP_SECRET = `whsec_${btoa('the secret of the shop')}`;
+const OTHER_SECRET = `whsec_${btoa('the secret of another one')}`;
 
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
@@ -31,6 +35,10 @@ const agent = await linkAgent(join(dir, 'agent'), ada);
 const { data } = agent;
 mkdirSync(join(dir, 'node_modules'));
 symlinkSync(ROOT, join(dir, 'node_modules', 'rockpool'));
+symlinkSync(
+  join(ROOT, 'node_modules', 'standardwebhooks'),
+  join(dir, 'node_modules', 'standardwebhooks'),
+);
 
 t.teardown(async () => {
   await agent.end('SIGTERM');
@@ -53,7 +61,7 @@ async function benReads(text: string, holds = (_: TextEntry) => true): Promise<T
 }
 
 function startNode(t: Test, ...args: string[]) {
-  const env = { ...process.env, ROCKPOOL_AGENT_DATA: data };
+  const env = { ...process.env, ROCKPOOL_AGENT_DATA: data, SHOP_SECRET };
   const child = spawn(process.execPath, args, {
     cwd: dir,
     env,
@@ -63,6 +71,19 @@ function startNode(t: Test, ...args: string[]) {
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   const exitCode = once(child, 'exit').then(([code]) => code);
   return { child, exitCode, line: async () => String((await lines.next()).value) };
+}
+
+/** Returns a function that posts a signed order. */
+function mockShop(port: number) {
+  return (order: object, secret = SHOP_SECRET) => {
+    const [id, now, body] = [crypto.randomUUID(), new Date(), JSON.stringify(order)];
+    const headers = {
+      'webhook-id': id,
+      'webhook-timestamp': String(Math.floor(now.getTime() / 1000)),
+      'webhook-signature': new Webhook(secret).sign(id, now, body),
+    };
+    return fetch(`http://127.0.0.1:${port}`, { method: 'POST', headers, body });
+  };
 }
 
 function startExample(t: Test, name: string, ...args: string[]) {
@@ -205,12 +226,16 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   t.equal(readFileSync(join(dir, await archivist.line()), 'utf8'), 'page 12');
   await ben.until('it is marked', ({ pools }) => pools[0]?.files.at(-1)?.reactions?.length === 1);
 
-  const unreadable = startExample(t, 'sell.mjs', 'Book club', '30.6.2027');
-  t.same([await unreadable.exitCode, await unreadable.line()], [2, 'undefined'], 'no invite');
-  const seller = startExample(t, 'sell.mjs', 'Book club', '2020-01-01');
-  const [, bought = ''] = (await seller.line()).split('#');
-  // The customer would be removed at once, maybe before choosing a name.
-  seller.child.kill('SIGSTOP');
+  const seller = startExample(t, 'sell.mjs', 'Book club', '0');
+  const order = mockShop(JSON.parse(await seller.line()).port);
+  t.equal((await order({ paidUntil: '2099-01-01' }, OTHER_SECRET)).status, 401);
+  for (const paidUntil of ['30.6.2099', '2099-06-31', '2020-01-01'])
+    t.equal((await order({ paidUntil })).status, 400, paidUntil);
+  const sold = (await (await order({ paidUntil: '2099-01-01' })).json()) as {
+    id: string;
+    link: string;
+  };
+  const [, bought = ''] = sold.link.split('#');
   const cem = await TestPerson.create(join(dir, 'cem'), node.origin, await ada.invite());
   people.push(cem);
   await cem.rockpool.renameMe('Cem', 10);
@@ -219,12 +244,53 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   people.push(customer);
   await customer.rockpool.renameMe('Dora', 20);
   await benReads('Welcome, Dora!');
-  seller.child.kill('SIGCONT');
-  t.equal(await seller.exitCode, 0);
+  t.equal((await order({ invite: sold.id, paidUntil: '2099-06-30T18:00' })).status, 200);
+  await agent.end('SIGKILL');
+  agent.start();
+  await ben.rockpool.sendText(pool, '!members');
+  await benReads('Ada, Ben, Cem, Dora', isAnswer);
+  t.match(
+    (await agent.run(['pools', 'show', 'Book club'])).out,
+    /Dora .*until 2099-06-30 18:00/,
+  );
+  const extend = (whom: string) =>
+    agent.run(['pools', 'extend', 'Book club', whom, '--until', '2020-01-01']);
+  t.not((await extend('Cem')).code, 0, 'his invite has no end');
+  t.equal((await extend('Dora')).code, 0);
+  await agent.event('accessEnded', ({ name }) => name === 'Dora');
+  t.equal(
+    (await order({ invite: sold.id, paidUntil: '2099-12-31' })).status,
+    400,
+    'it is too late',
+  );
+  seller.child.kill('SIGTERM');
   await customer.until('the customer is out', ({ pools }) => pools.length === 0);
   t.equal(cem.poolId, pool, 'a member with another invite stays');
   archivist.child.kill('SIGINT');
   t.equal(await archivist.exitCode, 0);
+});
+
+t.test('an invite whose time ends while the agent is off is withdrawn at its start', async (t) => {
+  const untilMs = Date.now() + 3_600_000;
+  const made = await agent.run([
+    'pools',
+    'invite',
+    'Book club',
+    '--json',
+    '--until',
+    new Date(untilMs).toISOString(),
+  ]);
+  const { id, ...invite } = JSON.parse(made.out);
+  t.has(invite, { event: 'invited', untilMs });
+  const isOpen = () => ada.rockpool.view().pools[0]?.invites.some((it) => it.id === id);
+  await ada.until('it is open', () => isOpen() === true);
+  const [library, soonMs] = [await connect({ data }), Date.now() + 1_000];
+  await library.extend(pool, id, new Date(soonMs).toISOString());
+  library.close();
+  await agent.end('SIGKILL');
+  await sleep(soonMs - Date.now());
+  agent.start();
+  await ada.until('it is withdrawn', () => isOpen() === false);
 });
 
 t.test('the archivist outlasts a deleted file, an absent sender and restarts', async (t) => {

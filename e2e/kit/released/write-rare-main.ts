@@ -467,6 +467,8 @@ const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
 for (const [key, head] of await eve.store.list('folderBatch/'))
   if (key.includes('.heads/')) folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
 await folderRows.write(async () => {});
+const { AccessEnds } = await ofAgent('paid-access/access-ends');
+await (await AccessEnds.load(eve.store)).set({ pool: 'pool', invite: 'invite', untilMs: 7 });
 later.backedUp = await eve.keep();
 
 // Gil's page ends between the two links of an account with only a paper key.

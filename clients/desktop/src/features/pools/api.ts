@@ -39,8 +39,16 @@ declare module '../../library/api.ts' {
     members(pool: Choice): Promise<Member[]>;
     /** The private chat with a member of this pool, which is made if there is none. They learn of it with its first message. */
     startChat(pool: Choice, member: Choice): Promise<Named>;
-    /** For owners. The link admits one person, or `people`. */
-    invite(pool: Choice, options?: { readonly people?: number | undefined }): Promise<Invite>;
+    /**
+     * For owners. The link admits one person, or `people`. With `until`, a day such as `2027-06-30` or a time in ISO 8601, this agent removes
+     * them after it.
+     */
+    invite(
+      pool: Choice,
+      options?: { readonly people?: number | undefined; readonly until?: string | undefined },
+    ): Promise<Invite>;
+    /** Gives another `until` to an invite that has one, or to the invite with which this member came. */
+    extend(pool: Choice, memberOrInvite: Choice, until: string): Promise<void>;
     /** For owners. Makes the link of an invite useless. */
     withdraw(pool: Choice, invite: Choice): Promise<void>;
     /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. */

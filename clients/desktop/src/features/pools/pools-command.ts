@@ -9,6 +9,7 @@ import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Named } from '../../agent/pool-events.ts';
 import type { PoolMembers, PoolSummary } from '../../agent/pool-facts.ts';
+import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
   AGENT_OPTIONS,
@@ -24,6 +25,8 @@ import { backupAction } from '../backup/backup-action.ts';
 import { listOf } from '../files/requests.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
+import { DATE_FORM, parseUntil } from '../paid-access/access-end.ts';
+import { extend, PAID_ACCESS } from '../paid-access/requests.ts';
 import {
   connectionRow,
   faultInWords,
@@ -51,7 +54,8 @@ export const poolsCommand = command({
     'show|leave POOL',
     'rename POOL NAME',
     'chat POOL PERSON',
-    'invite POOL [--people]',
+    'invite POOL [--people] [--until]',
+    'extend POOL PERSON|INVITE --until',
     'withdraw POOL INVITE',
     'remove POOL PERSON [--keep-invites]',
     'owner|member POOL PERSON',
@@ -68,6 +72,7 @@ export const poolsCommand = command({
       'ends your membership, and erases the pool from your devices; in a terminal it first waits 10 seconds if something would be lost',
     chat: 'prints the id of your private chat with a member, for --to; if the chat is new, they learn of it with your first message',
     invite: 'prints a link with which one person can join, or N people',
+    extend: 'changes the --until of an invite, or of the one with which a person came',
     withdraw: 'makes an open invite useless',
     remove: 'ends a membership and withdraws the open invites; what the person wrote stays',
     'owner, member': 'says whether a member can invite and remove people',
@@ -80,6 +85,10 @@ export const poolsCommand = command({
       help: 'invites the always-on device of whoever runs the server, if there is one: it becomes a member, and can read everything that it keeps',
     },
     people: { value: 'N', help: 'how many people the link admits (default: 1)' },
+    until: {
+      value: 'DATE',
+      help: 'this agent removes whoever came with the link after that day, such as 2027-06-30, or at that time',
+    },
     'keep-invites': {
       help: 'keep the open invites, with which the person could come back; those of owners always end',
     },
@@ -150,6 +159,7 @@ export function poolTable(pools: readonly PoolSummary[]): string {
 
 interface PoolOptions extends AgentOptions {
   readonly people?: string | undefined;
+  readonly until?: string | undefined;
   readonly 'no-keep'?: boolean | undefined;
   readonly 'on-server'?: boolean | undefined;
   readonly 'keep-invites'?: boolean | undefined;
@@ -227,15 +237,28 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   show: inPool([], async (use, pool, _, options) => {
     const { role, members, invites } = await membersOf(use, pool);
     const { id, name, reports } = pool;
+    // An agent of an older version refuses the question.
+    const ends = await use.agent.request(PAID_ACCESS.accessEnds, { pool: id }).catch(() => []);
+    const untilOf = (invite = '') => ends.find((it) => it.invite === invite)?.untilMs;
     if (options.json === true) {
       return use.terminal.out(
-        jsonLine({ event: 'members', pool: { id, name }, role, members, invites, reports }),
+        jsonLine({
+          event: 'members',
+          pool: { id, name },
+          role,
+          members,
+          invites,
+          reports,
+          ...(ends.length > 0 && { ends }),
+        }),
       );
     }
     const people = members.map((member) => {
       const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
       const update = member.lacks ? `, ${updateInWords(member.lacks)}` : '';
-      return [member.name, shortId(member.id), member.role, state + update];
+      const untilMs = member.role === 'member' ? untilOf(member.invite) : undefined;
+      const until = untilMs ? `, until ${localTime(untilMs)}` : '';
+      return [member.name, shortId(member.id), member.role, state + update + until];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
     const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
@@ -263,12 +286,24 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     takes: ['POOL'],
     prepare([choice = ''], options) {
       const uses = readPeople(options.people);
+      const untilMs = options.until === undefined ? undefined : readUntil(options.until);
+      if (untilMs && untilMs <= Date.now()) throw new UsageError('--until is in the past');
       return async ({ agent, terminal }) => {
         const { id, name } = await poolOf(agent, choice);
         const invite = await agent.request(POOLS.invite, { pool: id, uses });
         const { link, expiryMs } = invite;
+        if (untilMs)
+          await agent.request(PAID_ACCESS.setAccessEnd, { pool: id, invite: invite.id, untilMs });
         if (options.json === true) {
-          return terminal.out(jsonLine({ event: 'invited', pool: { id, name }, ...invite, uses }));
+          return terminal.out(
+            jsonLine({
+              event: 'invited',
+              pool: { id, name },
+              ...invite,
+              uses,
+              ...(untilMs && { untilMs }),
+            }),
+          );
         }
         terminal.out(link);
         const people = countInWords(uses, 'person', 'people');
@@ -277,6 +312,22 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
             `With this link, ${people} can join ${name} until ${dateTime.format(expiryMs)}.`,
           ),
         );
+        if (untilMs)
+          terminal.error(
+            `This agent ends their membership at ${localTime(untilMs)}, or at its next start after that.`,
+          );
+      };
+    },
+  },
+  extend: {
+    takes: ['POOL', 'PERSON'],
+    prepare([choice = '', whom = ''], options) {
+      const untilMs = readUntil(options.until ?? '');
+      return async (use) => {
+        const { id } = await poolOf(use.agent, choice);
+        const { invite, people } = await extend(use.agent, id, whom, untilMs);
+        const text = `${people.join(', ') || 'Whoever comes with it'} can stay until ${localTime(untilMs)}.`;
+        report(use, options, { event: 'extended', invite, untilMs }, text);
       };
     },
   },
@@ -415,6 +466,12 @@ function membersOf({ agent }: Use, { id: pool }: PoolSummary): Promise<PoolMembe
 function report({ terminal }: Use, options: PoolOptions, event: object, text: string): void {
   if (options.json === true) terminal.out(jsonLine(event));
   else terminal.error(plainLine(text));
+}
+
+function readUntil(text: string): number {
+  const untilMs = parseUntil(text);
+  if (untilMs === undefined) throw new UsageError(`--until takes ${DATE_FORM}`);
+  return untilMs;
 }
 
 function readPeople(text = '1'): number {

@@ -1,0 +1,50 @@
+// The ends of invites in the agent's store. None is deleted, because this device may learn of a join at any later time.
+
+import type { StorePort } from '@rockpool/client-core';
+import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
+import type { AccessEnd } from './access-end.ts';
+
+const PREFIX = 'accessEnd/';
+const rowShape = map({ v: oneOf(1), untilMs: uint() });
+
+export class AccessEnds {
+  onChanged: (() => void) | undefined;
+  readonly #store: StorePort;
+  /** By the key of their row. */
+  readonly #all = new Map<string, AccessEnd>();
+
+  private constructor(store: StorePort) {
+    this.#store = store;
+  }
+
+  static async load(store: StorePort): Promise<AccessEnds> {
+    const ends = new AccessEnds(store);
+    for (const [key, bytes] of await store.list(PREFIX)) {
+      const [, pool = '', invite = ''] = key.split('/');
+      const row = decodeCbor(bytes, rowShape, bytes.length);
+      if (!row.ok) throw new Error(`the row ${key} cannot be read`);
+      ends.#all.set(key, { pool, invite, untilMs: row.value.untilMs });
+    }
+    return ends;
+  }
+
+  all(): readonly AccessEnd[] {
+    return [...this.#all.values()];
+  }
+
+  /** Whether it has not been changed since it was listed. */
+  isCurrent(end: AccessEnd): boolean {
+    return this.#all.get(keyOf(end)) === end;
+  }
+
+  /** Resolves once it is durable. */
+  async set(end: AccessEnd): Promise<void> {
+    await this.#store.write([[keyOf(end), encodeCbor({ v: 1, untilMs: end.untilMs })]]);
+    this.#all.set(keyOf(end), end);
+    this.onChanged?.();
+  }
+}
+
+function keyOf({ pool, invite }: AccessEnd): string {
+  return `${PREFIX}${pool}/${invite}`;
+}
