@@ -401,10 +401,11 @@ for (const [commit, forms] of rare.rareSamples()) {
       await eve.stop();
     });
 
-    t.test(`${commit}: an agent knows when paid access ends`, async (t) => {
+    t.test(`${commit}: a device knows when paid access ends, and who was silent`, async (t) => {
       const eve = await openAlone(backedUp);
       const ends = await AccessEnds.load(eve.device.store);
       t.same(ends.all(), [{ pool: 'pool', invite: 'invite', untilMs: 7 }]);
+      t.ok(eve.engine.credibility.isSilent('07'.repeat(32)));
       await eve.stop();
     });
   }

@@ -4,6 +4,8 @@ import type { PushServiceStub, TestSubscription } from '@rockpool/protocol/testi
 import type { BrowserContext, Worker } from 'playwright-core';
 import { becomes } from '../waiting.ts';
 
+type PushService = Pick<PushServiceStub, 'subscribe' | 'unsubscribe'>;
+
 interface Subscribed {
   readonly endpoint: string;
   readonly vapid: number[];
@@ -40,7 +42,7 @@ export class NotifiedBrowser {
     this.#origin = origin;
   }
 
-  static async attach(context: BrowserContext, origin: string, stub: PushServiceStub) {
+  static async attach(context: BrowserContext, origin: string, stub: PushService) {
     const browser = new NotifiedBrowser(context, origin);
     const bindings: Bindings = {
       async askPermission() {
@@ -63,7 +65,7 @@ export class NotifiedBrowser {
     this.#vapid = before.#vapid;
   }
 
-  #change(stub: PushServiceStub, change: 'get' | 'end' | number[]): Subscribed | null {
+  #change(stub: PushService, change: 'get' | 'end' | number[]): Subscribed | null {
     if (change === 'end') {
       stub.unsubscribe(this.subscription?.endpoint ?? '');
       this.subscription = undefined;

@@ -462,6 +462,7 @@ await club.visit(eve, async (e) => {
     e.rockpool.addToFolder(club.poolId, folder, '', fileOf('kept', Uint8Array.of(8))),
   );
   await club.world.time.pass(10_000);
+  for (const _ of [1, 2, 3]) e.engine.credibility.break('07'.repeat(32));
 });
 const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
 for (const [key, head] of await eve.store.list('folderBatch/'))

@@ -1,6 +1,7 @@
 // Connects the mesh with the engine's pools, chains and keys.
 
 import { type Head, type Ref, type RelayFault, toHex } from '@rockpool/protocol';
+import type { Credibility } from '../net/mesh/credibility.ts';
 import { Mesh } from '../net/mesh/mesh.ts';
 import type { MeshHost } from '../net/mesh/mesh-host.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
@@ -12,6 +13,7 @@ import type { EngineContext } from './context.ts';
 const REPORT_PAUSE_MS = 15 * 60_000;
 
 interface MeshEngine extends EngineContext {
+  readonly credibility: Credibility;
   readonly signedIn: { readonly connected: ConnectedPools } | undefined;
 }
 
@@ -86,6 +88,7 @@ export function createMesh(
       return paths.lacksRelay;
     },
     relayQuota: engine.relayQuota,
+    credibility: engine.credibility,
     isServerOnline: () => engine.session.online,
     sendSignal: (pool, to, body) => sendSignal(engine.session, pool, to, body),
     onPeer,

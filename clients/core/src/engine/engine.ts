@@ -20,6 +20,7 @@ import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import { isNewerStore } from '../identity/store-version.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
+import { Credibility } from '../net/mesh/credibility.ts';
 import type { Mesh } from '../net/mesh/mesh.ts';
 import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
@@ -72,6 +73,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly mesh: Mesh;
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
+  readonly credibility: Credibility;
   readonly rooms = new Map<string, PoolRoom>();
   readonly pools = new Map<string, KnownPool>();
   readonly failures: RecentFailures;
@@ -174,6 +176,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       onPathsChanged: () => this.mesh.reconnectAll(),
     });
     this.relayQuota = new RelayQuota(platform, this.writer, () => this.mesh.onQuotaChanged());
+    this.credibility = new Credibility(platform, this.writer);
     this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
   }
 
@@ -269,7 +272,9 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     if (await isNewerStore(this.platform.store)) return this.#block(STORE_NEWER);
     const account = await loadUsableAccount(this.platform);
     await Promise.all(
-      [this.names, this.paths, this.relayQuota, this.chains].map((it) => it.load()),
+      [this.names, this.paths, this.relayQuota, this.credibility, this.chains].map((it) =>
+        it.load(),
+      ),
     );
     if (account && (await hasExpired(this.platform, account))) this.#showSignInEnded(account);
     else this.#account = account;
@@ -362,6 +367,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.session.stop();
     this.mesh.stop();
     this.relayQuota.stop();
+    this.credibility.stop();
     await this.#inTurn(async () => {
       await this.#swarm?.stop();
       await Promise.all([this.features.stop(), this.signedIn?.close()]);

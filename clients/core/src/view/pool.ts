@@ -51,6 +51,8 @@ export interface DeviceView {
   readonly roundTripMs?: number;
   /** The device runs an older version, which cannot show everything. */
   readonly isOlder?: boolean;
+  /** It is connected, and has lately not sent most of the files that it offered to this device. */
+  readonly isSilent?: true;
   /** As the device has named it, also while it is away. Releases up to 0.3.0 name none. */
   readonly version?: string;
   /** What the device is not known to do until it is updated. Omitted if it lacks nothing, or has not been heard of yet. */

@@ -5,11 +5,13 @@ import {
   STRIKE_PAUSE_MS,
   STRIKES_KEPT_MS,
 } from '../../src/net/limits.ts';
+import { Credibility } from '../../src/net/mesh/credibility.ts';
 import { Scores } from '../../src/net/mesh/scores.ts';
 import { type Reach, Spares } from '../../src/net/mesh/spares.ts';
 import { say, threeInAPool } from '../../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../../testing/files.ts';
-import { fileOf, stopAll, twoInAPool } from '../../testing/index.ts';
+import { fileOf, reopen, stopAll, twoInAPool } from '../../testing/index.ts';
+import { MemoryStore } from '../../testing/memory-store.ts';
 import { changeSent, connectionTo, pathTo } from '../../testing/relayed-pair.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 import { VirtualTime } from '../../testing/virtual-time.ts';
@@ -68,6 +70,61 @@ t.test('[MESH-7] a source that was silent rests, and is asked again afterwards',
   await world.time.pass(1_000);
   t.equal(transferOf(b, second)?.state, 'complete', 'or at once, if the person retries');
   await stopAll(a, b);
+});
+
+t.test(
+  '[MESH-12] a silent source is named and doubted after a restart, until it sends again',
+  async (t) => {
+    const { world, placeB, a, b: before } = await twoInAPool();
+    const requests: number[] = [];
+    const dropRequests = (client: typeof a) =>
+      changeSent(client, {
+        control: (frame) =>
+          frame.type === 'request' ? void requests.push(world.time.nowMs()) : frame,
+      });
+    dropRequests(before);
+    await offer(a, fileOf('a.bin', new Uint8Array(randomBytes(1000))));
+    await before.until('it has asked twice', () => requests.length === 2);
+    t.notOk(pathTo(before, a)?.isSilent, 'one failure means nothing');
+    await before.until('it is named', () => pathTo(before, a)?.isSilent === true);
+    await before.stop();
+
+    const b = await reopen(placeB);
+    dropRequests(b);
+    await b.until('it is still named', () => pathTo(b, a)?.isSilent === true);
+    await world.time.pass(1_000);
+    requests.length = 0;
+    const large = await offer(a, fileOf('b.bin', new Uint8Array(randomBytes(2_000_000))));
+    await world.time.pass(2_000);
+    t.equal(requests.length, 1, 'it can hold up only one block');
+    t.notOk(pathTo(a, b)?.isSilent, 'nobody else knows');
+
+    changeSent(b, {});
+    await untilComplete(b, large);
+    for (let count = 0; count < 6; count++) {
+      await world.time.pass(STRIKE_PAUSE_MS);
+      await untilComplete(b, await offer(a, fileOf('c.bin', new Uint8Array(randomBytes(1000)))));
+    }
+    t.notOk(pathTo(b, a)?.isSilent);
+    await stopAll(a, b);
+  },
+);
+
+t.test('[MESH-12] counts fade, and years of service hide no silence for long', async (t) => {
+  const time = new VirtualTime();
+  const platform = { clock: time, store: new MemoryStore() };
+  const credibility = new Credibility(platform, { putUnawaited() {} });
+  const [device, other] = ['01'.repeat(32), '02'.repeat(32)];
+  for (let count = 0; count < 1_000; count++) {
+    time.jump(STRIKE_PAUSE_MS);
+    credibility.keep(device);
+  }
+  t.ok(credibility.of(device) > credibility.of(other));
+  for (let count = 0; count < 15; count++) credibility.break(device);
+  t.ok(credibility.isSilent(device) && credibility.of(device) < credibility.of(other));
+  time.jump(21 * 86_400_000);
+  t.notOk(credibility.isSilent(device));
+  credibility.stop();
 });
 
 t.test('[MESH-7] a neighbour that rests is left alone, unless it is the only one', async (t) => {

@@ -171,6 +171,7 @@ export const rowKeys = {
   folderHeads: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}.heads/`,
   fileSettings: 'fileSettings',
   relayQuota: 'relayQuota',
+  credibility: 'credibility',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,
   // Hashes in the first version's format.

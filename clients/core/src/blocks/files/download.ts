@@ -173,7 +173,9 @@ export class Download {
   /** Requests as many blocks from each source as its window allows, from the fastest first. */
   pump(): void {
     if (this.isOver) return;
-    for (const source of [...this.#sources.values()].sort((a, b) => b.window - a.window)) {
+    const best = (a: BlockSource, b: BlockSource) =>
+      b.window - a.window || b.credibility - a.credibility;
+    for (const source of [...this.#sources.values()].sort(best)) {
       if (!source.isUsable || !source.peer.bulkOpen) continue;
       while (
         source.outstanding.size < source.window &&
@@ -350,6 +352,7 @@ export class Download {
         if (origin === 'source') this.strike(source);
         return;
       }
+      if (origin === 'source') source.peer.score?.onBlock();
       if (this.#isStopped || file.held.has(block)) return;
       const data = input.subarray(LEAF_PREFIX_BYTES);
       await file.write(block, data);

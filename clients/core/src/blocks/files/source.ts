@@ -20,12 +20,16 @@ export class BlockSource {
   lastActiveMs = 0;
   #window = REQUESTS_PER_CONNECTION_MIN;
   #invalidBlocks = 0;
-  /** No block has come since the last strike. */
-  #isDoubted = false;
+  /** No block has come since the last strike, or from a device that is known to be silent. */
+  #isDoubted: boolean;
+  /** [MESH-12] As it was when the download began. */
+  readonly credibility: number;
 
   constructor(peer: Peer, blocks: number) {
     this.peer = peer;
     this.has = new Bitfield(blocks);
+    this.#isDoubted = peer.score?.isSilent() === true;
+    this.credibility = peer.score?.credibility() ?? 0;
   }
 
   /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */

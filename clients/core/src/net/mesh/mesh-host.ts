@@ -2,6 +2,7 @@
 
 import type { Bytes, Head, Ref, RelayFault } from '@rockpool/protocol';
 import type { IcePaths, Platform } from '../../base/ports.ts';
+import type { Credibility } from './credibility.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
 /** A device of a member, from verified chains. */
@@ -55,6 +56,7 @@ export interface MeshHost {
   paths(): IcePaths | undefined;
   /** A relay is required and the servers have none. */
   readonly lacksRelay: boolean;
+  readonly credibility?: Credibility;
   readonly relayQuota: {
     readonly mayRelay: boolean;
     /** This device has passed on these bytes for others. */

@@ -36,9 +36,13 @@ export class Mesh {
     this.#host = host;
     this.#parts = {
       mesh: host,
-      scores: new Scores(clock, (device) => {
-        for (const pool of this.#pools.values()) pool.onRestChanged(device);
-      }),
+      scores: new Scores(
+        clock,
+        (device) => {
+          for (const pool of this.#pools.values()) pool.onRestChanged(device);
+        },
+        host.credibility,
+      ),
       relay: new Relay(host),
       signals: new SignalQueues(logOf(host.platform, 'mesh')),
       usedIds: new RecentIds(),

@@ -1,5 +1,5 @@
 // [MESH-7] Counts the promises that other devices have broken. A score comes only from what this device has seen itself,
-// and is never sent or stored.
+// and is never sent.
 
 import type { Clock } from '../../base/ports.ts';
 import {
@@ -11,6 +11,7 @@ import {
   STRIKES_KEPT_MS,
   STRIKES_MAX,
 } from '../limits.ts';
+import type { Credibility } from './credibility.ts';
 
 /** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
 export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
@@ -24,6 +25,12 @@ export const relayTo = (device: string): Role => `relay to ${device}`;
 export interface Score {
   /** The device has broken a promise. */
   strike(role: Role): void;
+  /** It has sent a valid block. */
+  onBlock(): void;
+  /** [MESH-12] From 0 to 1. */
+  credibility(): number;
+  /** [MESH-12] It has broken most of its promises of blocks. */
+  isSilent(): boolean;
   /** Recent strikes and rests: 0 for a device that has kept its promises. */
   penalty(role: Role): number;
   rests(role: Role): boolean;
@@ -42,18 +49,23 @@ interface Tally {
 export class Scores {
   readonly #clock: Clock;
   readonly #onRestChanged: (device: string) => void;
+  readonly #credibility: Credibility | undefined;
   /** By `keyOf`. */
   readonly #tallies = new Map<string, Tally>();
 
-  /** `onRestChanged` is called with a device (hex) soon after its rest has begun, and when it ends. */
-  constructor(clock: Clock, onRestChanged: (device: string) => void) {
+  /** `onRestChanged` is called with a device (hex) soon after its rest has begun, when it ends, and when `isSilent` changes. */
+  constructor(clock: Clock, onRestChanged: (device: string) => void, credibility?: Credibility) {
     this.#clock = clock;
+    this.#credibility = credibility;
     this.#onRestChanged = onRestChanged;
   }
 
   of(device: string): Score {
     return {
       strike: (role) => this.#strike(device, role),
+      onBlock: () => this.#count(device, 'keep'),
+      credibility: () => this.#credibility?.of(device) ?? 0,
+      isSilent: () => this.#credibility?.isSilent(device) === true,
       penalty: (role) => {
         const tally = this.#tallies.get(keyOf(device, role));
         if (tally === undefined) return 0;
@@ -73,6 +85,7 @@ export class Scores {
     const nowMs = this.#clock.nowMs();
     const tally = this.#tallyOf(device, role);
     if (tally.cancelRest || Math.abs(nowMs - tally.lastStrikeMs) < STRIKE_PAUSE_MS) return;
+    if (role === 'source') this.#count(device, 'break');
     this.#forgetOld(tally);
     tally.lastStrikeMs = nowMs;
     tally.strikesMs = [...tally.strikesMs, nowMs];
@@ -82,6 +95,13 @@ export class Scores {
     tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
     // The caller may be in the middle of using the device's connection.
     this.#clock.after(0, () => this.#onRestChanged(device));
+  }
+
+  #count(device: string, what: 'keep' | 'break'): void {
+    const wasSilent = this.#credibility?.isSilent(device);
+    this.#credibility?.[what](device);
+    if (wasSilent !== this.#credibility?.isSilent(device))
+      this.#clock.after(0, () => this.#onRestChanged(device));
   }
 
   #endRest(device: string, role: Role): void {

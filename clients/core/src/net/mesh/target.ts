@@ -10,7 +10,7 @@ import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
   DeviceView,
-  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isOlder'
+  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isOlder' | 'isSilent'
 >;
 
 export interface TargetHost
@@ -78,6 +78,7 @@ export class Target {
         ...(through === undefined ? {} : { throughDeviceId: through }),
         ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
         ...(knows(peer, 'secondLogs') ? {} : { isOlder: true }),
+        ...(peer.score?.isSilent() && { isSilent: true }),
       };
     }
     if (!isOnline) return { path: 'offline' };

@@ -174,6 +174,7 @@ function Device(props: {
       <Phrases text={version ? `${path} · ${version}` : path} />
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
+      {device.isSilent && <p className="soft">{t('silent')}</p>}
       {trouble !== undefined && <Trouble trouble={trouble} />}
     </li>
   );

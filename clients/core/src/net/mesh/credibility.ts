@@ -1,0 +1,124 @@
+// [MESH-12] Counts the promises of blocks that other devices have kept and broken, across restarts. Nothing of it is sent, because
+// silence cannot be proved.
+
+import {
+  array,
+  bytes,
+  decodeCbor,
+  encodeCbor,
+  fromHex,
+  map,
+  oneOf,
+  toHex,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
+import { Soon } from '../../base/soon.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { STRIKE_PAUSE_MS } from '../limits.ts';
+
+const HALF_LIFE_MS = 7 * 86_400_000;
+/** A phone that is locked in the middle of a transfer breaks a promise too, so one or two mean nothing. */
+const SILENT_FROM = 2.5;
+/** Otherwise a device that has served for years could be silent for weeks before anybody noticed. */
+const COUNT_MAX = 20;
+const DEVICES_MAX = 256;
+const SAVE_MS = 60_000;
+/** The counts are stored in these parts of one. */
+const UNIT = 1_000;
+/** Each is [device, kept, broken, the time of these counts]. */
+const rowShape = map({
+  v: oneOf(1),
+  devices: array(tuple(bytes(32), uint(), uint(), uint()), DEVICES_MAX),
+});
+
+interface Counts {
+  readonly kept: number;
+  readonly broken: number;
+  readonly ms: number;
+}
+
+export class Credibility {
+  readonly #platform: Pick<Platform, 'clock' | 'store'>;
+  readonly #writer: Pick<RowWriter, 'putUnawaited'>;
+  /** By device (hex), the one that was counted last at the end. */
+  readonly #counts = new Map<string, Counts>();
+  readonly #saving: Soon;
+  #isSaved = true;
+
+  constructor(
+    platform: Pick<Platform, 'clock' | 'store'>,
+    writer: Pick<RowWriter, 'putUnawaited'>,
+  ) {
+    this.#platform = platform;
+    this.#writer = writer;
+    this.#saving = new Soon(platform.clock, SAVE_MS, () => this.#save());
+  }
+
+  async load(): Promise<void> {
+    const row = await this.#platform.store.get(rowKeys.credibility);
+    const decoded = row && decodeCbor(row, rowShape, row.length);
+    for (const [device, kept, broken, ms] of decoded?.ok ? decoded.value.devices : [])
+      this.#counts.set(toHex(device), { kept: kept / UNIT, broken: broken / UNIT, ms });
+  }
+
+  stop(): void {
+    this.#saving.stop();
+    this.#save();
+  }
+
+  /** From 0 to 1, and a half for a device of which nothing is known (Laplace's rule of succession). */
+  of(device: string): number {
+    const { kept, broken } = this.#now(device);
+    return (kept + 1) / (kept + broken + 2);
+  }
+
+  isSilent(device: string): boolean {
+    const { kept, broken } = this.#now(device);
+    return broken >= SILENT_FROM && broken > kept;
+  }
+
+  /** Blocks that come within a few seconds count once, as failures do. */
+  keep(device: string): void {
+    const lastMs = this.#counts.get(device)?.ms ?? -Infinity;
+    if (Math.abs(this.#platform.clock.nowMs() - lastMs) < STRIKE_PAUSE_MS) return;
+    this.#add(device, 'kept');
+    this.#saving.request();
+  }
+
+  /** That is rare, and a page may be closed at any moment, so it is stored at once. */
+  break(device: string): void {
+    this.#add(device, 'broken');
+    this.#save();
+  }
+
+  #add(device: string, name: 'kept' | 'broken'): void {
+    const before = this.#now(device);
+    const share = Math.min(1, (COUNT_MAX - 1) / (before.kept + before.broken));
+    const counts = { kept: before.kept * share, broken: before.broken * share, ms: before.ms };
+    counts[name]++;
+    this.#counts.delete(device);
+    this.#counts.set(device, counts);
+    const [oldest = ''] = this.#counts.keys();
+    if (this.#counts.size > DEVICES_MAX) this.#counts.delete(oldest);
+    this.#isSaved = false;
+  }
+
+  #now(device: string): Counts {
+    const nowMs = Math.floor(this.#platform.clock.nowMs());
+    const { kept = 0, broken = 0, ms = nowMs } = this.#counts.get(device) ?? {};
+    const left = 0.5 ** (Math.max(0, nowMs - ms) / HALF_LIFE_MS);
+    return { kept: kept * left, broken: broken * left, ms: nowMs };
+  }
+
+  #save(): void {
+    if (this.#isSaved) return;
+    this.#isSaved = true;
+    const devices = [...this.#counts].map(([device, { kept, broken, ms }]) => {
+      return [fromHex(device), Math.round(kept * UNIT), Math.round(broken * UNIT), ms];
+    });
+    this.#writer.putUnawaited(rowKeys.credibility, encodeCbor({ v: 1, devices }));
+  }
+}
