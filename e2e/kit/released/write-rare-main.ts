@@ -462,11 +462,14 @@ await club.visit(eve, async (e) => {
     e.rockpool.addToFolder(club.poolId, folder, '', fileOf('kept', Uint8Array.of(8))),
   );
   await club.world.time.pass(10_000);
+  for (const _ of [1, 2, 3]) e.engine.credibility.break('07'.repeat(32));
 });
 const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
 for (const [key, head] of await eve.store.list('folderBatch/'))
   if (key.includes('.heads/')) folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
 await folderRows.write(async () => {});
+const { AccessEnds } = await ofAgent('paid-access/access-ends');
+await (await AccessEnds.load(eve.store)).set({ pool: 'pool', invite: 'invite', untilMs: 7 });
 later.backedUp = await eve.keep();
 
 // Gil's page ends between the two links of an account with only a paper key.
