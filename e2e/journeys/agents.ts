@@ -14,7 +14,7 @@ const SAVE_TIMEOUT_MS = 60_000;
 
 journey(
   'a browser and two agents in one pool exchange messages and files both ways',
-  tags({ tier: 'ci', features: ['messages', 'files'] }),
+  tags({ tier: 'ci', features: ['messages', 'files', 'paid-access'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const desk = await AgentDevice.create();
@@ -106,6 +106,24 @@ journey(
       }
       const words = await desk.agent.run(['doctor', '--network']);
       assert.match(words.out, / \d+ ms, \d+ % lost, .*\/s now · (host|srflx|prflx) to /);
+    });
+    await test.step('a customer stays until the date that an agent keeps', async () => {
+      const sold = await desk.agent.run(['pools', 'invite', POOL, '--until', '2099-06-30']);
+      assert.match(sold.errors, /ends their membership at 2099-07-01 00:00/);
+      const ben = await test.person('ben');
+      await ben.joinAsNewcomer(sold.out.trim(), 'Ben');
+      await ben.say('I have paid');
+      await desk.waitForMessage('I have paid');
+      const { id } = JSON.parse(
+        (await desk.agent.run(['pools', 'show', POOL, '--json'])).out,
+      ).members.find((it: { isMe: boolean }) => !it.isMe);
+      const ended = await desk.agent.run(['pools', 'extend', POOL, id, '--until', '2020-01-01']);
+      assert.equal(ended.code, 0, ended.errors);
+      await desk.agent.event('accessEnded', ({ user }) => user === id);
+      await ben.page
+        .getByText(/removed you from/)
+        .first()
+        .waitFor();
     });
     await test.step('both agents stop after SIGTERM', async () => {
       assert.deepEqual(await Promise.all([desk.stop(), attic.stop()]), [0, 0]);

@@ -68,7 +68,8 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'rockpool agent',
-    files: /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|paid-access|pools)\/service/,
+    files:
+      /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|paid-access|pools)\/service/,
     about:
       'The agent prints the [events of pools](#events-of-pools) and those below. Its `file` has `onRequest: true` if the file comes\nonly with `rockpool receive` or `rockpool files get`.',
     events: {

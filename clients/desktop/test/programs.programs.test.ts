@@ -249,10 +249,7 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   agent.start();
   await ben.rockpool.sendText(pool, '!members');
   await benReads('Ada, Ben, Cem, Dora', isAnswer);
-  t.match(
-    (await agent.run(['pools', 'show', 'Book club'])).out,
-    /Dora .*until 2099-06-30 18:00/,
-  );
+  t.match((await agent.run(['pools', 'show', 'Book club'])).out, /Dora .*until 2099-06-30 18:00/);
   const extend = (whom: string) =>
     agent.run(['pools', 'extend', 'Book club', whom, '--until', '2020-01-01']);
   t.not((await extend('Cem')).code, 0, 'his invite has no end');

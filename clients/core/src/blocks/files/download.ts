@@ -352,7 +352,7 @@ export class Download {
         if (origin === 'source') this.strike(source);
         return;
       }
-      if (origin === 'source') source.peer.score?.onBlock();
+      if (origin === 'source') source.peer.score?.onBlock?.();
       if (this.#isStopped || file.held.has(block)) return;
       const data = input.subarray(LEAF_PREFIX_BYTES);
       await file.write(block, data);

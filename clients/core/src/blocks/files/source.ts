@@ -28,8 +28,8 @@ export class BlockSource {
   constructor(peer: Peer, blocks: number) {
     this.peer = peer;
     this.has = new Bitfield(blocks);
-    this.#isDoubted = peer.score?.isSilent() === true;
-    this.credibility = peer.score?.credibility() ?? 0;
+    this.#isDoubted = peer.score?.isSilent?.() === true;
+    this.credibility = peer.score?.credibility?.() ?? 0;
   }
 
   /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */

@@ -26,11 +26,11 @@ export interface Score {
   /** The device has broken a promise. */
   strike(role: Role): void;
   /** It has sent a valid block. */
-  onBlock(): void;
+  onBlock?(): void;
   /** [MESH-12] From 0 to 1. */
-  credibility(): number;
+  credibility?(): number;
   /** [MESH-12] It has broken most of its promises of blocks. */
-  isSilent(): boolean;
+  isSilent?(): boolean;
   /** Recent strikes and rests: 0 for a device that has kept its promises. */
   penalty(role: Role): number;
   rests(role: Role): boolean;

@@ -78,7 +78,7 @@ export class Target {
         ...(through === undefined ? {} : { throughDeviceId: through }),
         ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
         ...(knows(peer, 'secondLogs') ? {} : { isOlder: true }),
-        ...(peer.score?.isSilent() && { isSilent: true }),
+        ...(peer.score?.isSilent?.() && { isSilent: true }),
       };
     }
     if (!isOnline) return { path: 'offline' };
