@@ -69,6 +69,16 @@ t.test('[FOLD-14] a backed-up version outlasts a later one that had no room', as
   await pool.pass(10_000);
   await b.ask({ action: 'giveUp', folder: 'Club' });
   await b.holds({ plan: 'first' });
+
+  b.remove('plan');
+  await pool.until('the later one counts again', () => b.folder.puller.problems.has('plan'));
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  await pool.until('it is given up', () => b.state === 'upToDate');
+  t.strictSame(b.tree(), {}, 'giving up undoes no deletion');
+  await pool.only(a);
+  await pool.until('the later one is kept', () =>
+    /^plan\..*conflict/.test(Object.keys(a.tree() ?? {}).join()),
+  );
 });
 
 t.test('[FOLD-14] a file is not given up because the backup cannot be reached', async (t) => {
@@ -148,4 +158,46 @@ t.test('[FOLD-20] a phone forgets what only a lost computer had', async (t) => {
   await pool.only(b, phone);
   await phone.lists(['plan']);
   t.equal(String(await phone.read('plan')), 'first');
+});
+
+t.test('[FOLD-25] a version stays whose successor had no room and was renamed', async (t) => {
+  const { pool, a, b, phone } = await backedUp(t, ['b', 'phone']);
+  await pool.only();
+  pool.mailbox.fileBytesMax = 300_000;
+  await pool.only(a);
+  a.write('plan', 'second'.padEnd(400_000));
+  await isSaved(pool, a, 'tooLarge');
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  await phone.act((it, ...folder) => it.renameInFolder(...folder, 'plan', 'route'));
+  await pool.until('it has left', () => phone.shown?.waiting === 0);
+  await pool.only();
+  pool.world.time.jump(35 * DAY_MS);
+  // Its owner's computer drops what is needed no more.
+  await pool.only(a);
+  await isSaved(pool, a, 'tooLarge');
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  t.equal(String(await phone.read('route', true)), 'first');
+  await pool.only(b);
+  await b.join();
+  await pool.until('it misses the file', () => b.folder.puller.problems.has('route'));
+  await b.ask({ action: 'giveUp', folder: 'Club' });
+  await b.holds({ route: 'first' });
+});
+
+t.test('[FOLD-21] a phone alone renames no version that the backup does not know', async (t) => {
+  const { pool, a, phone } = await backedUp(t, ['phone']);
+  await pool.only();
+  pool.mailbox.state = 'down';
+  await pool.only(a, phone);
+  a.write('plan', 'second');
+  await pool.until('it is listed', async () => (await phone.list()).rows[0]?.size === 6);
+  await pool.only();
+  pool.mailbox.state = 'up';
+  await pool.only(phone);
+  await pool.until('it has read the backup', async () => (await phone.list()).isCurrent);
+  const renaming = phone.act((it, ...folder) => it.renameInFolder(...folder, 'plan', 'route'));
+  await t.rejects(renaming, /FOLDER_FILE_AWAY/);
+  t.equal(String(await phone.read('plan', true)), 'first');
 });

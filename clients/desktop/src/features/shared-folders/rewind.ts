@@ -11,7 +11,7 @@ import {
 } from '@rockpool/client-core/folders';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { isAvailable } from './download.ts';
-import { GIVEN_UP } from './folder-index/decide.ts';
+import { GIVEN_UP, givingUp, isDeleted } from './folder-index/decide.ts';
 import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
@@ -73,8 +73,7 @@ export async function givenUp(
 ): Promise<readonly Rewound[]> {
   const { ledger, backup } = parts;
   const files = filesOf(history);
-  const backedUp = (await backup?.stored.versionsOf(new Set(paths))) ?? [];
-  const inBackup = Map.groupBy(backedUp, ({ path }) => path);
+  const inBackup = paths.length > 0 ? await backup?.stored.past() : undefined;
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(parts, target))) return [];
@@ -84,7 +83,11 @@ export async function givenUp(
     const former =
       ledger.held(path) ??
       (await previousOf(parts, path, files.get(path))) ??
-      (await previousOf(parts, path, inBackup.get(path)));
+      (await previousOf(parts, path, inBackup?.(target)));
+    if (former && isDeleted(ledger.index, path, former))
+      return [
+        { change: { ...GIVEN_UP, path, vector: [] }, isAvailable: true, rival: target.vector },
+      ];
     const change = { ...(former ?? GIVEN_UP), path, vector: former?.vector ?? [] };
     return [
       { change, isAvailable: true, ...(former?.kind === 'file' && { rival: target.vector }) },
@@ -96,6 +99,7 @@ export async function givenUp(
 export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
   const writer = drawWriter();
   const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
+    if (rival && change.kind === 'deleted') return givingUp(change.path, rival, writer);
     if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
     return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
   });
