@@ -202,6 +202,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/client-core',
       '@napi-rs/keyring',
       '@webviewjs/webview',
+      '@zip.js/zip.js',
       'bonjour-service',
       'dbus-native',
       'koffi',
@@ -304,7 +305,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|extra|file-link|circuit|limits|remote|folders|folder-paths|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|extra|file-link|circuit|limits|remote|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -152,6 +152,8 @@ export const files = {
             readonly once?: boolean;
             /** @internal Like `once`, also for replies and whispers, but only offers from this time on count. */
             readonly onceSinceMs?: number;
+            /** @internal No push is sent for it. */
+            readonly isQuiet?: boolean;
             readonly preview?: FilePreview;
             readonly album?: AlbumPlace;
           },

@@ -1,0 +1,98 @@
+// The file in which a pool keeps an imported chat (docs/internals/protocol/files.md, "Imported chats").
+
+import { concatBytes, utf8 } from '@rockpool/protocol';
+import type { FileSource } from '../../blocks/files/file-source.ts';
+import type { Id } from '../../view/entries.ts';
+import { IMPORTED_FILES_MAX, IMPORTED_HISTORY_BYTES_MAX, IMPORTED_MESSAGES_MAX } from './limits.ts';
+import { linesOf } from './lines.ts';
+
+/** @internal */
+export interface ImportedMessage {
+  /** `YYYY-MM-DDTHH:MM:SS` on the exporter's clock, whose zone an export does not name. */
+  readonly time: string;
+  /** A name, never an account. A notice, such as that somebody has joined, has none. */
+  readonly author?: string;
+  readonly text: string;
+  /** The path of its attachment in a folder of the import. */
+  readonly file?: string;
+  /** The index of that folder in `folders`. */
+  readonly folder?: number;
+  /** What the export has in place of an attachment that it lacks. */
+  readonly lacksFile?: string;
+  readonly isEdited?: true;
+}
+
+/** @internal */
+export interface ImportedHistory {
+  /** The entries that have the attachments. */
+  readonly folders: readonly Id[];
+  readonly messages: readonly ImportedMessage[];
+}
+
+const VERSION = 1;
+const LINES_PER_PIECE = 2000;
+
+export function historyFile(title: string, { folders, messages }: ImportedHistory): FileSource {
+  const lines = (values: readonly object[]) =>
+    utf8(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
+  const pieces = [lines([{ v: VERSION, folders }])];
+  for (let at = 0; at < messages.length; at += LINES_PER_PIECE)
+    pieces.push(lines(messages.slice(at, at + LINES_PER_PIECE)));
+  const content = concatBytes(...pieces);
+  return {
+    name: `${title}.jsonl`,
+    size: content.length,
+    mediaType: `text/plain; rockpool-history=${VERSION}`,
+    read: async (offset, length) => content.slice(offset, offset + length),
+  };
+}
+
+/** @internal [FILE-24] Undefined if the file breaks the format. Rejects if `file` does. */
+export async function readHistory(
+  file: Pick<FileSource, 'size' | 'read'>,
+): Promise<ImportedHistory | undefined> {
+  if (file.size > IMPORTED_HISTORY_BYTES_MAX) return undefined;
+  let folders: readonly Id[] | undefined;
+  const messages: ImportedMessage[] = [];
+  for await (const lines of linesOf(file.size, file.read)) {
+    for (const line of lines) {
+      const value = parsed(line);
+      if (folders === undefined && isHead(value)) folders = value.folders;
+      else if (folders !== undefined && isMessage(value)) messages.push(value);
+      else return undefined;
+    }
+    if (messages.length > IMPORTED_MESSAGES_MAX) return undefined;
+  }
+  return folders && { folders, messages };
+}
+
+function parsed(line: string): object {
+  try {
+    return Object(JSON.parse(line));
+  } catch {
+    // It then fits neither shape, and the file is refused.
+    return {};
+  }
+}
+
+function isHead(value: object): value is Pick<ImportedHistory, 'folders'> {
+  const { v, folders } = value as Record<string, unknown>;
+  if (v !== VERSION || !Array.isArray(folders) || folders.length > IMPORTED_FILES_MAX) return false;
+  return folders.every((id) => typeof id === 'string');
+}
+
+function isMessage(value: object): value is ImportedMessage {
+  const { time, author, text, file, folder, lacksFile, isEdited } = value as Record<
+    string,
+    unknown
+  >;
+  return (
+    typeof time === 'string' &&
+    /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d$/.test(time) &&
+    !Number.isNaN(Date.parse(time)) &&
+    typeof text === 'string' &&
+    [author, file, lacksFile].every((it) => it === undefined || typeof it === 'string') &&
+    (folder === undefined || Number.isInteger(folder)) &&
+    (isEdited === undefined || isEdited === true)
+  );
+}

@@ -1,0 +1,123 @@
+// Offers an export in a pool as ordinary files: folders with the attachments, and last the history, which names them.
+
+import { utf8 } from '@rockpool/protocol';
+import { truncate } from '../../base/text/clean-text.ts';
+import type { FileSource } from '../../blocks/files/file-source.ts';
+import { packFolder } from '../../blocks/folders/folder-archive.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { ArchivedFile } from '../archive/api.ts';
+import type { FileOffer } from '../files/api.ts';
+import { historyFile, type ImportedMessage } from './history-file.ts';
+import { IMPORTED_FOLDER_BYTES_MAX, IMPORTED_HISTORY_BYTES_MAX } from './limits.ts';
+import { SLICE_BYTES } from './lines.ts';
+import { type ChatExport, ExportReader, ImportRefused, sizeOf } from './read-export.ts';
+
+const TITLE_BYTES_MAX = 200;
+
+/** @internal Throws `ImportRefused`. A time limit would count from the day of the import, and so keep what it should delete. */
+export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: number }): void {
+  if (pool.role !== 'owner') throw new ImportRefused('notOwner');
+  if (pool.keptDays > 0) throw new ImportRefused('timeLimit');
+}
+
+interface ImportTask {
+  readonly messages: readonly ImportedMessage[];
+  /** New names by those of the export. */
+  readonly names: ReadonlyMap<string, string>;
+  /** Must offer quietly and `once`, so that an import that was cut off goes on with the folders that it has. */
+  offer(file: FileSource): Promise<FileOffer>;
+  retract(entryId: Id): Promise<void>;
+  /** May throw, which cancels the import. */
+  onProgress(bytes: number, size: number): void;
+  readonly folderBytesMax?: number;
+}
+
+type Folder = (readonly [name: string, file: ArchivedFile])[];
+
+/** @internal Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
+export async function importChat(chat: ChatExport, task: ImportTask): Promise<FileOffer> {
+  const folders = inFolders(chat, task);
+  const title = truncate(chat.title, TITLE_BYTES_MAX);
+  const messages = asStored(task, folders);
+  // The first folder is checked while it is offered. Damage in a later one must be found before that.
+  const checked = folders.slice(1).flatMap((folder) => folder.map(([, file]) => file));
+  const size = sizeOf(checked) + sizeOf(chat.media.values());
+  const reader = new ExportReader();
+  const offers: FileOffer[] = [];
+  let bytes = 0;
+  /** An offer reports every failed read as a changed file. */
+  let failure: unknown;
+  const read = async (file: ArchivedFile, offset: number, length: number) => {
+    try {
+      const slice = await reader.read(file, offset, length);
+      bytes += slice.length;
+      task.onProgress(Math.min(bytes, size), size);
+      return slice;
+    } catch (cause) {
+      failure ??= cause;
+      throw cause;
+    }
+  };
+  try {
+    for (const file of checked)
+      for (let at = 0; at < file.size; at += SLICE_BYTES) await read(file, at, SLICE_BYTES);
+    for (const [at, folder] of folders.entries()) {
+      const members = folder.map(([name, file]) => ({
+        ...({ path: utf8(name), kind: 'file', size: file.size, modifiedMs: 0 } as const),
+        read: (offset: number, length: number) => read(file, offset, length),
+      }));
+      const packed = packFolder(folders.length > 1 ? `${title} (${at + 1})` : title, members);
+      if (!packed.ok) throw new ImportRefused('tooLarge');
+      offers.push(await task.offer(packed.value));
+    }
+    task.onProgress(size, size);
+    const history = historyFile(title, { folders: offers.map((it) => it.entryId), messages });
+    if (history.size > IMPORTED_HISTORY_BYTES_MAX) throw new ImportRefused('tooLarge');
+    return await task.offer(history);
+  } catch (cause) {
+    for (const { entryId, isEarlier } of offers) if (!isEarlier) await task.retract(entryId);
+    throw failure ?? cause;
+  } finally {
+    await reader.close();
+  }
+}
+
+/** In the order of the chat, so that neighbours share blocks. Files that no message names come last. */
+function inFolders({ media }: ChatExport, task: ImportTask): readonly Folder[] {
+  const { messages, folderBytesMax = IMPORTED_FOLDER_BYTES_MAX } = task;
+  const folders: Folder[] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const name of new Set([...messages.flatMap(({ file }) => file ?? []), ...media.keys()])) {
+    const file = media.get(name);
+    if (file === undefined) continue;
+    if (bytes + file.size > folderBytesMax) {
+      folders.push([]);
+      bytes = 0;
+    }
+    folders.at(-1)?.push([name, file]);
+    bytes += file.size;
+  }
+  return folders;
+}
+
+function asStored({ messages, names }: ImportTask, folders: readonly Folder[]) {
+  const places = new Map(folders.flatMap((it, at) => it.map(([name]) => [name, at] as const)));
+  const renamed = new Map([...names].filter(([name, to]) => to.trim() !== '' && to !== name));
+  const inNotice = namePattern([...renamed.keys()]);
+  const rename = (name: string) => renamed.get(name.replace(/\s/g, ' '))?.trim() ?? name;
+  return messages.map((message): ImportedMessage => {
+    const { author, text, file } = message;
+    // A notice such as "Ada added +44 7700 900123" would tell the number that the owner has replaced.
+    if (author === undefined) return { ...message, text: text.replace(inNotice, rename) };
+    const folder = file === undefined ? undefined : places.get(file);
+    return { ...message, author: rename(author), ...(folder !== undefined && { folder }) };
+  });
+}
+
+function namePattern(names: readonly string[]): RegExp {
+  const escaped = names
+    .toSorted((a, b) => b.length - a.length)
+    .map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(' ', '\\s'));
+  return new RegExp(`(?<![\\p{L}\\p{N}])(?:${escaped.join('|') || '$^'})(?![\\p{L}\\p{N}])`, 'gu');
+}

@@ -1,0 +1,24 @@
+import { concatBytes } from '@rockpool/protocol';
+
+export const SLICE_BYTES = 256 * 1024;
+const LF = 10;
+const UTF8 = new TextDecoder();
+
+/** The lines of a file without their LF, some at a time. Bytes that are not UTF-8 become U+FFFD. */
+export async function* linesOf(
+  size: number,
+  read: (offset: number, length: number) => Promise<Uint8Array>,
+): AsyncGenerator<readonly string[]> {
+  let begun: Uint8Array[] = [];
+  for (let offset = 0; offset < size; offset += SLICE_BYTES) {
+    const slice = await read(offset, Math.min(SLICE_BYTES, size - offset));
+    const end = slice.lastIndexOf(LF);
+    if (end >= 0) {
+      yield UTF8.decode(concatBytes(...begun, slice.subarray(0, end))).split('\n');
+      begun = [];
+    }
+    begun.push(slice.subarray(end + 1));
+  }
+  const last = UTF8.decode(concatBytes(...begun));
+  if (last !== '') yield [last];
+}

@@ -1,0 +1,165 @@
+// Finds the chat among the files of a WhatsApp export, and reads it. Nothing is changed before `importChat`.
+
+import { Turns } from '../../base/turns.ts';
+import type { ArchivedFile, ArchiveReader } from '../archive/api.ts';
+import { ChatReader, type ReadChat } from './chat-reader.ts';
+import type { ImportedMessage } from './history-file.ts';
+import { IMPORTED_FILES_MAX, IMPORTED_MEDIA_BYTES_MAX, IMPORTED_TEXT_BYTES_MAX } from './limits.ts';
+import { linesOf, SLICE_BYTES } from './lines.ts';
+
+/** @internal Each client has its own words for these. */
+export class ImportRefused extends Error {
+  readonly reason: 'foreign' | 'damaged' | 'tooLarge' | 'timeLimit' | 'notOwner';
+
+  constructor(reason: ImportRefused['reason'], options?: ErrorOptions) {
+    super(`the import is refused: ${reason}`, options);
+    this.reason = reason;
+  }
+}
+
+/** @internal */
+export interface ChatExport extends ReadChat {
+  readonly title: string;
+  /** All other files, by their names. */
+  readonly media: ReadonlyMap<string, ArchivedFile>;
+}
+
+/** A group may have sent many text files, and a foreign ZIP file should be refused quickly. */
+const CANDIDATES_MAX = 200;
+
+const nameOf = ({ path }: ArchivedFile) => path.slice(path.lastIndexOf('/') + 1).normalize();
+
+/**
+ * @internal `chosen` is a ZIP file, which `unzip` lists, or the text alone. The readers from `unzip` must reject at the end of a
+ * file whose checksum is wrong. Rejects with `ImportRefused`.
+ */
+export async function readExport(
+  chosen: ArchivedFile,
+  unzip: () => Promise<readonly ArchivedFile[]>,
+  onProgress: (bytes: number, size: number) => void = () => {},
+): Promise<ChatExport> {
+  const reader = new ExportReader();
+  try {
+    const [first, second] = await reader.read(chosen, 0, 2);
+    const isZip = first === 0x50 && second === 0x4b;
+    const listed = isZip ? await unzip().catch(damaged) : [chosen];
+    const files = listed.filter(({ path }) => !path.startsWith('__MACOSX/'));
+    if (files.length > IMPORTED_FILES_MAX || sizeOf(files) > IMPORTED_MEDIA_BYTES_MAX)
+      throw new ImportRefused('tooLarge');
+    for (const text of isZip ? candidatesAmong(files) : files) {
+      const media = byName(files.filter((it) => it !== text));
+      const chat = await readChat(text, reader, media, onProgress);
+      const name = nameOf(nameOf(text) === '_chat.txt' ? chosen : text);
+      if (chat !== undefined) return { ...chat, media, title: name.replace(/\.(zip|txt)$/i, '') };
+    }
+    throw new ImportRefused('foreign');
+  } finally {
+    await reader.close();
+  }
+}
+
+/** A file whose name is taken keeps its whole path, so that it is imported too. */
+function byName(files: readonly ArchivedFile[]): ReadonlyMap<string, ArchivedFile> {
+  const named = new Map<string, ArchivedFile>();
+  for (const file of files) named.set(named.has(nameOf(file)) ? file.path : nameOf(file), file);
+  return named;
+}
+
+/** Android names the chat in the phone's language. A smaller export beside it is likely to be an attachment. */
+function candidatesAmong(files: readonly ArchivedFile[]): readonly ArchivedFile[] {
+  const rank = (file: ArchivedFile) =>
+    nameOf(file) === '_chat.txt' ? 0 : /whatsapp/i.test(nameOf(file)) ? 1 : 2;
+  return files
+    .filter(({ path }) => /\.txt$/i.test(path))
+    .sort((a, b) => rank(a) - rank(b) || b.size - a.size)
+    .slice(0, CANDIDATES_MAX);
+}
+
+async function readChat(
+  text: ArchivedFile,
+  reader: ExportReader,
+  media: ChatExport['media'],
+  onProgress: (bytes: number, size: number) => void,
+): Promise<ReadChat | undefined> {
+  const chat = new ChatReader((name) => media.has(name));
+  // The beginning of an oversized file tells whether it is a chat at all.
+  const isTooLarge = text.size > IMPORTED_TEXT_BYTES_MAX;
+  const read = (offset: number, length: number) => {
+    onProgress(offset, text.size);
+    return reader.read(text, offset, length);
+  };
+  for await (const lines of linesOf(isTooLarge ? SLICE_BYTES : text.size, read)) {
+    for (const line of lines) {
+      const refusal = chat.add(line);
+      if (refusal === 'foreign') return undefined;
+      if (refusal !== undefined) throw new ImportRefused(refusal);
+    }
+  }
+  const whole = chat.end();
+  if (whole !== undefined && isTooLarge) throw new ImportRefused('tooLarge');
+  return whole;
+}
+
+function damaged(cause: unknown): never {
+  throw new ImportRefused('damaged', { cause });
+}
+
+export function sizeOf(files: Iterable<{ readonly size: number }>): number {
+  return [...files].reduce((sum, { size }) => sum + size, 0);
+}
+
+/** Reads slices of packed files, which can only be unpacked from their beginning. One file is open at a time. */
+export class ExportReader {
+  readonly #turns = new Turns();
+  #open: { readonly file: ArchivedFile; readonly reader: ArchiveReader; at: number } | undefined;
+
+  /** Rejects with `ImportRefused`. */
+  read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
+    const wanted = Math.min(length, file.size - offset);
+    return this.#turns.run(() => this.#read(file, offset, wanted).catch(damaged));
+  }
+
+  async #read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
+    if (this.#open?.file !== file || this.#open.at > offset) {
+      await this.#open?.reader.close();
+      this.#open = { file, reader: await file.open(), at: 0 };
+    }
+    const open = this.#open;
+    const next = async (bytes: number) => {
+      const slice = await open.reader.read(bytes);
+      open.at += slice.length;
+      if (slice.length !== bytes) throw new Error('a file is shorter than its stated size');
+      return slice;
+    };
+    while (open.at < offset) await next(Math.min(SLICE_BYTES, offset - open.at));
+    const slice = await next(length);
+    // Only a read beyond the end compares the checksum.
+    if (open.at === file.size && (await open.reader.read(1)).length > 0)
+      throw new Error('a file is longer than its stated size');
+    return slice;
+  }
+
+  close(): Promise<void> {
+    return this.#turns.run(async () => this.#open?.reader.close());
+  }
+}
+
+/** @internal What the person sees before the import. */
+export function previewOf({ media }: ChatExport, messages: readonly ImportedMessage[]) {
+  const people = new Map<string, number>();
+  for (const { author } of messages)
+    if (author !== undefined) people.set(author, (people.get(author) ?? 0) + 1);
+  // The notice about encryption, with which a chat begins, may have the date of the export.
+  const times = messages.map(({ time }) => time);
+  return {
+    messages: messages.length,
+    first: times.reduce((a, b) => (a < b ? a : b)),
+    last: times.reduce((a, b) => (a > b ? a : b)),
+    people: [...people]
+      .map(([name, count]) => ({ name, messages: count }))
+      .sort((a, b) => b.messages - a.messages),
+    files: media.size,
+    bytes: sizeOf(media.values()),
+    missingFiles: messages.filter(({ lacksFile }) => lacksFile !== undefined).length,
+  };
+}
