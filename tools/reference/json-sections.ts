@@ -262,6 +262,14 @@ export const SECTIONS: readonly Section[] = [
     events: { exported: 'The result of `export`.', imported: 'The result of `import`.' },
   },
   {
+    title: 'rockpool import-chat',
+    files: /moving-in\/import-chat-command/,
+    events: {
+      chatPreview: 'What the export has. With `isHidden`, whoever joins later will not see it.',
+      chatImported: 'The chat is in the pool. With `isEarlier`, it was there already.',
+    },
+  },
+  {
     title: 'rockpool limits',
     files: /limits\/limits-command/,
     events: { limits: 'The limits in force. `pause` says why transfers wait now.' },

@@ -24,6 +24,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/limits/index.ts'),
     import('./features/shared-folders/index.ts'),
     import('./features/archive/index.ts'),
+    import('./features/moving-in/index.ts'),
     import('./features/broadcasts/index.ts'),
     import('./features/relaying/index.ts'),
     import('./features/doctor/index.ts'),

@@ -19,6 +19,7 @@ import { install } from './features/install/feature.tsx';
 import { mailbox } from './features/mailbox/feature.tsx';
 import { messages } from './features/messages/feature.tsx';
 import { moderation } from './features/moderation/feature.tsx';
+import { movingIn } from './features/moving-in/feature.tsx';
 import { notifications } from './features/notifications/feature.tsx';
 import { ownDevices } from './features/own-devices/feature.tsx';
 import { pins } from './features/pins/feature.tsx';
@@ -58,6 +59,7 @@ export const FEATURES: readonly Feature[] = [
   broadcasts,
   board,
   handOver,
+  movingIn,
   files,
   sharedFolders,
   pins,

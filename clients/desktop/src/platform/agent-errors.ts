@@ -295,6 +295,20 @@ export const AGENT_ERRORS = {
     'The export cannot be read.',
     'Name the directory that was exported, and check that you may read it.',
   ),
+  IMPORT_NO_CHAT: entry(
+    'This file is no WhatsApp export.',
+    'Name the ZIP or text file that "Export chat" has made.',
+  ),
+  IMPORT_DAMAGED: entry('This export is damaged or incomplete.', 'Export the chat again.'),
+  IMPORT_TOO_LARGE: entry(
+    'This export is too large.',
+    'Export the chat without media, or split its text file.',
+  ),
+  IMPORT_TIME_LIMIT: entry(
+    'This pool deletes messages after a time, so it takes no older ones.',
+    'Turn that off in its settings, or use another pool.',
+  ),
+  IMPORT_NOT_OWNER: entry('Only an owner can import a chat.', 'Give the export to an owner.'),
   WINDOW_NO_ACCOUNT: entry(
     'This computer belongs to no account yet.',
     'Add it to yours with `rockpool agent --server URL`, where URL is the address at which you open Rockpool. Then run `rockpool open` again.',

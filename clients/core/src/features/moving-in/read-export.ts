@@ -150,11 +150,11 @@ export function previewOf({ media }: ChatExport, messages: readonly ImportedMess
   for (const { author } of messages)
     if (author !== undefined) people.set(author, (people.get(author) ?? 0) + 1);
   // The notice about encryption, with which a chat begins, may have the date of the export.
-  const times = messages.map(({ time }) => time);
+  const times = messages.map(({ time }) => time).sort();
   return {
     messages: messages.length,
-    first: times.reduce((a, b) => (a < b ? a : b)),
-    last: times.reduce((a, b) => (a > b ? a : b)),
+    first: times[0] ?? '',
+    last: times.at(-1) ?? '',
     people: [...people]
       .map(([name, count]) => ({ name, messages: count }))
       .sort((a, b) => b.messages - a.messages),

@@ -97,8 +97,12 @@ function zipDate(timeMs: number): Date {
   return new Date(Math.min(timeMs, Date.UTC(2107, 0)));
 }
 
-export async function readZip(file: Blob): Promise<readonly ArchivedFile[]> {
-  const entries = await new ZipReader(new BlobReader(file)).getEntries();
+/** With `checkCrc32`, a read beyond the end of a damaged file rejects. */
+export async function readZip(
+  file: Blob,
+  options: { readonly checkCrc32?: boolean } = {},
+): Promise<readonly ArchivedFile[]> {
+  const entries = await new ZipReader(new BlobReader(file), options).getEntries();
   return entries.flatMap((entry): readonly ArchivedFile[] => {
     if (entry.directory) return [];
     const open = async () => {

@@ -1,0 +1,164 @@
+// `rockpool import-chat` shows what a WhatsApp export has, and imports it into a pool.
+
+import { type FileHandle, open } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { type CommandInput, command, UsageError } from '@rockpool/cli';
+import { bytesInWords } from '@rockpool/client-core';
+import {
+  type ChatExport,
+  checkPool,
+  type DateOrder,
+  IMPORTED_NAME_CHARACTERS_MAX,
+  ImportRefused,
+  importChat,
+  previewOf,
+} from '@rockpool/client-core/moving-in';
+import { askPerson, canAsk } from '../../cli/ask-person.ts';
+import { LiveLine } from '../../cli/live-line.ts';
+import { progressLine } from '../../cli/progress-line.ts';
+import type { AgentTask } from '../../cli/with-agent.ts';
+import { AGENT_OPTIONS, EXIT_CODES, poolOf, withAgent } from '../../cli/with-agent.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { reasonOf } from '../../platform/sending/named-files.ts';
+import { FILES } from '../files/requests.ts';
+import { openExport } from './open-export.ts';
+import { MOVING_IN } from './requests.ts';
+
+const OPTIONS = {
+  to: { value: 'POOL', help: 'the pool, of which you must be an owner' },
+  rename: { value: 'OLD=NEW', multiple: true, help: 'show a person under another name' },
+  dates: { value: 'ORDER', help: 'day-first, month-first or year-first, if the dates do not tell' },
+  preview: { help: 'only show what the export has' },
+  yes: { help: 'do not ask at a terminal' },
+  ...AGENT_OPTIONS,
+} as const;
+
+type Context = CommandInput<typeof OPTIONS>;
+
+const ORDERS = { DMY: 'day-first', MDY: 'month-first', YMD: 'year-first' } as const;
+const REFUSALS = {
+  foreign: 'IMPORT_NO_CHAT',
+  damaged: 'IMPORT_DAMAGED',
+  tooLarge: 'IMPORT_TOO_LARGE',
+  timeLimit: 'IMPORT_TIME_LIMIT',
+  notOwner: 'IMPORT_NOT_OWNER',
+} as const;
+
+export const importChatCommand = command({
+  name: 'import-chat',
+  summary: 'imports a WhatsApp chat into a pool',
+  forms: ['FILE --to [--rename] [--dates] [--preview] [--yes]'],
+  about: [
+    'FILE is the ZIP or text file that "Export chat" in WhatsApp has made. All members can then read the chat,',
+    'with the names and telephone numbers that the preview shows. Replace those with --rename, once for each.',
+  ].join('\n'),
+  options: OPTIONS,
+  notes: EXIT_CODES,
+  run(context) {
+    const { options, positionals } = context;
+    const [path] = positionals;
+    const { to } = options;
+    if (path === undefined || positionals.length > 1 || to === undefined)
+      throw new UsageError('rockpool import-chat takes FILE and --to POOL');
+    const run = async (task: AgentTask) => {
+      const file = await open(path).catch((cause: unknown) => {
+        throw new AgentError('SEND_UNREADABLE', `${path} ${reasonOf(cause)}.`, { cause });
+      });
+      const line = new LiveLine(context.terminal);
+      try {
+        await importFile(context, task, { to, name: basename(path), file, line });
+      } catch (cause) {
+        if (cause instanceof ImportRefused)
+          throw new AgentError(REFUSALS[cause.reason], '', { cause });
+        throw cause;
+      } finally {
+        line.hide();
+        await file.close();
+      }
+    };
+    return withAgent(context, options, run, () => 'Run the command again to finish the import.');
+  },
+});
+
+interface Chosen {
+  readonly to: string;
+  readonly name: string;
+  readonly file: FileHandle;
+  readonly line: LiveLine;
+}
+
+async function importFile(
+  { options, terminal }: Context,
+  { agent, signal }: AgentTask,
+  { to, name, file, line }: Chosen,
+): Promise<void> {
+  const { id: pool, name: poolName } = await poolOf(agent, to);
+  const rules = await agent.request(MOVING_IN.importRules, { pool });
+  checkPool(rules);
+  const onProgress = (bytes: number, size: number) => {
+    signal.throwIfAborted();
+    line.show(progressLine({ name, size, bytes, bytesPerSecond: 0 }, line.columns, 'reading'));
+  };
+  const chat = await openExport(name, file, onProgress);
+  const messages = chat.messages(orderOf(chat, options.dates));
+  const preview = { ...previewOf(chat, messages), isHidden: rules.history === 'sinceJoining' };
+  const names = new Map((options.rename ?? []).map((it) => renaming(it, preview.people)));
+  line.hide();
+  if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
+  else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
+  if (options.preview) return;
+  const question = plainLine(`Import it into ${poolName}, where all members can read it?`);
+  if (!options.yes && canAsk(terminal) && !(await askPerson(terminal, question, signal))) return;
+  const { entryId, isEarlier = false } = await importChat(chat, {
+    ...{ messages, names, onProgress },
+    offer: ({ name, mediaType, size, read }) =>
+      agent.request(
+        MOVING_IN.offerImported,
+        { pool, name, mediaType, size },
+        // The import has noted why the read failed, and rejects with that.
+        { read: (offset, length) => read(offset, length).catch(() => undefined) },
+      ),
+    retract: (entry) => agent.request(FILES.changeFile, { pool, entry, action: 'retract' }),
+  });
+  line.hide();
+  if (options.json) line.printResult(jsonLine({ event: 'chatImported', pool, entryId, isEarlier }));
+  else line.printMessage(isEarlier ? 'This chat was imported before.' : 'The chat is imported.');
+}
+
+function orderOf(chat: ChatExport, typed: string | undefined): DateOrder {
+  if (typed === undefined && !chat.mustAsk) return chat.orders[0];
+  const chosen = chat.orders.find((order) => ORDERS[order] === typed);
+  if (chosen !== undefined) return chosen;
+  const choices = chat.orders.map((order) => {
+    const { first, last } = previewOf(chat, chat.messages(order));
+    return `--dates ${ORDERS[order]} (${first.slice(0, 10)} to ${last.slice(0, 10)})`;
+  });
+  throw new UsageError(`say how the dates of this chat are written: ${choices.join(' or ')}`);
+}
+
+type Preview = ReturnType<typeof previewOf> & { readonly isHidden: boolean };
+
+/** A mistyped name is refused, because the number that it should replace would reach all members. */
+function renaming(typed: string, people: Preview['people']): [string, string] {
+  const name = people.find((it) => typed.startsWith(`${it.name}=`))?.name;
+  const to = typed.slice((name?.length ?? 0) + 1).trim();
+  if (name !== undefined && to !== '' && to.length <= IMPORTED_NAME_CHARACTERS_MAX)
+    return [name, to];
+  throw new UsageError(`--rename takes OLD=NEW with a name that --preview shows, not "${typed}"`);
+}
+
+function previewInWords(preview: Preview, names: ReadonlyMap<string, string>): string[] {
+  const { messages, first, last, files, bytes, missingFiles, people, isHidden } = preview;
+  return [
+    `Messages: ${messages}, from ${first.slice(0, 10)} to ${last.slice(0, 10)}`,
+    `Files: ${files} (${bytesInWords(bytes)}), and ${missingFiles} that the export lacks`,
+    ...people.map(({ name, messages: count }) => {
+      const shown = names.has(name) ? `${name}, shown as ${names.get(name)}` : name;
+      return `${String(count).padStart(7)}  ${shown}`;
+    }),
+    ...(isHidden
+      ? ['This pool hides earlier messages, so whoever joins later will not see it.']
+      : []),
+  ];
+}

@@ -1,0 +1,35 @@
+// Answers `rockpool import-chat`. The command reads the export, so the permissions of its user apply.
+
+import { DEFAULT_RULES } from '@rockpool/client-core';
+import {
+  FILE_BYTES_MAX,
+  FILE_NAME_BYTES_MAX,
+  MEDIA_TYPE_BYTES_MAX,
+  map,
+  uint,
+} from '@rockpool/protocol';
+import { noPool } from '../../agent/choose.ts';
+import { anyId, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
+
+export const MOVING_IN = requestTable({
+  importRules: request(map({ pool: anyId }), ({ pool }, { rockpool }) => {
+    const found = rockpool.view().pools.find(({ id }) => id === pool);
+    if (found === undefined) throw noPool(pool);
+    const { keptDays, history } = found.rules ?? DEFAULT_RULES;
+    return { role: found.role, keptDays, history };
+  }),
+  /** The agent reads slices of the file from the command. */
+  offerImported: request(
+    map({
+      pool: anyId,
+      name: typedText(FILE_NAME_BYTES_MAX),
+      mediaType: typedText(MEDIA_TYPE_BYTES_MAX),
+      size: uint(FILE_BYTES_MAX),
+    }),
+    async ({ pool, ...file }, { rockpool, caller }) => {
+      const read = (offset: number, length: number) => caller.read(offset, length);
+      const options = { once: true, isQuiet: true };
+      return unwrap(await rockpool.offerFile(pool, { ...file, read }, options));
+    },
+  ),
+});

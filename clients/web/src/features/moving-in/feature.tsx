@@ -1,0 +1,84 @@
+// Importing a WhatsApp chat, and reading it. Only the button and the card belong to the first load.
+
+import { History, Import } from 'lucide-react';
+import english from '../../../messages/en/moving-in.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { inSharedPool, ofFile } from '../../shell/dialogs.tsx';
+import type { Feature, MessageBodyProps, PoolProps } from '../../shell/feature.ts';
+import { type Message, maySend } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { contentOnUse } from '../../ui/on-use.tsx';
+
+const t = texts('moving-in', english);
+
+const ImportForm = contentOnUse(async () => (await import('./import-form.tsx')).ImportForm);
+const HistoryView = contentOnUse(async () => (await import('./history-view.tsx')).HistoryView);
+
+export const movingIn: Feature = {
+  dialogs: {
+    importChat: inSharedPool(
+      ({ pool, onClose }) =>
+        mayImport({ pool }) && (
+          <Dialog title={t('import')} onClose={onClose}>
+            <ImportForm pool={pool} onClose={onClose} />
+          </Dialog>
+        ),
+    ),
+    importedChat: ofFile(
+      (props) =>
+        isHistory(props.entry) && (
+          <Dialog title={titleOf(props.entry)} onClose={props.onClose}>
+            <HistoryView {...props} />
+          </Dialog>
+        ),
+    ),
+  },
+  detailButtons: [
+    (props) =>
+      mayImport(props) && (
+        <Button icon={<Import aria-hidden="true" />} onClick={() => openDialog('importChat')}>
+          {t('import')}
+        </Button>
+      ),
+  ],
+  messageBodies: [{ takes: isHistory, Body: HistoryCard }],
+  messageLabels: [
+    { name: 'imported', Icon: Import, text: (it) => (isHistory(it) ? t('imported') : undefined) },
+  ],
+  messageTraits: [(entry) => (isHistory(entry) ? { words: titleOf(entry) } : undefined)],
+};
+
+function mayImport({ pool }: PoolProps): boolean {
+  return pool.role === 'owner' && maySend(pool);
+}
+
+/** [FILE-24] Another version is shown as the file that it is. */
+function isHistory(entry: Message): boolean {
+  return entry.kind === 'file' && entry.mediaType === 'text/plain; rockpool-history=1';
+}
+
+function titleOf(entry: Message): string {
+  return entry.kind === 'file' ? entry.name.replace(/\.jsonl$/, '') : '';
+}
+
+function HistoryCard({ entry, mark, tabIndex }: MessageBodyProps) {
+  return (
+    <>
+      <p className="entry-text" dir="auto">
+        <strong>{titleOf(entry)}</strong>
+      </p>
+      <p>
+        <Button
+          icon={<History aria-hidden="true" />}
+          tabIndex={tabIndex}
+          onClick={() => openDialog(`importedChat/${entry.id}`)}
+        >
+          {t('open')}
+        </Button>
+      </p>
+      {mark}
+    </>
+  );
+}

@@ -1,0 +1,236 @@
+// An imported chat. Only one page of its messages is rendered, so its length does not slow the page.
+
+import { type ActionResult, type FileEntry, foldText, type Id } from '@rockpool/client-core';
+import {
+  type ImportedHistory,
+  type ImportedMessage,
+  readHistory,
+} from '@rockpool/client-core/moving-in';
+import {
+  type CSSProperties,
+  useDeferredValue,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from 'react';
+import { logged } from '../../platform/log.ts';
+import { type AppServices, useServices, useView } from '../../platform/services.ts';
+import { forEachPart } from '../../shell/message/albums.ts';
+import { mayModerate } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { ownError } from '../../ui/own-error.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { dateInWords, timeInWords } from '../../ui/words.ts';
+import { Attachment, type Folders, useFolders } from './attachment.tsx';
+import { t } from './texts.ts';
+import './history-view.css';
+
+const PAGE_MESSAGES = 100;
+
+interface Props {
+  readonly poolId: Id;
+  readonly entry: FileEntry;
+  readonly onClose: () => void;
+}
+
+async function open(
+  rockpool: AppServices['rockpool'],
+  poolId: Id,
+  entryId: Id,
+): Promise<ActionResult<ImportedHistory>> {
+  const file = await rockpool.openFile(poolId, entryId, { isEarly: true });
+  if (!file.ok) return file;
+  const read = await readHistory(file.value)
+    .then((history) => ({ history }))
+    .catch(logged('An imported chat was not read.'));
+  if (read?.history !== undefined) return { ok: true, value: read.history };
+  return { ok: false, error: ownError(t, read === undefined ? 'notHere' : 'unreadable') };
+}
+
+export function HistoryView(props: Props) {
+  const { rockpool } = useServices();
+  const { poolId, entry } = props;
+  const [opened, setOpened] = useState<ActionResult<ImportedHistory>>();
+  useEffect(() => {
+    if (opened === undefined) void open(rockpool, poolId, entry.id).then(setOpened);
+  }, [rockpool, poolId, entry.id, opened]);
+  if (opened === undefined) return <p role="status">{t('opening')}</p>;
+  if (opened.ok) return <Opened {...props} history={opened.value} />;
+  return (
+    <>
+      <Failure error={opened.error} />
+      <div className="dialog-actions">
+        <Button onClick={() => setOpened(undefined)}>{t('tryAgain')}</Button>
+      </div>
+    </>
+  );
+}
+
+function Opened({ history, ...props }: Props & { readonly history: ImportedHistory }) {
+  const { messages } = history;
+  const folders = useFolders(props.poolId, props.entry, history.folders);
+  const [typed, setTyped] = useState('');
+  const words = foldText(useDeferredValue(typed).trim());
+  const isSearch = words !== '';
+  const [shownAt, setShownAt] = useState<number>();
+  const folded = useRef<readonly string[]>(undefined);
+  const rows = useMemo(() => {
+    const all = [...messages.keys()];
+    if (words === '') return all;
+    folded.current ??= messages.map((it) => foldText([it.author, it.text, it.file].join(' ')));
+    const wanted = words.split(/\s+/);
+    return all.filter((at) => wanted.every((word) => folded.current?.[at]?.includes(word)));
+  }, [messages, words]);
+  const show = (at: number) => {
+    setTyped('');
+    setShownAt(at);
+  };
+  const showDay = (day: string) => {
+    // The first line may have the date of the export.
+    const at = messages.findIndex(({ time, author }) => author !== undefined && time >= day);
+    if (day !== '') show(at < 0 ? messages.length - 1 : at);
+  };
+  return (
+    <>
+      <p className="soft small">
+        {t('about', { name: props.entry.author.distinctName ?? props.entry.author.name })}
+      </p>
+      <div className="imported-tools">
+        <TextField
+          label={t('search')}
+          type="search"
+          value={typed}
+          onChange={({ target }) => setTyped(target.value)}
+        />
+        <TextField label={t('day')} type="date" onChange={({ target }) => showDay(target.value)} />
+      </div>
+      <Page
+        key={isSearch ? `words ${words}` : shownAt}
+        {...{ messages, rows, folders }}
+        {...(isSearch ? { onShow: show } : { shownAt })}
+      />
+      <div className="imported-foot">
+        <p role="status" className="soft small">
+          {t(isSearch ? 'found' : 'count', { count: rows.length })}
+        </p>
+        <DeleteAll {...props} folders={folders} />
+      </div>
+    </>
+  );
+}
+
+function Page(props: {
+  readonly messages: readonly ImportedMessage[];
+  /** The indexes of the messages that can be paged through. */
+  readonly rows: readonly number[];
+  readonly folders: Folders;
+  /** Without it, the newest are shown. */
+  readonly shownAt?: number | undefined;
+  /** Set for the results of a search. */
+  readonly onShow?: (at: number) => void;
+}) {
+  const { messages, rows, folders, shownAt, onShow } = props;
+  const [middle, setMiddle] = useState(shownAt ?? rows.length - 1);
+  const from = Math.max(0, Math.min(middle - PAGE_MESSAGES / 2, rows.length - PAGE_MESSAGES));
+  const page = rows.slice(from, from + PAGE_MESSAGES);
+  const frame = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const row = frame.current?.querySelector(`[data-row="${middle}"]`);
+    if (row instanceof HTMLElement)
+      frame.current?.scrollTo(0, row.offsetTop - frame.current.clientHeight / 3);
+  }, [middle]);
+  const turnTo = (row: number) => {
+    setMiddle(row);
+    frame.current?.focus({ preventScroll: true });
+  };
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: A keyboard must be able to scroll it.
+    <section ref={frame} className="imported" aria-label={t('messages')} tabIndex={0}>
+      {from > 0 && <Button onClick={() => turnTo(from)}>{t('earlier')}</Button>}
+      <ol>
+        {page.map((at, index) => {
+          const message = messages[at];
+          if (message === undefined) return null;
+          const before = messages[page[index - 1] ?? -1];
+          return (
+            <li key={at} data-row={from + index} aria-current={at === shownAt || undefined}>
+              {before?.time.slice(0, 10) !== message.time.slice(0, 10) && (
+                <h3>{dateInWords(Date.parse(message.time), 'dayAndYear')}</h3>
+              )}
+              <Row message={message} folders={folders} onShow={onShow && (() => onShow(at))} />
+            </li>
+          );
+        })}
+      </ol>
+      {from + page.length < rows.length && (
+        <Button onClick={() => turnTo(from + page.length - 1)}>{t('later')}</Button>
+      )}
+    </section>
+  );
+}
+
+function hueOf(name: string): number {
+  return [...name].reduce((hue, letter) => (hue * 31 + (letter.codePointAt(0) ?? 0)) % 360, 0);
+}
+
+function Row(props: {
+  readonly message: ImportedMessage;
+  readonly folders: Folders;
+  readonly onShow: (() => void) | undefined;
+}) {
+  const { time, author, text, file, folder = 0, lacksFile, isEdited } = props.message;
+  return (
+    <div className={author === undefined ? 'imported-notice soft small' : 'imported-message'}>
+      {author !== undefined && (
+        <b dir="auto" style={{ '--hue': hueOf(author) } as CSSProperties}>
+          {author}
+        </b>
+      )}
+      {file !== undefined && <Attachment name={file} folder={folder} folders={props.folders} />}
+      {lacksFile !== undefined && <p className="soft small">{t('lacks', { name: lacksFile })}</p>}
+      {text !== '' && <p dir="auto">{text}</p>}
+      {author !== undefined && (
+        <time className="soft small" dateTime={time}>
+          {isEdited && `${t('edited')} · `}
+          {timeInWords(Date.parse(time))}
+        </time>
+      )}
+      {props.onShow && <Button onClick={props.onShow}>{t('show')}</Button>}
+    </div>
+  );
+}
+
+function DeleteAll({ poolId, entry, folders, onClose }: Props & { readonly folders: Folders }) {
+  const { rockpool } = useServices();
+  const pool = useView().pools.find(({ id }) => id === poolId);
+  const { busy, error, run } = useAction();
+  const [isAsking, setAsking] = useState(false);
+  if (pool === undefined || !(entry.mine || mayModerate(entry, pool))) return null;
+  if (!isAsking) return <Button onClick={() => setAsking(true)}>{t('delete')}</Button>;
+  const remove = async () => {
+    // A second import of the same export, such as one with better names, uses the folders of the first.
+    const isShared = pool.files.some(
+      (it) => it.id !== entry.id && it.name === entry.name && it.deviceId === entry.deviceId,
+    );
+    const parts = [...(isShared ? [] : folders.entries.filter((it) => it !== undefined)), entry];
+    const removed = await run(() => forEachPart(parts, (id) => rockpool.retract(poolId, id)));
+    if (removed.ok) onClose();
+  };
+  return (
+    <>
+      <Caution>{t('delete.effect')}</Caution>
+      {error !== undefined && <Failure error={error} />}
+      <Button autoFocus onClick={() => setAsking(false)}>
+        {t('cancel')}
+      </Button>
+      <Button look="danger" busy={busy} disabled={pool.isReading} onClick={remove}>
+        {t('delete.confirm')}
+      </Button>
+    </>
+  );
+}

@@ -1,0 +1,216 @@
+// Chooses an export, shows what it has, and imports it.
+
+import type { ActionError, ActionResult, PoolView } from '@rockpool/client-core';
+import {
+  type ChatExport,
+  checkPool,
+  type DateOrder,
+  IMPORTED_NAME_CHARACTERS_MAX,
+  ImportRefused,
+  importChat,
+  previewOf,
+  readExport,
+} from '@rockpool/client-core/moving-in';
+import { useEffect, useMemo, useRef, useState } from 'react';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { ownError } from '../../ui/own-error.ts';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { bytesInWords, dateInWords } from '../../ui/words.ts';
+import { zipFile } from '../files/save-zip.ts';
+import { streamReader } from '../files/stream-reader.ts';
+import { t } from './texts.ts';
+
+/** Those who wrote least keep their names, because a field for each of thousands would stall the page. */
+const PEOPLE_LISTED_MAX = 1024;
+
+interface Props {
+  readonly pool: PoolView;
+  readonly onClose: () => void;
+}
+
+const dayOf = (time: string) => dateInWords(Date.parse(time), 'dayAndYear');
+
+export function ImportForm(props: Props) {
+  const { busy, error, run } = useAction();
+  const [chat, setChat] = useState<ChatExport>();
+  const [progress, onProgress] = useProgress();
+  const input = useRef<HTMLInputElement>(null);
+  const choose = async (file: File) => {
+    const open = async () => streamReader(file.stream());
+    const unzip = async () => (await zipFile.load()).readZip(file, { checkCrc32: true });
+    const read = await run(async () => {
+      // A library that cannot be loaded must not look like a damaged export.
+      await zipFile.load();
+      return asResult(readExport({ path: file.name, size: file.size, open }, unzip, onProgress));
+    });
+    if (read.ok) setChat(read.value);
+  };
+  if (chat !== undefined) return <Preview {...props} chat={chat} />;
+  if (props.pool.rules?.keptDays) return <Failure error={ownError(t, 'timeLimit')} />;
+  return (
+    <>
+      <p>{t('lead')}</p>
+      {busy && <ProgressBar label={t('reading')} value={progress} max={100} />}
+      {error !== undefined && <Failure error={error} />}
+      <input
+        ref={input}
+        type="file"
+        hidden
+        accept=".zip,.txt"
+        aria-label={t('choose')}
+        onChange={({ currentTarget }) => {
+          const [file] = currentTarget.files ?? [];
+          currentTarget.value = '';
+          if (file !== undefined) void choose(file);
+        }}
+      />
+      <div className="dialog-actions">
+        <Button look="primary" busy={busy} onClick={() => input.current?.click()}>
+          {t('choose')}
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
+  const [order, setOrder] = useState<DateOrder | ''>(chat.mustAsk ? '' : chat.orders[0]);
+  const [names, setNames] = useState<ReadonlyMap<string, string>>(new Map());
+  const messages = useMemo(() => chat.messages(order || chat.orders[0]), [chat, order]);
+  const facts = useMemo(() => previewOf(chat, messages), [chat, messages]);
+  const orders = useMemo(() => orderChoices(chat), [chat]);
+  const { busy, error, progress, start } = useImport(props);
+  if (busy) {
+    return (
+      <>
+        <ProgressBar label={t('importing')} value={progress} max={100} />
+        <p role="status">{t('importing')}</p>
+        <div className="dialog-actions">
+          <Button onClick={props.onClose}>{t('cancel')}</Button>
+        </div>
+      </>
+    );
+  }
+  const [first, last] = [dayOf(facts.first), dayOf(facts.last)];
+  return (
+    <>
+      {orders.length > 0 && (
+        <SelectField<DateOrder | ''>
+          label={t('order')}
+          value={order}
+          options={order === '' ? [{ value: '', text: t('order.open') }, ...orders] : orders}
+          onChoose={setOrder}
+        />
+      )}
+      <p role="status">
+        {order !== '' && t('summary', { count: facts.messages, first, last })}{' '}
+        {facts.files > 0 && t('files', { count: facts.files, size: bytesInWords(facts.bytes) })}{' '}
+        {facts.missingFiles > 0 && t('missing', { count: facts.missingFiles })}
+      </p>
+      <p className="soft small">{t('names')}</p>
+      {facts.people.slice(0, PEOPLE_LISTED_MAX).map(({ name, messages: count }) => (
+        <TextField
+          key={name}
+          label={t('person', { name, count })}
+          dir="auto"
+          maxLength={IMPORTED_NAME_CHARACTERS_MAX}
+          value={names.get(name) ?? name}
+          onChange={({ target }) => setNames(new Map(names).set(name, target.value))}
+        />
+      ))}
+      <Caution>{t(props.pool.rules?.history === 'sinceJoining' ? 'hidden' : 'visible')}</Caution>
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button
+          look="primary"
+          disabled={order === ''}
+          onClick={() => start(chat, { messages, names })}
+        >
+          {t('start')}
+        </Button>
+      </div>
+    </>
+  );
+}
+
+/** Each shows the dates that follow from it. */
+function orderChoices(chat: ChatExport) {
+  if (chat.orders.length === 1) return [];
+  return chat.orders.map((value) => {
+    const { first, last } = previewOf(chat, chat.messages(value));
+    return { value, text: t(`order.${value}`, { first: dayOf(first), last: dayOf(last) }) };
+  });
+}
+
+/** In whole percents, so that the page is not rendered for each slice. */
+function useProgress() {
+  const [percent, setPercent] = useState(0);
+  const report = (bytes: number, size: number) =>
+    setPercent(Math.floor((100 * bytes) / Math.max(1, size)));
+  return [percent, report] as const;
+}
+
+class Failed extends Error {
+  readonly error: ActionError;
+
+  constructor(error: ActionError) {
+    super(error.code);
+    this.error = error;
+  }
+}
+
+function unwrap<T>(result: ActionResult<T>): T {
+  if (!result.ok) throw new Failed(result.error);
+  return result.value;
+}
+
+async function asResult<T>(work: Promise<T>): Promise<ActionResult<T>> {
+  try {
+    return { ok: true, value: await work };
+  } catch (cause) {
+    if (cause instanceof ImportRefused) return { ok: false, error: ownError(t, cause.reason) };
+    if (cause instanceof Failed) return { ok: false, error: cause.error };
+    throw cause;
+  }
+}
+
+/** Closing the dialog cancels the import. */
+function useImport({ pool, onClose }: Props) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [progress, onProgress] = useProgress();
+  const running = useRef<AbortController>(undefined);
+  useEffect(() => () => running.current?.abort(), []);
+  useLeaveGuard(busy);
+  type Choices = Pick<Parameters<typeof importChat>[1], 'messages' | 'names'>;
+  const importNow = async (chat: ChatExport, choices: Choices) => {
+    running.current = new AbortController();
+    const { signal } = running.current;
+    checkPool({ role: pool.role, keptDays: pool.rules?.keptDays ?? 0 });
+    try {
+      await importChat(chat, {
+        ...choices,
+        offer: async (file) =>
+          unwrap(await rockpool.offerFile(pool.id, file, { once: true, isQuiet: true })),
+        retract: async (entryId) => unwrap(await rockpool.retract(pool.id, entryId)),
+        onProgress(bytes, size) {
+          signal.throwIfAborted();
+          onProgress(bytes, size);
+        },
+      });
+    } catch (cause) {
+      if (cause !== signal.reason) throw cause;
+    }
+    if (!signal.aborted) onClose();
+  };
+  const start = (chat: ChatExport, choices: Choices) =>
+    run(() => asResult(importNow(chat, choices)));
+  return { busy, error, progress, start };
+}
