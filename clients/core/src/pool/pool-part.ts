@@ -62,7 +62,7 @@ export interface PoolPart {
   /** The person is writing a message on this device. A row that is put now is stored no later than its record. */
   onSending?(written: Promise<unknown>): void;
   /** The person has written this message on this device. */
-  onSent?(entryId: Id): void;
+  onSent?(entryId: Id, isUnpushed?: boolean): void;
   /** The person is editing or deleting this message on this device. */
   onRevising?(entry: Message, written: Promise<unknown>): void;
   /** The person has these entries of the pool's view on the screen, or wants all to count as read. */

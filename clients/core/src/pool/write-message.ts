@@ -38,13 +38,13 @@ export type WriteMessage = (
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /**
- * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`, no push is
- * sent for it.
+ * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`, the pool's
+ * parts are not told of it. With `isUnpushed` they are, but no push is sent.
  */
 export async function prepareMessage(
   room: SendingRoom,
   { replyTo, mentions, whisperTo }: SendOptions,
-  { isQuiet = false } = {},
+  { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
@@ -56,7 +56,7 @@ export async function prepareMessage(
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
   const sent = (entryId: Id) => {
-    if (!isQuiet) for (const part of room.parts.values()) part.onSent?.(entryId);
+    if (!isQuiet) for (const part of room.parts.values()) part.onSent?.(entryId, isUnpushed);
     return succeeded({ entryId });
   };
   const write: WriteMessage = async (content, writeNote) => {
@@ -81,7 +81,7 @@ export async function prepareMessage(
   };
   return succeeded<WriteMessage>((content, writeNote) => {
     const written = write(content, writeNote);
-    if (!isQuiet) for (const part of room.parts.values()) part.onSending?.(written);
+    if (!isQuiet && !isUnpushed) for (const part of room.parts.values()) part.onSending?.(written);
     return written;
   });
 }

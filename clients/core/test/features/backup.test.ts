@@ -91,6 +91,19 @@ t.test(
   },
 );
 
+t.test('the files of an import reach the backup, although they make no push', async (t) => {
+  const { b, c } = await backedUp();
+  const content = new Uint8Array(randomBytes(1000));
+  const { entryId } = await visit(b, (it) =>
+    it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf('a', content), { isUnpushed: true })),
+  );
+  await visit(c, async (it) => {
+    await it.succeeds(it.rockpool.fetchFile(it.pool.id, entryId));
+    await untilComplete(it, entryId);
+    t.equal(await contentHash(it, entryId), hashOf(content));
+  });
+});
+
 t.test(
   '[BKP-9] a message is there half a second after it was sent from a sleeping pool',
   async (t) => {

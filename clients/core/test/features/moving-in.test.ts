@@ -132,8 +132,8 @@ t.test('foreign, damaged and oversized files are refused', async (t) => {
   const huge = packed('chat.txt', line.repeat(10_000), IMPORTED_TEXT_BYTES_MAX + 1);
   t.equal(await reasonOf(zipOf(huge)), 'tooLarge');
   t.equal(await reasonOf(zipOf(packed('chat.txt', line), packed('a', '', 2 ** 40))), 'tooLarge');
-  t.throws(() => checkPool({ role: 'owner', keptDays: 7 }), { reason: 'timeLimit' });
-  t.throws(() => checkPool({ role: 'member', keptDays: 0 }), { reason: 'notOwner' });
+  t.throws(() => checkPool({ role: 'owner', keptDays: 7 }), /timeLimit/);
+  t.throws(() => checkPool({ role: 'member', keptDays: 0 }), /notOwner/);
 });
 
 const CHAT = `14/01/2025, 09:00 - Ada added +44\u00a07700\u00a0900123

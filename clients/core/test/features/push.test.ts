@@ -108,6 +108,15 @@ t.test('[PUSH-4] a burst makes two pushes, and a retracted message none', async 
   await a.stop();
 });
 
+t.test('the files of an import make no push', async (t) => {
+  const { a, notify, benLeaves, settle } = await subscribed();
+  await benLeaves();
+  await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('a', utf8('x')), { isUnpushed: true }));
+  await settle(3 * PUSH_PAUSE_MS);
+  t.same(notify.pushes, []);
+  await a.stop();
+});
+
 t.test('[PUSH-4] a device that seems online but takes no message is woken', async (t) => {
   const { a, b, texts, says } = await subscribed();
   await b.losePower();

@@ -153,7 +153,7 @@ export const files = {
             /** @internal Like `once`, also for replies and whispers, but only offers from this time on count. */
             readonly onceSinceMs?: number;
             /** @internal No push is sent for it. */
-            readonly isQuiet?: boolean;
+            readonly isUnpushed?: boolean;
             readonly preview?: FilePreview;
             readonly album?: AlbumPlace;
           },

@@ -32,7 +32,7 @@ interface Offer extends SendOptions {
   readonly source: Source;
   readonly once?: boolean;
   readonly onceSinceMs?: number;
-  readonly isQuiet?: boolean;
+  readonly isUnpushed?: boolean;
   readonly preview?: FilePreview;
   readonly album?: AlbumPlace;
 }
@@ -43,13 +43,13 @@ class SourceTooLarge extends Error {}
 export async function offerFile(
   engine: Pick<FeatureContext, 'swarm' | 'platform'>,
   room: Room,
-  { source, once = false, onceSinceMs, isQuiet = false, ...options }: Offer,
+  { source, once = false, onceSinceMs, isUnpushed = false, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const preview = previewToSend(room, options.preview, options.album);
   if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
-  const write = await prepareMessage(room, options, { isQuiet });
+  const write = await prepareMessage(room, options, { isUnpushed });
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
   const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });

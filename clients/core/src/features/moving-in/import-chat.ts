@@ -25,7 +25,7 @@ interface ImportTask {
   readonly messages: readonly ImportedMessage[];
   /** New names by those of the export. */
   readonly names: ReadonlyMap<string, string>;
-  /** Must offer quietly and `once`, so that an import that was cut off goes on with the folders that it has. */
+  /** Must offer with `isUnpushed`, and with `once`, so that an import that was cut off goes on with the folders that it has. */
   offer(file: FileSource): Promise<FileOffer>;
   retract(entryId: Id): Promise<void>;
   /** May throw, which cancels the import. */

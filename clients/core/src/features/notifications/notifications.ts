@@ -162,7 +162,9 @@ function poolPart(
     onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),
     onRevising: (entry, written) => sender.onRevising(entry, written),
-    onSent: (entryId) => sender.onSent(entryId),
+    onSent(entryId, isUnpushed) {
+      if (!isUnpushed) sender.onSent(entryId);
+    },
   };
 }
 

@@ -28,7 +28,7 @@ export const MOVING_IN = requestTable({
     }),
     async ({ pool, ...file }, { rockpool, caller }) => {
       const read = (offset: number, length: number) => caller.read(offset, length);
-      const options = { once: true, isQuiet: true };
+      const options = { once: true, isUnpushed: true };
       return unwrap(await rockpool.offerFile(pool, { ...file, read }, options));
     },
   ),

@@ -10,6 +10,7 @@ import { type Message, maySend } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse } from '../../ui/on-use.tsx';
+import './history-card.css';
 
 const t = texts('moving-in', english);
 
@@ -38,7 +39,7 @@ export const movingIn: Feature = {
   detailButtons: [
     (props) =>
       mayImport(props) && (
-        <Button icon={<Import aria-hidden="true" />} onClick={() => openDialog('importChat')}>
+        <Button look="quiet" onClick={() => openDialog('importChat')}>
           {t('import')}
         </Button>
       ),
@@ -69,7 +70,7 @@ function HistoryCard({ entry, mark, tabIndex }: MessageBodyProps) {
       <p className="entry-text" dir="auto">
         <strong>{titleOf(entry)}</strong>
       </p>
-      <p>
+      <p className="imported-open">
         <Button
           icon={<History aria-hidden="true" />}
           tabIndex={tabIndex}

@@ -138,19 +138,25 @@ function Page(props: {
   const [middle, setMiddle] = useState(shownAt ?? rows.length - 1);
   const from = Math.max(0, Math.min(middle - PAGE_MESSAGES / 2, rows.length - PAGE_MESSAGES));
   const page = rows.slice(from, from + PAGE_MESSAGES);
+  const isAtEnd = middle === rows.length - 1;
   const frame = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     const row = frame.current?.querySelector(`[data-row="${middle}"]`);
-    if (row instanceof HTMLElement)
-      frame.current?.scrollTo(0, row.offsetTop - frame.current.clientHeight / 3);
-  }, [middle]);
+    if (!(row instanceof HTMLElement) || frame.current === null) return;
+    const { scrollHeight, clientHeight } = frame.current;
+    frame.current.scrollTo(0, isAtEnd ? scrollHeight : row.offsetTop - clientHeight / 3);
+  }, [middle, isAtEnd]);
   const turnTo = (row: number) => {
     setMiddle(row);
     frame.current?.focus({ preventScroll: true });
   };
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: A keyboard must be able to scroll it.
-    <section ref={frame} className="imported" aria-label={t('messages')} tabIndex={0}>
+    <section
+      ref={frame}
+      className="imported"
+      aria-label={t('messages')}
+      tabIndex={page.length > 0 ? 0 : -1}
+    >
       {from > 0 && <Button onClick={() => turnTo(from)}>{t('earlier')}</Button>}
       <ol>
         {page.map((at, index) => {

@@ -198,7 +198,7 @@ function useImport({ pool, onClose }: Props) {
       await importChat(chat, {
         ...choices,
         offer: async (file) =>
-          unwrap(await rockpool.offerFile(pool.id, file, { once: true, isQuiet: true })),
+          unwrap(await rockpool.offerFile(pool.id, file, { once: true, isUnpushed: true })),
         retract: async (entryId) => unwrap(await rockpool.retract(pool.id, entryId)),
         onProgress(bytes, size) {
           signal.throwIfAborted();
