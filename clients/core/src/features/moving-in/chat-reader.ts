@@ -10,7 +10,9 @@ const IOS_HEADER = /^[\u200e\u200f\ufeff]*\[([^\]]{8,70})\] ?/;
 const ANDROID_HEADER = /^(.{8,70}?)\s[-–]\s/;
 
 interface Block {
-  readonly stamp: Stamp;
+  /** The blocks of one day share it, so that it is stored and converted once. */
+  readonly date: Stamp['date'];
+  readonly clock: string;
   /** All its lines, with the header. */
   text: string;
   readonly bodyAt: number;
@@ -29,6 +31,7 @@ export interface ReadChat {
 export class ChatReader {
   readonly #hasFile: (name: string) => boolean;
   readonly #blocks: Block[] = [];
+  #first: Stamp | undefined;
   #isIos = false;
   #hasSeenCrLf = false;
   #isAfterCrLf = false;
@@ -59,10 +62,14 @@ export class ChatReader {
     const [header = '', written] = (this.#isIos ? IOS_HEADER : ANDROID_HEADER).exec(line) ?? [];
     const stamp = written === undefined ? undefined : readStamp(written);
     if (stamp === undefined) return undefined;
-    const first = this.#blocks[0]?.stamp ?? stamp;
+    this.#first ??= stamp;
+    const first = this.#first;
     // Android marks no end of a message, so there only the form tells a header from a date that somebody has typed.
     const isAlike = stamp.form === first.form && (first.hasWords || !stamp.hasWords);
-    return isAlike || this.#isIos ? { stamp, text: line, bodyAt: header.length } : undefined;
+    if (!isAlike && !this.#isIos) return undefined;
+    const before = this.#blocks.at(-1)?.date;
+    const date = before?.every((it, at) => it === stamp.date[at]) ? before : stamp.date;
+    return { date, clock: stamp.clock, text: line, bodyAt: header.length };
   }
 
   /** Undefined if the file begins with no message. */
@@ -85,12 +92,13 @@ export class ChatReader {
   }
 
   #messages(order: DateOrder): ImportedMessage[] {
-    const dated: (Block & { readonly time: string })[] = [];
-    for (const block of this.#blocks) {
-      const day = dayOf(block.stamp.date, order);
+    const dated: { readonly time: string; text: string; readonly bodyAt: number }[] = [];
+    const days = daysOf(this.#blocks, order);
+    for (const [at, { clock, text, bodyAt }] of this.#blocks.entries()) {
+      const day = days[at];
       const last = dated.at(-1);
-      if (day !== undefined) dated.push({ ...block, time: `${day}T${block.stamp.clock}` });
-      else if (last !== undefined) last.text += `\n${block.text}`;
+      if (day !== undefined) dated.push({ time: `${day}T${clock}`, text, bodyAt });
+      else if (last !== undefined) last.text += `\n${text}`;
       else throw new Error('the dates of this chat do not have this order');
     }
     return dated.map(({ time, text, bodyAt }) => {
@@ -106,8 +114,16 @@ export class ChatReader {
   }
 }
 
+function daysOf(blocks: readonly Block[], order: DateOrder): readonly (string | undefined)[] {
+  let day: string | undefined;
+  return blocks.map(({ date }, at) => {
+    if (date !== blocks[at - 1]?.date) day = dayOf(date, order);
+    return day;
+  });
+}
+
 function readingOf(blocks: readonly Block[], order: DateOrder) {
-  const days = blocks.map(({ stamp }) => dayOf(stamp.date, order));
+  const days = daysOf(blocks, order);
   const valid = days.filter((day) => day !== undefined);
   // In a wrong order, the dates jump by months or years.
   let movedMs = 0;

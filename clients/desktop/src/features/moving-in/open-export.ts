@@ -58,7 +58,10 @@ async function unzip(disk: DiskReader): Promise<readonly ArchivedFile[]> {
         .getData(writable, { preventClose: true })
         .then(() => writable.close())
         .catch(fail);
-      return { read: slicesOf(readable), close: async () => fail(new Error('it is closed')) };
+      return {
+        read: slicesOf(readable, { isPipe: false }),
+        close: async () => fail(new Error('it is closed')),
+      };
     };
     return [{ path: entry.filename, size: entry.uncompressedSize, open }];
   });

@@ -12,7 +12,10 @@ export function openPipe(location: string | Buffer): Socket {
 }
 
 /** The returned function reads the next bytes. It returns fewer than `length` only at the end. */
-export function slicesOf(input: AsyncIterable<Uint8Array>): (length: number) => Promise<Bytes> {
+export function slicesOf(
+  input: AsyncIterable<Uint8Array>,
+  { isPipe = true } = {},
+): (length: number) => Promise<Bytes> {
   const chunks = input[Symbol.asyncIterator]();
   let rest: Uint8Array = new Uint8Array(0);
   return async (length) => {
@@ -22,7 +25,7 @@ export function slicesOf(input: AsyncIterable<Uint8Array>): (length: number) => 
       if (rest.length === 0) {
         const next = await chunks.next();
         if (next.done) {
-          await waitForSignals();
+          if (isPipe) await waitForSignals();
           break;
         }
         rest = next.value;
