@@ -19,7 +19,7 @@ const HistoryView = contentOnUse(async () => (await import('./history-view.tsx')
 
 export const movingIn: Feature = {
   dialogs: {
-    importChat: inSharedPool(
+    'import-chat': inSharedPool(
       ({ pool, onClose }) =>
         mayImport({ pool }) && (
           <Dialog title={t('import')} onClose={onClose}>
@@ -27,7 +27,7 @@ export const movingIn: Feature = {
           </Dialog>
         ),
     ),
-    importedChat: ofFile(
+    'imported-chat': ofFile(
       (props) =>
         isHistory(props.entry) && (
           <Dialog title={titleOf(props.entry)} onClose={props.onClose}>
@@ -39,7 +39,7 @@ export const movingIn: Feature = {
   detailButtons: [
     (props) =>
       mayImport(props) && (
-        <Button look="quiet" onClick={() => openDialog('importChat')}>
+        <Button look="quiet" onClick={() => openDialog('import-chat')}>
           {t('import')}
         </Button>
       ),
@@ -74,7 +74,7 @@ function HistoryCard({ entry, mark, tabIndex }: MessageBodyProps) {
         <Button
           icon={<History aria-hidden="true" />}
           tabIndex={tabIndex}
-          onClick={() => openDialog(`importedChat/${entry.id}`)}
+          onClick={() => openDialog(`imported-chat/${entry.id}`)}
         >
           {t('open')}
         </Button>

@@ -49,7 +49,10 @@ async function open(
     .then((history) => ({ history }))
     .catch(logged('An imported chat was not read.'));
   if (read?.history !== undefined) return { ok: true, value: read.history };
-  return { ok: false, error: ownError(t, read === undefined ? 'notHere' : 'unreadable') };
+  return {
+    ok: false,
+    error: read === undefined ? ownError(t, 'notHere') : ownError(t, 'unreadable'),
+  };
 }
 
 export function HistoryView(props: Props) {

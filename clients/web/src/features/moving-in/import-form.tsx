@@ -30,6 +30,14 @@ import { t } from './texts.ts';
 /** Those who wrote least keep their names, because a field for each of thousands would stall the page. */
 const PEOPLE_LISTED_MAX = 1024;
 
+const REFUSALS = {
+  foreign: ownError(t, 'foreign'),
+  damaged: ownError(t, 'damaged'),
+  tooLarge: ownError(t, 'tooLarge'),
+  timeLimit: ownError(t, 'timeLimit'),
+  notOwner: ownError(t, 'notOwner'),
+};
+
 interface Props {
   readonly pool: PoolView;
   readonly onClose: () => void;
@@ -53,7 +61,7 @@ export function ImportForm(props: Props) {
     if (read.ok) setChat(read.value);
   };
   if (chat !== undefined) return <Preview {...props} chat={chat} />;
-  if (props.pool.rules?.keptDays) return <Failure error={ownError(t, 'timeLimit')} />;
+  if (props.pool.rules?.keptDays) return <Failure error={REFUSALS.timeLimit} />;
   return (
     <>
       <p>{t('lead')}</p>
@@ -175,7 +183,7 @@ async function asResult<T>(work: Promise<T>): Promise<ActionResult<T>> {
   try {
     return { ok: true, value: await work };
   } catch (cause) {
-    if (cause instanceof ImportRefused) return { ok: false, error: ownError(t, cause.reason) };
+    if (cause instanceof ImportRefused) return { ok: false, error: REFUSALS[cause.reason] };
     if (cause instanceof Failed) return { ok: false, error: cause.error };
     throw cause;
   }
