@@ -4,6 +4,7 @@ import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { planAnEvent } from '../kit/messages/events.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -20,11 +21,11 @@ const CHAT = [
 ].join('\n');
 
 journey(
-  'a group moves in with its WhatsApp chat',
-  tags({ tier: 'ci', features: ['moving-in'] }),
+  'a group moves in with its WhatsApp chat, and plans an event',
+  tags({ tier: 'ci', features: ['moving-in', 'events'] }),
   async ({ onCluster: test }) => {
-    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
-    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
+    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 }, timezoneId: 'Europe/Berlin' });
+    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark', timezoneId: 'America/New_York' });
     await test.step('two people meet', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Choir');
@@ -81,6 +82,7 @@ journey(
       await history.waitFor({ state: 'detached' });
       await expect(ben.page.locator('.entry', { hasText: 'WhatsApp Chat with' })).toHaveCount(0);
     });
+    await test.step('an event is planned, answered in another zone, repeated and cancelled', () => planAnEvent(ada, ben));
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
 );

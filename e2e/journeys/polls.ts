@@ -4,7 +4,7 @@ import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
-import { planAnEvent, sendAPlace } from '../kit/messages/events.ts';
+import { sendAPlace } from '../kit/messages/events.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -15,18 +15,16 @@ const WHAT = 'What do you bring?';
 
 journey(
   'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
-  tags({ tier: 'ci', features: ['polls', 'events', 'places'] }),
+  tags({ tier: 'ci', features: ['polls', 'places'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', {
       ...CALM,
       viewport: { width: 1280, height: 800 },
-      timezoneId: 'Europe/Berlin',
     });
     const ben = await test.person('ben', {
       ...CALM,
       ...PHONE,
       colorScheme: 'dark',
-      timezoneId: 'America/New_York',
     });
     await test.step('two people meet', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
@@ -75,8 +73,6 @@ journey(
       await answerSays(ben, 'A bucket', /1 vote\s*Ada$/);
       await hasFocus(net);
     });
-    await test.step('an event is planned, answered in another zone, repeated and cancelled', () =>
-      planAnEvent(ada, ben));
     await test.step('a phone sends its place', () => sendAPlace(ben, ada));
     await test.step('people here join by one code, and read what was said', async () => {
       await ada.press('New pool');
