@@ -24,8 +24,17 @@ journey(
   'a group moves in with its WhatsApp chat, and plans an event',
   tags({ tier: 'ci', features: ['moving-in', 'events'] }),
   async ({ onCluster: test }) => {
-    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 }, timezoneId: 'Europe/Berlin' });
-    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark', timezoneId: 'America/New_York' });
+    const ada = await test.person('ada', {
+      ...CALM,
+      viewport: { width: 1280, height: 800 },
+      timezoneId: 'Europe/Berlin',
+    });
+    const ben = await test.person('ben', {
+      ...CALM,
+      ...PHONE,
+      colorScheme: 'dark',
+      timezoneId: 'America/New_York',
+    });
     await test.step('two people meet', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Choir');
@@ -82,7 +91,8 @@ journey(
       await history.waitFor({ state: 'detached' });
       await expect(ben.page.locator('.entry', { hasText: 'WhatsApp Chat with' })).toHaveCount(0);
     });
-    await test.step('an event is planned, answered in another zone, repeated and cancelled', () => planAnEvent(ada, ben));
+    await test.step('an event is planned, answered in another zone, repeated and cancelled', () =>
+      planAnEvent(ada, ben));
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
 );
