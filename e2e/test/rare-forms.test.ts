@@ -5,12 +5,14 @@ import { type BigIntStats, mkdirSync, readFileSync, writeFileSync } from 'node:f
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { reopen, stopAll, TestWorld, textsOf } from '@rockpool/client-core/testing';
-import { toHex } from '@rockpool/protocol';
+import { decodeCbor, toHex } from '@rockpool/protocol';
 import { readConfig } from '@rockpool/server';
 import t from 'tap';
 import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
+import { begunShape } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
+import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
 import { unpackParcel } from '../../clients/core/src/features/shared-folders/parcel-file.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
@@ -393,7 +395,10 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.has(folder, { isBackedUp: true, waiting: 0 });
       const listing = eve.rockpool.listFolder(eve.pool.id, folder?.id ?? '', { count: 9 });
       t.has((await eve.succeeds(listing)).rows, [{ path: 'kept', size: 1 }]);
-      const [[, head] = []] = await new Rows(eve.device.store, 'folder').list(HEAD_ROWS);
+      const rows = await new Rows(eve.device.store, 'folder').list(HEAD_ROWS);
+      const [, head] = rows.find(([key]) => key !== BEGUN_ROW) ?? [];
+      const begun = new Map(rows).get(BEGUN_ROW) ?? Uint8Array.of();
+      t.has(decodeCbor(begun, begunShape, begun.length), { ok: true, value: { head } });
       const read = async (offset: number, length: number) =>
         head?.subarray(offset, offset + length) ?? Uint8Array.of();
       const parcel = await unpackParcel({ size: (head?.length ?? 0) + 1, read });

@@ -32,9 +32,10 @@ const lacking = (what: string, names: readonly string[]) =>
 const sourceOf = (path: string) => readFileSync(join(CLONE, path), 'utf8');
 
 function addDeviceRow(key: string, row: Uint8Array): void {
-  const [first, second, third] = key.split('/');
+  const [first, second, third, fourth] = key.split('/');
   sampled.add(`row ${first}`).add(`row ${first}/${second}`);
   if (first === 'shared-folder') sampled.add(`row ${third}`);
+  if (first === 'shared-folder' && third === 'p') sampled.add(`row ${fourth}`);
   const wire = decodeCbor(row, wireRecordShape, row.length);
   const record = wire.ok && wire.value.body ? decodeAnyRecord(wire.value.record) : undefined;
   if (record?.ok) sampled.add(`record ${record.value.header.kind}`);

@@ -8,7 +8,7 @@ import { mock } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import type * as Testing from '@rockpool/client-core/testing';
-import { toHex, type WireRecord } from '@rockpool/protocol';
+import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
 import { folderIdOf } from '@rockpool/protocol/live';
 import type * as Chains from '@rockpool/protocol/testing';
 import type * as Steps from '../../../clients/core/testing/conversation.ts';
@@ -465,8 +465,16 @@ await club.visit(eve, async (e) => {
   for (const _ of [1, 2, 3]) e.engine.credibility.break('07'.repeat(32));
 });
 const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
-for (const [key, head] of await eve.store.list('folderBatch/'))
-  if (key.includes('.heads/')) folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
+for (const [key, head] of await eve.store.list('folderBatch/')) {
+  if (!key.includes('.heads/')) continue;
+  folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
+  // A real upload that is under way would have megabytes.
+  const [name, secret] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
+  folderRows.put(
+    `${HEAD_ROWS}begun`,
+    encodeCbor({ v: 1, name, secret, head, size: head.length + 1 }),
+  );
+}
 await folderRows.write(async () => {});
 const { AccessEnds } = await ofAgent('paid-access/access-ends');
 await (await AccessEnds.load(eve.store)).set({ pool: 'pool', invite: 'invite', untilMs: 7 });

@@ -20,7 +20,7 @@ import type { BackupHost, Copy } from './copy.ts';
 import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
 
-const begunShape = map({
+export const begunShape = map({
   v: oneOf(1),
   name: bytes(32),
   secret: bytes(32),
