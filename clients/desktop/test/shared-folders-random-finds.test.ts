@@ -201,3 +201,23 @@ t.test('[FOLD-21] a phone alone renames no version that the backup does not know
   await t.rejects(renaming, /FOLDER_FILE_AWAY/);
   t.equal(String(await phone.read('plan', true)), 'first');
 });
+
+t.test('[FOLD-21] a new file replaces none that only a lost computer has deleted', async (t) => {
+  const { pool, a, phone, phone2 } = await backedUp(t, ['phone', 'phone2']);
+  await pool.only(a, phone);
+  await phone.lists(['plan']);
+  pool.mailbox.backup.state = 'down';
+  a.remove('plan');
+  await phone.lists([]);
+  await pool.only();
+  pool.mailbox.backup.state = 'up';
+  await pool.only(phone);
+  await phone.add('plan', 'second');
+  await pool.until('it is backed up', () => phone.shown?.waiting === 0);
+  await pool.only(phone2);
+  await pool.until('it has read the backup', async () => (await phone2.list()).isCurrent);
+  await pool.pass(5_000);
+  const contents: string[] = [];
+  for (const { path } of (await phone2.list()).rows) contents.push(String(await phone2.read(path)));
+  t.strictSame(contents.toSorted(), ['first', 'second']);
+});

@@ -43,6 +43,8 @@ export interface Addition {
   readonly ifTaken: IfTaken;
   /** Whether the folder is known to have this version still. */
   isSure(version: FolderChange): boolean;
+  /** Whether the batch may be lost with its computer. */
+  mayBeLost(batch: string): boolean;
 }
 
 /** What happens if another file has the name. */
@@ -51,7 +53,7 @@ export type IfTaken = 'keepBoth' | 'replace' | 'refuse';
 /** No change is needed if the file is there already. */
 export function adding(
   index: FolderIndex,
-  { directory, name, ifTaken, isSure }: Addition,
+  { directory, name, ifTaken, isSure, mayBeLost }: Addition,
   content: FolderContent,
   writer: number,
 ): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
@@ -64,6 +66,9 @@ export function adding(
   const replaced = rival && ifTaken === 'replace' ? rival : same;
   if (same && replaced === same && isSure(same)) return [];
   const isExecutable = replaced?.isExecutable ?? false;
+  // Others may still have the file that such a batch has deleted, and covering the deletion would replace it unasked.
+  if (!replaced && index.versions(path).some(({ batch }) => mayBeLost(batch)))
+    return [{ ...content, path, vector: [[writer, 1]] }];
   return [overruling(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];
 }
 

@@ -230,7 +230,11 @@ export class GuestFolder {
     const isSure = ({ path }: FolderChange) =>
       (this.backup.isOn ? this.isCurrent && (size === 0 || this.#isSaved(data)) : this.isCurrent) ||
       this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
-    const place = { directory, name: portableFileName(source.name), ifTaken, isSure };
+    const mayBeLost = (batch: string) =>
+      this.backup.isOn &&
+      !this.backup.stored.items().has(batch) &&
+      !this.#waitingBatches().has(batch);
+    const place = { directory, name: portableFileName(source.name), ifTaken, isSure, mayBeLost };
     const carried = { files: new Map([[data, size]]), get };
     let isThere = false;
     const added = await this.#change((writer) => {
