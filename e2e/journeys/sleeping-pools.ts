@@ -35,12 +35,13 @@ async function hasSummaryAtRest(): Promise<boolean> {
 }
 
 /** Runs in the page. Leaves the store as 0.3.0 may: with its kind of owner, and with summaries that are true no more. */
-async function imitateEarlierRelease(): Promise<void> {
+async function imitateEarlierRelease(address: string): Promise<void> {
   const done = <T>(request: IDBRequest<T>) =>
     new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)));
   const transaction = (await done(indexedDB.open('rockpool'))).transaction('rows', 'readwrite');
   const rows = transaction.objectStore('rows');
-  const [key = ''] = await done(rows.getAllKeys(IDBKeyRange.bound('asleep/', 'asleep0')));
+  // The pool that was on the screen may have a summary too.
+  const key = `asleep/${new URL(address).hash.split('/')[2]}`;
   const text = new TextDecoder().decode(await done(rows.get(key)));
   if (!text.includes('High tide')) throw new Error('the pool has no summary');
   rows.put(new TextEncoder().encode(text.replaceAll('High tide', 'Low tide')), key);
@@ -145,7 +146,7 @@ journey(
     await test.step('the list is made anew after an earlier release has run', async () => {
       const url = ada.page.url();
       await ada.page.goto(new URL('/icon.svg', url).href);
-      await ada.page.evaluate(imitateEarlierRelease);
+      await ada.page.evaluate(imitateEarlierRelease, address);
       await ada.page.goto(url);
       await expect(row(ada, 'Harbour')).toContainText('High tide at six');
       await untilAsleep(ada, 'Harbour');
