@@ -1,4 +1,6 @@
 import t from 'tap';
+import { Bitfield } from '../../src/blocks/files/bitfield.ts';
+import { Download } from '../../src/blocks/files/download.ts';
 import {
   REST_FIRST_MS,
   RESTS_KEPT_MS,
@@ -109,6 +111,27 @@ t.test(
     await stopAll(a, b);
   },
 );
+
+t.test('[MESH-12] of two sources, the more credible one is asked first', async (t) => {
+  for (const credibilities of [
+    [0.3, 0.6],
+    [0.6, 0.3],
+  ]) {
+    const asked: unknown[] = [];
+    const file = { size: 1, blocks: 1, held: new Bitfield(1) };
+    const download = new Download(file as never, 0, {
+      platform: { clock: new VirtualTime() } as never,
+      request: (peer) => asked.push(peer.score?.credibility?.()),
+      cancel() {},
+    });
+    for (const value of credibilities) {
+      const peer = { bulkOpen: true, score: { credibility: () => value, rests: () => false } };
+      download.addBlocksOf(peer as never, true, 0, new Uint8Array());
+    }
+    download.pump();
+    t.same(asked, [0.6, 0.3], 'the other one is asked only because it is the last block');
+  }
+});
 
 t.test('[MESH-12] counts fade, and years of service hide no silence for long', async (t) => {
   const time = new VirtualTime();
