@@ -19,8 +19,10 @@ type Outcome = 'waiting' | 'quiet' | 'server' | 'noPool' | 'gone' | 'lost' | 'ar
 export function TestNotification() {
   const { rockpool } = useServices();
   const [outcome, setOutcome] = useState<Outcome>();
+  const [host, setHost] = useState('');
   const test = async () => {
     setOutcome('waiting');
+    setHost(await pushHost());
     setOutcome(await tryPush(rockpool));
   };
   return (
@@ -29,11 +31,18 @@ export function TestNotification() {
         {t('test')}
       </Button>
       <p className="small" role="status">
-        {outcome && t(`test.${outcome}`)}
+        {outcome && t(`test.${outcome}`, { host })}
         {outcome === 'lost' && <OperatorContact />}
       </p>
     </div>
   );
+}
+
+/** The operator needs it, if it is missing from the services that the server may use. */
+async function pushHost(): Promise<string> {
+  const registration = await navigator.serviceWorker.getRegistration();
+  const subscription = await registration?.pushManager.getSubscription();
+  return subscription ? new URL(subscription.endpoint).host : '';
 }
 
 async function tryPush(rockpool: Rockpool): Promise<Outcome> {
