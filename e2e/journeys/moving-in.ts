@@ -5,6 +5,7 @@ import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { planAnEvent } from '../kit/messages/events.ts';
+import { act } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -76,7 +77,12 @@ journey(
       );
       await expect(history.getByRole('listitem')).toHaveCount(100);
       await looksRight(ben, 'history');
-      await ben.page.getByRole('searchbox', { name: 'Search this history' }).fill('GERANIUM');
+      await ben.page.keyboard.press('Escape');
+      await history.waitFor({ state: 'detached' });
+      await ben.press('Search this pool');
+      await ben.page.getByRole('searchbox').fill('GERANIUM');
+      await keepShot(ben, 'moving-in-search');
+      await ben.press('Also search “WhatsApp Chat with Choir”');
       await expect(history.getByRole('listitem')).toHaveCount(1);
       await ben.press('Show in the chat');
       await history.getByText('Alto added Tenor').waitFor();
@@ -84,8 +90,7 @@ journey(
       await history.getByText('Bar 140 once more').waitFor();
     });
     await test.step('the owner deletes the chat with its folder', async () => {
-      await ada.press('Read the history');
-      await ada.press('Delete the import');
+      await act(ada, 'WhatsApp Chat with Choir', 'Delete for everybody');
       await keepShot(ada, 'moving-in-delete');
       await ada.press('Delete for everybody');
       await history.waitFor({ state: 'detached' });

@@ -74,3 +74,19 @@ t.test('another member gets the chat with its photo, once', async (t) => {
   const [photo] = unwrap(await openFolder(await open(history?.folders[0])));
   t.ok(photo && PHOTO.equals(await photo.read(0, PHOTO.length)));
 });
+
+t.test('[FILE-25] an import is not unread, and its folders go with its last history', async (t) => {
+  const pool = () => ben.rockpool.view().pools[0];
+  await until(() => pool()?.entries.some(({ kind }) => kind === 'text'));
+  t.equal(pool()?.unread, 1, 'only the greeting is unread');
+  await importChat(ZIP, ...DATES, '--rename', '+44 1=Bass');
+  const filesOfAda = () => ada.rockpool.view().pools[0]?.files ?? [];
+  await until(() => filesOfAda().length === 3);
+  const [first = '', second = ''] = filesOfAda().flatMap((it) => (it.folder ? [] : it.id));
+  unwrap(await ada.rockpool.retract(ada.poolId, first));
+  await until(() => !filesOfAda().some(({ id }) => id === first));
+  t.equal(filesOfAda().length, 2, 'the second import keeps the folder');
+  unwrap(await ada.rockpool.retract(ada.poolId, second));
+  await until(() => !filesOfBen().some(({ folder }) => !folder));
+  await until(() => filesOfBen().length === 0);
+});

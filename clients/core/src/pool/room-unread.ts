@@ -2,6 +2,7 @@
 
 import type { Ref } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
+import { isImported } from '../blocks/folders/imported.ts';
 import { deviceOf } from '../records/logs/device-log.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { Entry } from '../view/entries.ts';
@@ -38,6 +39,7 @@ export function createUnread(room: Room): UnreadMessages {
     // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
+      !isImported(entry) &&
       (members.isOwn ? entry.deviceId !== room.deviceId : ignored.isNews(entry)),
     isBlocked: (logKey) => ignored.isBlocked(room.authors.userOf(deviceOf(logKey)) ?? ''),
     logs: () => room.logs,

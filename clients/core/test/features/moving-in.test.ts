@@ -179,7 +179,7 @@ t.test(
     // These are the bytes of version 1, which later versions must go on reading.
     t.equal(
       Buffer.from(await history.read(0, history.size)).toString(),
-      `{"v":1,"folders":["chat (1).tar","chat (2).tar"]}
+      `{"v":1,"folders":["chat [1].tar","chat [2].tar"]}
 {"time":"2025-01-14T09:00:00","text":"Ada added Ben"}
 {"time":"2025-01-14T09:01:00","author":"Ben","text":"","file":"b.jpg","folder":0}
 {"time":"2025-01-14T09:02:00","author":"Ada","text":"The hall","file":"a.jpg","folder":1}
@@ -198,7 +198,7 @@ t.test('a damaged attachment changes nothing, and a failed import is taken back'
   t.same(damaged.offered, []);
   const full = await importing(packed('a.jpg', 'aaaa'), { failsAt: 2 });
   await t.rejects(full.done, /the disk is full/);
-  t.same(full.retracted, ['chat (1).tar', 'chat (2).tar']);
+  t.same(full.retracted, ['chat [1].tar', 'chat [2].tar']);
 });
 
 t.test('[FILE-24] a history that breaks the format is refused', async (t) => {

@@ -3,7 +3,7 @@
 import type { FileEntry } from '../../view/entries.ts';
 
 const EXTENSION = '.tar';
-const FOLDER_TYPE = /^application\/x-tar; rockpool-files=(\d{1,7})$/;
+const FOLDER_TYPE = /^application\/x-tar; rockpool-files=(\d{1,7})(?:; rockpool-history=1)?$/;
 
 export function folderOffer(name: string, files: number) {
   return { name: name + EXTENSION, mediaType: `application/x-tar; rockpool-files=${files}` };

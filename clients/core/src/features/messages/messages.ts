@@ -5,6 +5,7 @@ import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
+import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
@@ -135,6 +136,12 @@ async function retract(room: Room, entryId: Id): Acted {
   if (!isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
   if (!entry.mine && entry.whisperTo !== undefined) return failed('MESSAGE_IS_WHISPER');
   if (!entry.mine && !room.isOwner) return failed('MESSAGE_NOT_OWN');
+  if (entry.kind === 'file' && isImported(entry)) {
+    await room.history.read;
+    // The history goes last, so that a deletion that is cut off can be repeated.
+    for (const folder of foldersDeletedWith(entry, (await room.allEntries()).fileEntries()))
+      await revising(room, folder, room.retract(folder.id));
+  }
   await revising(room, entry, room.retract(entryId));
   return succeeded();
 }

@@ -4,6 +4,7 @@ import { utf8 } from '@rockpool/protocol';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { packFolder } from '../../blocks/folders/folder-archive.ts';
+import { IMPORTED } from '../../blocks/folders/imported.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ArchivedFile } from '../archive/api.ts';
@@ -67,9 +68,11 @@ export async function importChat(chat: ChatExport, task: ImportTask): Promise<Fi
         ...({ path: utf8(name), kind: 'file', size: file.size, modifiedMs: 0 } as const),
         read: (offset: number, length: number) => read(file, offset, length),
       }));
-      const packed = packFolder(folders.length > 1 ? `${title} (${at + 1})` : title, members);
+      const packed = packFolder(`${title} [${at + 1}]`, members);
       if (!packed.ok) throw new ImportRefused('tooLarge');
-      offers.push(await task.offer(packed.value));
+      offers.push(
+        await task.offer({ ...packed.value, mediaType: packed.value.mediaType + IMPORTED }),
+      );
     }
     task.onProgress(size, size);
     const history = historyFile(title, { folders: offers.map((it) => it.entryId), messages });

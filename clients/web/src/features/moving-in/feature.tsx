@@ -6,10 +6,11 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inSharedPool, ofFile } from '../../shell/dialogs.tsx';
 import type { Feature, MessageBodyProps, PoolProps } from '../../shell/feature.ts';
-import { type Message, maySend } from '../../shell/rights.ts';
+import { maySend } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse } from '../../ui/on-use.tsx';
+import { isHistory, titleOf } from './history-entry.ts';
 import './history-card.css';
 
 const t = texts('moving-in', english);
@@ -53,15 +54,6 @@ export const movingIn: Feature = {
 
 function mayImport({ pool }: PoolProps): boolean {
   return pool.role === 'owner' && maySend(pool);
-}
-
-/** [FILE-24] Another version is shown as the file that it is. */
-function isHistory(entry: Message): boolean {
-  return entry.kind === 'file' && entry.mediaType === 'text/plain; rockpool-history=1';
-}
-
-function titleOf(entry: Message): string {
-  return entry.kind === 'file' ? entry.name.replace(/\.jsonl$/, '') : '';
 }
 
 function HistoryCard({ entry, mark, tabIndex }: MessageBodyProps) {

@@ -16,17 +16,14 @@ import {
   useState,
 } from 'react';
 import { logged } from '../../platform/log.ts';
-import { type AppServices, useServices, useView } from '../../platform/services.ts';
-import { forEachPart } from '../../shell/message/albums.ts';
-import { mayModerate } from '../../shell/rights.ts';
+import { type AppServices, useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
-import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { ownError } from '../../ui/own-error.ts';
-import { useAction } from '../../ui/use-action.ts';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import { Attachment, type Folders, useFolders } from './attachment.tsx';
+import { handedOver } from './search-link.tsx';
 import { t } from './texts.ts';
 import './history-view.css';
 
@@ -35,7 +32,6 @@ const PAGE_MESSAGES = 100;
 interface Props {
   readonly poolId: Id;
   readonly entry: FileEntry;
-  readonly onClose: () => void;
 }
 
 async function open(
@@ -77,7 +73,10 @@ export function HistoryView(props: Props) {
 function Opened({ history, ...props }: Props & { readonly history: ImportedHistory }) {
   const { messages } = history;
   const folders = useFolders(props.poolId, props.entry, history.folders);
-  const [typed, setTyped] = useState('');
+  const [typed, setTyped] = useState(handedOver.words);
+  useEffect(() => {
+    handedOver.words = '';
+  }, []);
   const words = foldText(useDeferredValue(typed).trim());
   const isSearch = words !== '';
   const [shownAt, setShownAt] = useState<number>();
@@ -121,7 +120,6 @@ function Opened({ history, ...props }: Props & { readonly history: ImportedHisto
         <p role="status" className="soft small">
           {t(isSearch ? 'found' : 'count', { count: rows.length })}
         </p>
-        <DeleteAll {...props} folders={folders} />
       </div>
     </>
   );
@@ -211,35 +209,5 @@ function Row(props: {
       )}
       {props.onShow && <Button onClick={props.onShow}>{t('show')}</Button>}
     </div>
-  );
-}
-
-function DeleteAll({ poolId, entry, folders, onClose }: Props & { readonly folders: Folders }) {
-  const { rockpool } = useServices();
-  const pool = useView().pools.find(({ id }) => id === poolId);
-  const { busy, error, run } = useAction();
-  const [isAsking, setAsking] = useState(false);
-  if (pool === undefined || !(entry.mine || mayModerate(entry, pool))) return null;
-  if (!isAsking) return <Button onClick={() => setAsking(true)}>{t('delete')}</Button>;
-  const remove = async () => {
-    // A second import of the same export, such as one with better names, uses the folders of the first.
-    const isShared = pool.files.some(
-      (it) => it.id !== entry.id && it.name === entry.name && it.deviceId === entry.deviceId,
-    );
-    const parts = [...(isShared ? [] : folders.entries.filter((it) => it !== undefined)), entry];
-    const removed = await run(() => forEachPart(parts, (id) => rockpool.retract(poolId, id)));
-    if (removed.ok) onClose();
-  };
-  return (
-    <>
-      <Caution>{t('delete.effect')}</Caution>
-      {error !== undefined && <Failure error={error} />}
-      <Button autoFocus onClick={() => setAsking(false)}>
-        {t('cancel')}
-      </Button>
-      <Button look="danger" busy={busy} disabled={pool.isReading} onClick={remove}>
-        {t('delete.confirm')}
-      </Button>
-    </>
   );
 }

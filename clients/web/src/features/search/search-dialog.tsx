@@ -18,6 +18,7 @@ import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
+import { ImportSearchLinks } from '../moving-in/search-link.tsx';
 import { MessageLink } from './message-link.tsx';
 import {
   authorOptions,
@@ -71,6 +72,7 @@ export function SearchDialog(props: {
   const isAsked = Object.keys(answer?.query ?? {}).some((it) => it !== 'poolId' && it !== 'limit');
   const result = isAsked ? answer?.result : undefined;
   const hits = shownHits(result, pools);
+  const here = pools.find(({ id }) => id === from && [id, ''].includes(form.poolId));
   const progress = answer?.result?.progress ?? 1;
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
@@ -104,6 +106,7 @@ export function SearchDialog(props: {
           </Button>
         )}
         {result?.hasMore && limit >= HITS_MAX && <p className="soft small">{t('tooMany')}</p>}
+        {here && form.words.trim() !== '' && <ImportSearchLinks pool={here} words={form.words} />}
       </search>
     </Dialog>
   );

@@ -1,0 +1,22 @@
+// The pool's search does not read imported chats, which may be large, and offers to go on in them instead.
+
+import type { PoolView } from '@rockpool/client-core';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { isHistory, titleOf } from './history-entry.ts';
+import { t } from './texts.ts';
+
+/** They are not put in the address, which browsers store. */
+export const handedOver = { words: '' };
+
+export function ImportSearchLinks(props: { readonly pool: PoolView; readonly words: string }) {
+  const open = (entryId: string) => {
+    handedOver.words = props.words;
+    openDialog(`imported-chat/${entryId}`);
+  };
+  return props.pool.files.filter(isHistory).map((entry) => (
+    <Button key={entry.id} onClick={() => open(entry.id)}>
+      {t('searchIn', { title: titleOf(entry) })}
+    </Button>
+  ));
+}
