@@ -60,6 +60,22 @@ for (const { name, files, order, mustAsk, entries } of samples) {
   });
 }
 
+t.test('every attachment is kept, and nothing else', async (t) => {
+  const line = '[3/14/25, 9:00:00 AM] +44 1: a\n';
+  const paths = ['chat.md', '.DS_Store', 'media/a.pdf', 'media/a.pdf', 'media/a.pdf', 'a.pdf'];
+  const files = paths.map((path) => packed(path, line));
+  const chat = await zipOf(packed('chat.txt', line), ...files);
+  t.strictSame([...chat.media.values()], files.slice(2));
+  t.equal(chat.title, 'Choir');
+});
+
+t.test('only the Web begins with lines that have no date, and they are kept', async (t) => {
+  const web = '[3/14/25, 9:00:00 AM] Ada: a\n';
+  t.match(await messagesOf(`one\ntwo\n${web}`), [{ text: 'one\ntwo' }, { text: 'a' }]);
+  t.equal(await reasonOf(textOf(`one\ntwo\nthree\n${web}`)), 'foreign');
+  t.equal(await reasonOf(textOf('Log\n[2025-03-14 09:00:00] INFO: started\n')), 'foreign');
+});
+
 const LOCALES =
   `en-US en-GB en-IN de fr fr-CA es es-MX pt-BR it nl fi sv da pl cs hu bg ru uk el tr he ar-EG fa hi bn mr ta th vi id
   ms ja ko zh zh-TW ar-SA-u-ca-islamic-umalqura`.split(/\s+/);

@@ -2,12 +2,20 @@
 
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_MESSAGES_MAX, IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
-import { type DateOrder, DIRECTION_MARKS, dayOf, readStamp, type Stamp } from './stamp.ts';
+import { CONTENT_OF, MARK, plain } from './message-content.ts';
+import { type DateOrder, dayOf, readStamp, type Stamp } from './stamp.ts';
 
-/** iOS puts this mark before whatever WhatsApp has written itself. */
-const MARK = '\u200e';
-const IOS_HEADER = /^[\u200e\u200f\ufeff]*\[([^\]]{8,70})\] ?/;
-const ANDROID_HEADER = /^(.{8,70}?)\s[-–]\s/;
+const BRACKETS = /^[\u200e\u200f\ufeff]*\[([^\]]{8,70})\] ?/;
+const DASH = /^(.{8,70}?)\s[-–]\s/;
+/** iOS wrote this until 2017. */
+const COLON = /^[\u200e\u200f\ufeff]*([\d./-]{6,10},? \d\d?[:.]\d\d[:.]\d\d(?:\s[AP]M)?): /;
+
+/** WhatsApp Web writes this form in every language, after some lines without a date. */
+const WEB_START = /^\[\d\d?\/\d\d?\/\d\d, [\d:]{7,8} [AP]M\] /;
+const UNDATED_LINES_MAX = 2;
+
+/** A notice with a colon, such as "Ada added you to a group in the community: Harbour", begins like a long name. */
+const SENTENCE_WORDS_MIN = 8;
 
 interface Block {
   /** The blocks of one day share it, so that it is stored and converted once. */
@@ -32,7 +40,9 @@ export class ChatReader {
   readonly #hasFile: (name: string) => boolean;
   readonly #blocks: Block[] = [];
   #first: Stamp | undefined;
-  #isIos = false;
+  readonly #undated: string[] = [];
+  #app: keyof typeof CONTENT_OF = 'android';
+  #header = DASH;
   #hasSeenCrLf = false;
   #isAfterCrLf = false;
 
@@ -45,28 +55,39 @@ export class ChatReader {
     const endsWithCr = written.endsWith('\r');
     const line = endsWithCr ? written.slice(0, -1) : written;
     const last = this.#blocks.at(-1);
-    if (last === undefined) this.#isIos = IOS_HEADER.test(line);
+    if (last === undefined) this.#chooseForm(line);
     const block = this.#blockFrom(line);
     if (block !== undefined) this.#blocks.push(block);
     else if (last !== undefined) last.text += `\n${line}`;
-    else if (line.trim() !== '') return 'foreign';
+    else if (line.trim() !== '') this.#undated.push(line);
+    if (this.#undated.length > (block && this.#app !== 'web' ? 0 : UNDATED_LINES_MAX))
+      return 'foreign';
     this.#hasSeenCrLf ||= endsWithCr;
     this.#isAfterCrLf = endsWithCr;
-    return this.#blocks.length > IMPORTED_MESSAGES_MAX ? 'tooLarge' : undefined;
+    return this.#blocks.length + this.#undated.length > IMPORTED_MESSAGES_MAX
+      ? 'tooLarge'
+      : undefined;
+  }
+
+  #chooseForm(line: string): void {
+    this.#header = [BRACKETS, COLON].find((it) => it.test(line)) ?? DASH;
+    if (this.#undated.length > 0 && WEB_START.test(line)) this.#app = 'web';
+    else this.#app = this.#header === DASH ? 'android' : 'ios';
   }
 
   #blockFrom(line: string): Block | undefined {
+    const isIos = this.#app === 'ios';
     // iOS ends a message with CRLF and a line in it with LF, so a header that somebody has pasted can be told.
-    if (this.#isIos && this.#hasSeenCrLf && !this.#isAfterCrLf && !line.startsWith(MARK))
+    if (isIos && this.#hasSeenCrLf && !this.#isAfterCrLf && !line.startsWith(MARK))
       return undefined;
-    const [header = '', written] = (this.#isIos ? IOS_HEADER : ANDROID_HEADER).exec(line) ?? [];
+    const [header = '', written] = this.#header.exec(line) ?? [];
     const stamp = written === undefined ? undefined : readStamp(written);
     if (stamp === undefined) return undefined;
     this.#first ??= stamp;
     const first = this.#first;
     // Android marks no end of a message, so there only the form tells a header from a date that somebody has typed.
     const isAlike = stamp.form === first.form && (first.hasWords || !stamp.hasWords);
-    if (!isAlike && !this.#isIos) return undefined;
+    if (!isAlike && !isIos) return undefined;
     const before = this.#blocks.at(-1)?.date;
     const date = before?.every((it, at) => it === stamp.date[at]) ? before : stamp.date;
     return { date, clock: stamp.clock, text: line, bodyAt: header.length };
@@ -101,16 +122,24 @@ export class ChatReader {
       else if (last !== undefined) last.text += `\n${text}`;
       else throw new Error('the dates of this chat do not have this order');
     }
-    return dated.map(({ time, text, bodyAt }) => {
+    const uses = new Map<string | undefined, number>();
+    for (const { text, bodyAt } of dated) {
+      const author = withAuthor(text.slice(bodyAt))?.author;
+      uses.set(author, (uses.get(author) ?? 0) + 1);
+    }
+    const isPerson = (name: string) =>
+      uses.get(name) !== 1 || name.split(' ').length < SENTENCE_WORDS_MIN;
+    const messages = dated.map(({ time, text, bodyAt }): ImportedMessage => {
       const line = text.slice(bodyAt).trimEnd();
+      if (this.#app === 'web' && line.startsWith('- ')) return { time, text: plain(line.slice(2)) };
       const { author, body } = withAuthor(line) ?? {};
-      const content =
-        body &&
-        (this.#isIos
-          ? iosContent(body, text.startsWith(MARK), this.#hasFile)
-          : androidContent(body, this.#hasFile));
-      return content && author ? { time, author, ...content } : { time, text: plain(line) };
+      const content = body && CONTENT_OF[this.#app](body, this.#hasFile, text.startsWith(MARK));
+      if (content && author && isPerson(author)) return { time, author, ...content };
+      return { time, text: plain(line) };
     });
+    const text = plain(this.#undated.join('\n'));
+    if (text !== '' && messages[0]) messages.unshift({ time: messages[0].time, text });
+    return messages;
   }
 }
 
@@ -134,54 +163,12 @@ function readingOf(blocks: readonly Block[], order: DateOrder) {
   return { order, days, faults: days.length - valid.length, movedMs };
 }
 
-const plain = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
-
 function withAuthor(line: string) {
   const [start = '', written = ''] = /^([^\n]{1,200}?)(?:: |:(?=\n)|：)/.exec(line) ?? [];
   const author = plain(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
-  // A notice may quote a name that has a colon.
-  const isInQuotes = (author.match(/["“”„«»]/g)?.length ?? 0) % 2 === 1;
+  // A notice may quote a name that has a colon. Hebrew has a quotation mark inside abbreviations, such as that of "doctor".
+  const quotes = author.replace(/[א-ת]"[א-ת]/g, '').match(/["“”„«»「」]/g);
+  const isInQuotes = (quotes?.length ?? 0) % 2 === 1;
   if (author === '' || isInQuotes || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;
   return { author, body: line.slice(start.length) };
-}
-
-/** Undefined for a notice. */
-type Content = Omit<ImportedMessage, 'time' | 'author'> | undefined;
-
-function iosContent(body: string, isFile: boolean, hasFile: (name: string) => boolean): Content {
-  const [marker = '', written] = /<[^<>:：\n]{1,40}[:：] ?([^<>\n]{1,300})>/.exec(body) ?? [];
-  const file = plain(written ?? '').normalize();
-  if (hasFile(file) || (isFile && marker !== '')) {
-    const caption = plain(body.replace(marker, ''));
-    // A document has its name and its number of pages in place of a caption.
-    const [title = ''] = caption.split(' • ');
-    const text = file.endsWith(`-${title}`) && !caption.includes('\n') ? '' : caption;
-    return hasFile(file) ? { text, file } : { text, lacksFile: file };
-  }
-  const markAt = body.lastIndexOf(MARK);
-  const [before, last] = markAt < 0 ? ['', ''] : [body.slice(0, markAt), body.slice(markAt + 1)];
-  if (isFile && last !== '') return { text: plain(before), lacksFile: last };
-  if (plain(before) !== '' && /^<[^<>\n]+>$/.test(last))
-    return { text: before.trimEnd(), isEdited: true };
-  if (!body.startsWith(MARK)) return { text: body };
-  return /https:\/\//.test(body) ? { text: plain(body) } : undefined;
-}
-
-const ANDROID_EDIT = ' <This message was edited>';
-
-function androidContent(body: string, hasFile: (name: string) => boolean): Content {
-  if (body === 'This message was deleted' || body === 'You deleted this message') return undefined;
-  if (!body.endsWith(ANDROID_EDIT)) return androidMessage(body, hasFile);
-  return { ...androidMessage(body.slice(0, -ANDROID_EDIT.length), hasFile), isEdited: true };
-}
-
-function androidMessage(body: string, hasFile: (name: string) => boolean): NonNullable<Content> {
-  const [first = ''] = body.split('\n', 1);
-  const [line, rest] = [plain(first), body.slice(first.length + 1)];
-  const file = /^(.{1,300}?) ?[(（][^()（）]{1,40}[)）]$/.exec(line)?.[1]?.normalize() ?? '';
-  if (hasFile(file)) return { text: rest.normalize() === file ? '' : rest, file };
-  if (/^[A-Z]{3}-\d{8}-WA\d+/.test(file)) return { text: rest, lacksFile: file };
-  // These words differ by language. They are kept, because a person may have typed them.
-  if (body === 'null' || /^<[^<>]{3,60}>$/.test(line)) return { text: rest, lacksFile: line };
-  return { text: body };
 }

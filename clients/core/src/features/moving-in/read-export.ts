@@ -6,6 +6,7 @@ import { ChatReader, type ReadChat } from './chat-reader.ts';
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_FILES_MAX, IMPORTED_MEDIA_BYTES_MAX, IMPORTED_TEXT_BYTES_MAX } from './limits.ts';
 import { linesOf, SLICE_BYTES } from './lines.ts';
+import { fileName } from './message-content.ts';
 
 /** @internal Each client has its own words for these. */
 export class ImportRefused extends Error {
@@ -27,7 +28,8 @@ export interface ChatExport extends ReadChat {
 /** A group may have sent many text files, and a foreign ZIP file should be refused quickly. */
 const CANDIDATES_MAX = 200;
 
-const nameOf = ({ path }: ArchivedFile) => path.slice(path.lastIndexOf('/') + 1).normalize();
+/** Some programs of Windows pack a folder with backslashes. */
+const nameOf = ({ path }: ArchivedFile) => fileName(path.split(/[/\\]/).at(-1) ?? '');
 
 /**
  * @internal `chosen` is a ZIP file, which `unzip` lists, or the text alone. The readers from `unzip` must reject at the end of a
@@ -43,13 +45,15 @@ export async function readExport(
     const [first, second] = await reader.read(chosen, 0, 2);
     const isZip = first === 0x50 && second === 0x4b;
     const listed = isZip ? await unzip().catch(damaged) : [chosen];
-    const files = listed.filter(({ path }) => !path.startsWith('__MACOSX/'));
+    const files = listed.filter(({ path }) => !/^__MACOSX\/|(^|\/)\.DS_Store$/.test(path));
     if (files.length > IMPORTED_FILES_MAX || sizeOf(files) > IMPORTED_MEDIA_BYTES_MAX)
       throw new ImportRefused('tooLarge');
     for (const text of isZip ? candidatesAmong(files) : files) {
-      const media = byName(files.filter((it) => it !== text));
+      // WhatsApp Web adds the chat once more, where it would keep the names and numbers that the owner replaces.
+      const copy = nameOf(text) === 'chat.txt' && files.find((it) => nameOf(it) === 'chat.md');
+      const media = byName(files.filter((it) => it !== text && it !== copy));
       const chat = await readChat(text, reader, media, onProgress);
-      const name = nameOf(nameOf(text) === '_chat.txt' ? chosen : text);
+      const name = nameOf(nameOf(text) === '_chat.txt' || copy ? chosen : text);
       if (chat !== undefined) return { ...chat, media, title: name.replace(/\.(zip|txt)$/i, '') };
     }
     throw new ImportRefused('foreign');
@@ -58,17 +62,22 @@ export async function readExport(
   }
 }
 
-/** A file whose name is taken keeps its whole path, so that it is imported too. */
+/** A file whose name is taken gets a number, so that it is imported too. */
 function byName(files: readonly ArchivedFile[]): ReadonlyMap<string, ArchivedFile> {
   const named = new Map<string, ArchivedFile>();
-  for (const file of files) named.set(named.has(nameOf(file)) ? file.path : nameOf(file), file);
+  for (const file of files) {
+    let name = nameOf(file);
+    while (name === '' || named.has(name)) name = `(${named.size}) ${name}`.trim();
+    named.set(name, file);
+  }
   return named;
 }
 
 /** Android names the chat in the phone's language. A smaller export beside it is likely to be an attachment. */
 function candidatesAmong(files: readonly ArchivedFile[]): readonly ArchivedFile[] {
+  const own = files.some((it) => it.path === 'chat.md') ? 'chat.txt' : '_chat.txt';
   const rank = (file: ArchivedFile) =>
-    nameOf(file) === '_chat.txt' ? 0 : /whatsapp/i.test(nameOf(file)) ? 1 : 2;
+    nameOf(file) === own ? 0 : /whatsapp/i.test(nameOf(file)) ? 1 : 2;
   return files
     .filter(({ path }) => /\.txt$/i.test(path))
     .sort((a, b) => rank(a) - rank(b) || b.size - a.size)

@@ -1,0 +1,108 @@
+// Tells attachments, edits and notices from words, in what follows the author's name. Each app of WhatsApp marks them differently.
+
+import type { ImportedMessage } from './history-file.ts';
+import { DIRECTION_MARKS } from './stamp.ts';
+
+/** iOS puts this mark before whatever WhatsApp has written itself. */
+export const MARK = '\u200e';
+
+export const plain = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
+
+/** The chat and the ZIP file may write one name with different marks and accents. */
+export const fileName = (written: string) => plain(written).normalize();
+
+type Content = Omit<ImportedMessage, 'time' | 'author'>;
+type HasFile = (name: string) => boolean;
+
+/** Each gives undefined for a notice. `isFile` says that the mark stands before the header. */
+export const CONTENT_OF: Record<
+  'android' | 'ios' | 'web',
+  (body: string, hasFile: HasFile, isFile: boolean) => Content | undefined
+> = {
+  ios(body, hasFile, isFile) {
+    const at = body.search(/\u200e<[^<>:：\n]+>$/);
+    const head = body.slice(0, Math.max(at, 0));
+    // An attachment has one marker of its own, which in older exports looks like that of an edit.
+    const isEdited = isFile ? head.includes(MARK) : plain(head) !== '' && !hasFile(fileName(head));
+    if (!isEdited) return iosMessage(body, hasFile, isFile);
+    const content = iosMessage(head.trimEnd(), hasFile, isFile);
+    return content && { ...content, isEdited };
+  },
+  android(body, hasFile) {
+    if (DELETED.test(body)) return undefined;
+    const at = body.search(EDITED);
+    if (at < 0) return androidMessage(body, hasFile);
+    return { ...androidMessage(body.slice(0, at), hasFile), isEdited: true };
+  },
+  web: (body, hasFile) => (DELETED.test(body) ? undefined : webMessage(body, hasFile)),
+};
+
+// Only iOS marks these, so their words must be known. In other languages they stay text.
+const DELETED = new RegExp(
+  `^(?:${[
+    'This message was deleted|You deleted this message',
+    'Diese Nachricht wurde gelöscht|Du hast diese Nachricht gelöscht',
+    'Se eliminó este mensaje|Eliminaste este mensaje',
+    'Ce message a été supprimé|Vous avez supprimé ce message',
+    'Mensagem apagada|Você apagou esta mensagem',
+    'Questo messaggio è stato eliminato|Hai eliminato questo messaggio',
+  ].join('|')})\\.?$`,
+);
+const EDITED = new RegExp(
+  ` <(?:${[
+    'This message was edited',
+    'Diese Nachricht wurde bearbeitet',
+    'Se editó este mensaje',
+    'Ce message a été modifié',
+    'Mensagem editada|Esta mensagem foi editada',
+    'Questo messaggio è stato modificato',
+  ].join('|')})\\.?>$`,
+);
+
+function iosMessage(body: string, hasFile: HasFile, isFile: boolean): Content | undefined {
+  // A caption comes first, and may look like the marker.
+  const markers = [...body.matchAll(/<[^<>:：\n]{1,40}[:：] ?([^<>\n]{1,300})>/g)];
+  const [marker = '', written = ''] =
+    markers.find(([, name = '']) => hasFile(fileName(name))) ?? markers.at(-1) ?? [];
+  const file = fileName(written);
+  if (hasFile(file) || (isFile && marker.includes('.'))) {
+    const caption = plain(body.replace(marker, ''));
+    // A document has its name and its number of pages in place of a caption.
+    const [title = ''] = caption.split(' • ');
+    const text = file.endsWith(`-${title}`) && !caption.includes('\n') ? '' : caption;
+    return hasFile(file) ? { text, file } : { text, lacksFile: file };
+  }
+  // Until 2017, the name stood before the marker.
+  const older = fileName(/^(.{1,300}) <[^<>\n]{1,40}>$/.exec(body)?.[1] ?? '');
+  if (hasFile(older)) return { text: '', file: older };
+  const markAt = body.lastIndexOf(MARK);
+  const last = markAt < 0 ? '' : body.slice(markAt + 1);
+  if (isFile && last !== '') return { text: plain(body.slice(0, markAt)), lacksFile: last };
+  if (!body.startsWith(MARK)) return { text: body };
+  // Places have a link, and polls and events have several lines.
+  return /https:\/\/|\n/.test(body) ? { text: plain(body) } : undefined;
+}
+
+function androidMessage(body: string, hasFile: HasFile): Content {
+  const [first = ''] = body.split('\n', 1);
+  const [line, rest] = [plain(first), body.slice(first.length + 1)];
+  const file = fileName(/^(.{1,300}?) ?[(（][^()（）]{1,40}[)）]$/.exec(line)?.[1] ?? '');
+  if (hasFile(file)) return { text: fileName(rest) === file ? '' : rest, file };
+  if (/^[A-Z]{3}-\d{8}-WA\d+/.test(file)) return { text: rest, lacksFile: file };
+  // These words differ by language. They are kept, because a person may have typed them.
+  if (body === 'null' || /^<[^<>]{3,60}>$/.test(line)) return { text: rest, lacksFile: line };
+  return { text: body };
+}
+
+/** The marker stands between "[Forwarded]" and the caption. A photo has no name in it, so it cannot be linked. */
+function webMessage(body: string, hasFile: HasFile): Content {
+  const [label = ''] = /^\[[^\]\n]{1,40}\] /.exec(body) ?? [];
+  const rest = body.slice(label.length);
+  const textAfter = (end: number) => (label + rest.slice(end).trimStart()).trimEnd();
+  for (const { 0: marker, index } of rest.slice(0, 400).matchAll(/ \([^()\n]{1,40}\)/g)) {
+    const file = fileName(rest.slice(0, index));
+    if (hasFile(file)) return { text: textAfter(index + marker.length), file };
+  }
+  const [lacksFile] = /^<[^<>\n]{3,60}>/.exec(rest) ?? [];
+  return lacksFile ? { text: textAfter(lacksFile.length), lacksFile } : { text: body };
+}
