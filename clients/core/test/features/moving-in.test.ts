@@ -208,6 +208,17 @@ t.test(
   },
 );
 
+t.test('the preview lists a number that is only in notices', async (t) => {
+  const notice =
+    '14/01/2025, 09:03 - Ada added +1\u00a0(555)\u00a0010\u20110199 and +44 7700 900123';
+  const chat = await zipOf(packed('chat.txt', CHAT + notice));
+  t.same(previewOf(chat, chat.messages('DMY')).people, [
+    { name: '+44 7700 900123', messages: 1 },
+    { name: 'Ada', messages: 1 },
+    { name: '+1 (555) 010\u20110199', messages: 0 },
+  ]);
+});
+
 t.test('a damaged attachment changes nothing, and a failed import is taken back', async (t) => {
   const damaged = await importing(packed('a.jpg', 'aa', 4));
   t.equal(await reasonOf(damaged.done), 'damaged');

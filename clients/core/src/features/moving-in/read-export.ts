@@ -153,11 +153,18 @@ export class ExportReader {
   }
 }
 
+const TELEPHONE_NUMBER = /\+\d[\d ()\u2011-]{5,22}\d/g;
+
 /** @internal What the person sees before the import. */
 export function previewOf({ media }: ChatExport, messages: readonly ImportedMessage[]) {
   const people = new Map<string, number>();
-  for (const { author } of messages)
+  for (const { author, text } of messages) {
     if (author !== undefined) people.set(author, (people.get(author) ?? 0) + 1);
+    // The number of a member who never wrote is only in notices, and the owner must be able to replace it too.
+    else
+      for (const number of text.replace(/\s/g, ' ').match(TELEPHONE_NUMBER) ?? [])
+        people.set(number, people.get(number) ?? 0);
+  }
   // The notice about encryption, with which a chat begins, may have the date of the export.
   const times = messages.map(({ time }) => time).sort();
   return {
