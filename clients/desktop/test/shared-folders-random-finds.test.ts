@@ -221,3 +221,25 @@ t.test('[FOLD-21] a new file replaces none that only a lost computer has deleted
   for (const { path } of (await phone2.list()).rows) contents.push(String(await phone2.read(path)));
   t.strictSame(contents.toSorted(), ['first', 'second']);
 });
+
+t.test(
+  '[FOLD-25] a version stays whose successor had no room and lost to a new file',
+  async (t) => {
+    const { pool, a, b, phone } = await backedUp(t, ['b', 'phone']);
+    await pool.only();
+    pool.mailbox.fileBytesMax = 300_000;
+    await pool.only(a);
+    a.write('plan', 'second'.padEnd(400_000));
+    await isSaved(pool, a, 'tooLarge');
+    await pool.only(b);
+    await b.join();
+    await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
+    b.write('plan', 'unrelated');
+    await isSaved(pool, b);
+    await pool.only(phone);
+    await pool.until('both are listed', async () => (await phone.list()).rows.length === 2);
+    const copy = (await phone.list()).rows.find(({ path }) => path !== 'plan')?.path ?? '';
+    t.equal(String(await phone.read('plan')), 'unrelated');
+    t.equal(String(await phone.read(copy, true)), 'first');
+  },
+);

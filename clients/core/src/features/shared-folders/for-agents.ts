@@ -4,7 +4,6 @@ export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts'
 export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';
 export { originOf } from './conflict-origin.ts';
 export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-parts.ts';
-export { outrankedIn } from './folder-index/backup-plan.ts';
 export {
   conflictPath,
   freeConflictPaths,

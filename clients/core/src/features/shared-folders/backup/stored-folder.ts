@@ -6,6 +6,9 @@ import { Turns } from '../../../base/turns.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { Room } from '../../../pool/room.ts';
 import { acceptedChanges } from '../batch-rules.ts';
+import { outrankedIn } from '../folder-index/backup-plan.ts';
+import type { FolderIndex, Version } from '../folder-index/folder-index.ts';
+import { covers } from '../folder-index/version-vector.ts';
 import { type ParcelContent, packedBytesOf, unpackParcel } from '../parcel-file.ts';
 import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
 import type { Copy } from './copy.ts';
@@ -200,6 +203,23 @@ export class StoredFolder {
       const renamed = first ? there.slice(0, Math.max(0, there.indexOf(first))) : [];
       return [...(byPath.get(path) ?? []), ...renamed].filter((it) => it.data !== data);
     };
+  }
+
+  /**
+   * [FOLD-25] The files that do not count, and of which the backup has something to lose: their content, or an earlier version that
+   * the author of the winning file has not replaced.
+   */
+  async outranked(index: FolderIndex): Promise<readonly Version[]> {
+    const [all, there] = [outrankedIn(index), this.items()];
+    const isSaved = ({ size, data }: FolderChange) => size === 0 || there.has(data);
+    if (all.every(isSaved)) return all;
+    const before = await this.past();
+    return all.filter((file) => {
+      const winner = index.target(file.path)?.vector ?? [];
+      const isReplacedByIt = ({ vector }: FolderChange) =>
+        covers(file.vector, vector) && !covers(winner, vector);
+      return isSaved(file) || before(file).some((it) => there.has(it.data) && isReplacedByIt(it));
+    });
   }
 
   async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {

@@ -24,7 +24,6 @@ import {
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-parts.ts';
-import { outrankedIn } from '../folder-index/backup-plan.ts';
 import { freeConflictPaths, settingAside } from '../folder-index/conflict-names.ts';
 import type { Deletion } from '../folder-index/deleted-files.ts';
 import { overruling, type Version } from '../folder-index/folder-index.ts';
@@ -146,7 +145,7 @@ export class GuestFolder {
     if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
     this.#searched = [revision, there];
     await room.host.writer.settled();
-    for (const file of outrankedIn(index).filter((it) => it.size === 0 || there.has(it.data))) {
+    for (const file of await this.backup.stored.outranked(index)) {
       const batch = await room.host.platform.store.get(
         rowKeys.folderBatches(room.ref[1], id) + file.batch,
       );

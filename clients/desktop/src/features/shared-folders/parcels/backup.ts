@@ -1,6 +1,6 @@
 // [FOLD-25] Joins a computer's folder to its backup, and decides when this computer uploads.
 
-import { FolderBackup, IN_BACKUP, outrankedIn } from '@rockpool/client-core/folders';
+import { FolderBackup, IN_BACKUP } from '@rockpool/client-core/folders';
 import { PARCELS, VERSIONS_MAX } from '../limits.ts';
 import { readPart } from '../read-part.ts';
 import { keepOutranked } from './outranked.ts';
@@ -93,9 +93,9 @@ export class ComputerBackup extends FolderBackup {
     const key = `${batches.newestSeq} ${on.length}`;
     if (this.#searched?.[0] === key && this.#searched[1] === there) return;
     this.#searched = [key, there];
-    const lost = outrankedIn(index).filter(({ batch, data, size }) => {
+    const lost = (await this.stored.outranked(index)).filter(({ batch }) => {
       const author = topic.describe(batches.authorOf(batch) ?? '').id;
-      return (size === 0 || there.has(data)) && !on.some(({ device }) => device === author);
+      return !on.some(({ device }) => device === author);
     });
     await keepOutranked(folder, lost);
   }
