@@ -1,10 +1,13 @@
 // The pool's search does not read imported chats, which may be large, and offers to go on in them instead.
 
 import type { PoolView } from '@rockpool/client-core';
+import english from '../../../messages/en/moving-in.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { isHistory, titleOf } from './history-entry.ts';
-import { t } from './texts.ts';
+
+const t = texts('moving-in', english);
 
 /** They are not put in the address, which browsers store. */
 export const handedOver = { words: '' };
