@@ -56,10 +56,15 @@ export async function planAnEvent(planner: Person, guest: Person): Promise<void>
   await expect(cardsOf(planner)).toHaveCount(2);
   await openMenu();
   await planner.press('Cancel the event');
-  await dialogOf(planner, 'Cancel this event?').waitFor();
+  const question = dialogOf(planner, 'Cancel this event?');
+  await expect(question).toContainText(/28.*2099/);
+  await expect(question.getByRole('button', { name: 'Keep the event' })).toBeFocused();
   await planner.press('Cancel the event');
   await closes(planner);
-  await guest.reads(`Cancelled: ${TITLE}`);
+  await guest
+    .list('Messages')
+    .getByText(new RegExp(`^Cancelled: ${TITLE} · .*28.*2099$`))
+    .waitFor();
   await cardsOf(guest).getByText('This event is cancelled.').waitFor();
   await looksRight(planner, 'cancelled');
 

@@ -1,11 +1,10 @@
 // Planning, repeating and cancelling an event.
 
-import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
+import type { PoolView } from '@rockpool/client-core';
 import { toCleanLine } from '@rockpool/protocol';
 import { type FormEvent, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
 import type { PoolProps, PopupProps } from '../../shell/feature.ts';
-import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
@@ -14,10 +13,11 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { EventFacts } from './event-card.tsx';
 import { eventOf, type Plan } from './event-text.ts';
 import { inMenu } from './menu-texts.ts';
 import { DAY_MS, nextWeek, pollOfPlan, startMsOf } from './plan.ts';
-import { answersInWords, ownZone, t } from './texts.ts';
+import { answersInWords, dayInWords, ownZone, t } from './texts.ts';
 
 /** Two of these, the time and the zone fit into the question of a poll. */
 const LENGTH_MAX = 120;
@@ -81,30 +81,43 @@ export function RepeatDialog({ entry, onClose }: PopupProps) {
   return pool && event && <PlanDialog {...{ pool, onClose }} first={nextWeek(event, Date.now())} />;
 }
 
-export function CancelDialog(props: PopupProps) {
-  const { entry } = props;
+/** It shows the date, because repeated events have the same title. */
+export function CancelDialog({ entry, onClose }: PopupProps) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
   const pool = usePool();
+  const event = eventOf(entry);
   const [isSaid, setSaid] = useState(false);
-  const cancel = async (rockpool: Rockpool, poolId: Id) => {
+  if (pool === undefined || event === undefined) return null;
+  const cancel = async () => {
     // Closing a poll notifies nobody, so a reply does. It goes first: if the page stops in between, people know, and the
     // event can be cancelled again.
-    if (!isSaid && pool && mayWrite(pool)) {
-      const text = `${t('cancel.said')} ${eventOf(entry)?.title}`;
-      const said = await rockpool.sendText(poolId, text, { replyTo: entry.id });
+    if (!isSaid && mayWrite(pool)) {
+      const text = `${t('cancel.said')} ${event.title} · ${dayInWords(event)}`;
+      const said = await rockpool.sendText(pool.id, text, { replyTo: entry.id });
       if (!said.ok) return said;
       setSaid(true);
     }
-    const closed = await rockpool.closePoll(poolId, entry.id);
-    if (closed.ok) props.onClose();
+    const closed = await rockpool.closePoll(pool.id, entry.id);
+    if (closed.ok) onClose();
     return closed;
   };
   return (
-    <ConfirmAtMessage
-      {...props}
-      title={t('cancel.title')}
-      effect={t('cancel.effect')}
-      confirm={inMenu('cancel')}
-      action={cancel}
-    />
+    <Dialog title={t('cancel.title')} onClose={onClose}>
+      <p>
+        <strong dir="auto">{event.title}</strong>
+        <EventFacts event={event} />
+      </p>
+      <p>{t('cancel.effect')}</p>
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button data-first onClick={onClose}>
+          {t('cancel.keep')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={() => run(cancel)}>
+          {inMenu('cancel')}
+        </Button>
+      </div>
+    </Dialog>
   );
 }

@@ -13,6 +13,15 @@ const timeFormat = formatter(
     new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeStyle: 'short', timeZone }),
 );
 
+const dayFormat = formatter(
+  (locale, timeZone: string) => new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone }),
+);
+
+/** In the event's zone, for a text that everybody reads. */
+export function dayInWords(plan: Plan): string {
+  return dayFormat(plan.zone).format(startMsOf(plan));
+}
+
 export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export function startInWords(plan: Plan): string {
