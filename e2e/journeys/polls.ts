@@ -83,6 +83,8 @@ journey(
       await ada.press('Create pool');
       const link = await dialog.getByRole('textbox', { name: 'Invite link' }).inputValue();
       await dialog.getByText(/100 people/).waitFor();
+      await dialog.getByText('Nobody has joined yet.').waitFor();
+      await expect(ada.button('Go to the conversation')).toBeInViewport();
       await looksRight(ada, 'here');
       await ada.press('Go to the conversation');
       await ada.page.getByRole('heading', { name: 'On the ferry' }).first().waitFor();

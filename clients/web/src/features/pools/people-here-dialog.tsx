@@ -14,6 +14,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { CreatePoolForm, peopleHereInWords } from './create-pool.tsx';
 import { ShownLink } from './invites/invite-dialog.tsx';
 import type { MadeInvite } from './invites/use-made-invite.ts';
+import './people-here.css';
 
 const t = texts('people-here', english);
 
@@ -37,12 +38,22 @@ export function PeopleHereDialog({ pools, onClose }: DialogProps) {
     onClose();
     if (poolId !== undefined) openNewPool(poolId);
   };
-  const open = pools.find(({ id }) => id === poolId)?.invites.find(({ id }) => id === invite?.id);
+  const pool = pools.find(({ id }) => id === poolId);
+  const open = pool?.invites.find(({ id }) => id === invite?.id);
   return (
     <Dialog title={peopleHereInWords()} onClose={close}>
-      <p>{t('effect')}</p>
-      <p>{t('accounts')}</p>
-      {poolId === undefined && <CreatePoolForm onCreated={prepare} />}
+      {poolId === undefined && (
+        <>
+          <p>{t('effect')}</p>
+          <p>{t('accounts')}</p>
+          <CreatePoolForm onCreated={prepare} />
+        </>
+      )}
+      {pool && invite && (
+        <p role="status" className="people-here">
+          {t('joined', { count: pool.members.length - 1 })}
+        </p>
+      )}
       {invite && open && <ShownLink invite={{ ...invite, usesLeft: open.usesLeft }} isChosen />}
       {error !== undefined && <Failure error={error} />}
       {poolId !== undefined && (
