@@ -22,6 +22,7 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords, dateInWords } from '../../ui/words.ts';
 import { zipFile } from '../files/save-zip.ts';
 import { streamReader } from '../files/stream-reader.ts';
@@ -117,7 +118,7 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
           onChoose={setOrder}
         />
       )}
-      <p role="status">
+      <p role="status" ref={ignoreTapsOutside}>
         {order !== '' && t('summary', { count: facts.messages, first, last })}{' '}
         {facts.files > 0 && t('files', { count: facts.files, size: bytesInWords(facts.bytes) })}{' '}
         {facts.missingFiles > 0 && t('missing', { count: facts.missingFiles })}
@@ -146,6 +147,11 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
       </div>
     </>
   );
+}
+
+/** A stray tap above the sheet would lose the typed names, or cancel the import. */
+function ignoreTapsOutside(inside: HTMLElement | null): void {
+  inside?.closest('dialog')?.setAttribute('closedby', 'closerequest');
 }
 
 /** Each shows the dates that follow from it. */
@@ -197,6 +203,7 @@ function useImport({ pool, onClose }: Props) {
   const running = useRef<AbortController>(undefined);
   useEffect(() => () => running.current?.abort(), []);
   useLeaveGuard(busy);
+  useWakeLock(busy);
   type Choices = Pick<Parameters<typeof importChat>[1], 'messages' | 'names'>;
   const importNow = async (chat: ChatExport, choices: Choices) => {
     running.current = new AbortController();
