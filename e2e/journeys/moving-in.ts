@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { TextReader, Uint8ArrayReader, Uint8ArrayWriter, ZipWriter } from '@zip.js/zip.js';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
@@ -12,12 +13,14 @@ import { expect } from '../kit/waiting.ts';
 const CALM = { reducedMotion: 'reduce' } as const;
 const NUMBER = '+44 7700 900123';
 const PHOTO = 'IMG-20250504-WA0001.jpg';
+const VIDEO = 'VID-20250504-WA0002.webm';
 const CHAT = [
   `02/03/2025, 09:00 - Alto added ${NUMBER}`,
   '02/03/2025, 09:01 - Alto: The key is under the geranium',
-  ...Array.from({ length: 300 }, (_, at) => `03/04/2025, 10:00 - Alto: Bar ${at} once more`),
+  ...Array.from({ length: 299 }, (_, at) => `03/04/2025, 10:00 - Alto: Bar ${at} once more`),
+  `04/05/2025, 17:00 - Alto: ${VIDEO} (file attached)`,
   `04/05/2025, 18:00 - ${NUMBER}: ${PHOTO} (file attached)`,
-  'The hall is ready',
+  'The hall is ready: https://example.org/hall',
 ].join('\n');
 
 journey(
@@ -60,6 +63,8 @@ journey(
       await dialog.getByRole('combobox', { name: 'Which dates are right?' }).selectOption('DMY');
       await dialog.getByText(/has 303 messages, from (March 2,|2 March) 2025/).waitFor();
       await dialog.getByRole('textbox', { name: NUMBER }).fill('Tenor');
+      // On a touch screen, a tap beside the sheet would otherwise cancel the import.
+      await expect(dialog).toHaveAttribute('closedby', 'closerequest');
       await looksRight(ada, 'preview');
       await start.click();
       await dialog.waitFor({ state: 'detached' });
@@ -75,7 +80,15 @@ journey(
         1280,
       );
       await expect(history.getByRole('listitem')).toHaveCount(100);
+      await history.getByRole('link', { name: 'https://example.org/hall' }).waitFor();
       await looksRight(ben, 'history');
+      await ben.press(PHOTO);
+      const enlarged = ben.page.getByRole('dialog', { name: PHOTO });
+      await enlarged.getByRole('button', { name: `Save ${PHOTO}` }).waitFor();
+      await enlarged.getByRole('button', { name: 'Close' }).click();
+      await ben.press('Play the video');
+      await expect(history.locator('video')).not.toHaveJSProperty('currentTime', 0);
+      await expect(ben.page.getByLabel('Go to a day')).toHaveAttribute('max', '2025-05-04');
       await ben.page.getByRole('searchbox', { name: 'Search this history' }).fill('GERANIUM');
       await expect(history.getByRole('listitem')).toHaveCount(1);
       await ben.press('Show in the chat');
@@ -101,6 +114,8 @@ journey(
 async function exportWith(photo: Uint8Array): Promise<Buffer> {
   const zip = new ZipWriter(new Uint8ArrayWriter(), { level: 0, useWebWorkers: false });
   await zip.add(PHOTO, new Uint8ArrayReader(photo));
+  const film = await readFile(new URL('../media/film.webm', import.meta.url));
+  await zip.add(VIDEO, new Uint8ArrayReader(new Uint8Array(film)));
   await zip.add('WhatsApp Chat with Choir.txt', new TextReader(CHAT));
   return Buffer.from(await zip.close());
 }

@@ -1,18 +1,22 @@
 // The attachments of an imported chat. They are read from its folders, of which only the needed blocks are downloaded.
 
-import type { ActionResult, FileEntry, Id } from '@rockpool/client-core';
-import { Download } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
+import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
+import { Download, Play } from 'lucide-react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { shownType } from '../../shell/pictures/preview-kind.ts';
 import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { openReceived, type ReceivedMember } from '../files/folders/received-folder.ts';
 import { saveFileOfFolder } from '../files/folders/save-folder.ts';
+import { canStream } from '../files/preview/media-url.ts';
+import { Content } from '../files/preview/viewer-dialog.tsx';
 import { t } from './texts.ts';
 
 /** A larger picture is only saved. */
@@ -55,31 +59,64 @@ export function Attachment(props: {
   const { name, folders } = props;
   const entry = folders.entries[props.folder];
   const { busy, error, run } = useAction();
+  const [playing, setPlaying] = useState<FileSource>();
   if (entry === undefined) return <p className="soft small">{t('gone', { name })}</p>;
+  const type = shownType({ name, mediaType: '' }) ?? '';
   const save = async () => {
     const found = await folders.member(entry.id, name);
     if (!found.ok) return found;
     return saveFileOfFolder(services, { poolId: folders.poolId, entry, members: [] }, found.value);
   };
-  const type = shownType({ name, mediaType: '' });
-  return (
+  const play = async () => {
+    const found = await folders.member(entry.id, name);
+    if (found.ok)
+      setPlaying({ name, mediaType: type, size: found.value.size, read: found.value.read });
+    return found;
+  };
+  // Only the service worker can hand a part of a folder to a player.
+  const playLabel = canStream() && !isAgentWindow ? playInWords(name, type) : undefined;
+  const saving = (
     <>
-      {type?.startsWith('image/') && (
-        <Photo {...{ name, type }} folder={entry.id} member={folders.member} />
-      )}
-      <Button icon={<Download aria-hidden="true" />} busy={busy} onClick={() => run(save)}>
-        <bdi>{name}</bdi>
+      <Button
+        icon={<Download aria-hidden="true" />}
+        aria-label={t('save', { name })}
+        busy={busy}
+        onClick={() => run(save)}
+      >
+        {playLabel === undefined ? <bdi>{name}</bdi> : undefined}
       </Button>
       {error !== undefined && <Failure error={error} />}
     </>
   );
+  if (type.startsWith('image/'))
+    return <Photo {...{ name, type, saving }} folder={entry.id} member={folders.member} />;
+  return (
+    <div className="imported-file">
+      {playing && <Content file={playing} />}
+      {!playing && playLabel !== undefined && (
+        <Button icon={<Play aria-hidden="true" />} busy={busy} onClick={() => run(play)}>
+          <bdi>{playLabel}</bdi>
+        </Button>
+      )}
+      {saving}
+    </div>
+  );
+}
+
+/** Undefined for what is no video or sound. WhatsApp records voice messages as Opus. */
+function playInWords(name: string, type: string): string | undefined {
+  if (type.startsWith('video/')) return t('playVideo');
+  if (name.endsWith('.opus')) return t('playVoice');
+  return type.startsWith('audio/') ? t('play', { name }) : undefined;
 }
 
 /** Its height is fixed, so that the list does not move when it arrives. It is read once it is in view. */
 function Photo(
-  props: Pick<Folders, 'member'> & Readonly<Record<'name' | 'type' | 'folder', string>>,
+  props: Pick<Folders, 'member'> &
+    Readonly<Record<'name' | 'type' | 'folder', string> & { saving: ReactNode }>,
 ) {
-  const { name, type, folder, member } = props;
+  const { name, type, folder, member, saving } = props;
+  const [isEnlarged, setEnlarged] = useState(false);
   const frame = useRef<HTMLDivElement>(null);
   const [content, setContent] = useState<Blob | 'notShown'>();
   useEffect(() => {
@@ -99,8 +136,23 @@ function Photo(
   const { url, fault } = useShownImage(content instanceof Blob ? content : undefined);
   return (
     <div ref={frame} className="imported-photo">
-      {url !== undefined && <img src={url} alt={name} />}
-      {(content === 'notShown' || fault) && <p className="soft small">{t('notShown')}</p>}
+      {url !== undefined && (
+        <button type="button" className="imported-tile" onClick={() => setEnlarged(true)}>
+          <img src={url} alt={name} />
+        </button>
+      )}
+      {(content === 'notShown' || fault) && (
+        <>
+          <p className="soft small">{t('notShown')}</p>
+          {saving}
+        </>
+      )}
+      {isEnlarged && (
+        <Dialog title={name} onClose={() => setEnlarged(false)}>
+          <img className="imported-enlarged" src={url} alt="" />
+          {saving}
+        </Dialog>
+      )}
     </div>
   );
 }

@@ -8,6 +8,7 @@ import {
 } from '@rockpool/client-core/moving-in';
 import {
   type CSSProperties,
+  type SyntheticEvent,
   useDeferredValue,
   useEffect,
   useLayoutEffect,
@@ -18,6 +19,7 @@ import {
 import { logged } from '../../platform/log.ts';
 import { type AppServices, useServices, useView } from '../../platform/services.ts';
 import { forEachPart } from '../../shell/message/albums.ts';
+import { splitAtLinks } from '../../shell/message/text-links.ts';
 import { mayModerate } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
@@ -89,6 +91,11 @@ function Opened({ history, ...props }: Props & { readonly history: ImportedHisto
     const wanted = words.split(/\s+/);
     return all.filter((at) => wanted.every((word) => folded.current?.[at]?.includes(word)));
   }, [messages, words]);
+  // With these bounds, a calendar opens at the chat, and not at today.
+  const days = useMemo(() => {
+    const all = messages.map(({ time }) => time.slice(0, 10)).sort();
+    return { min: all[0], max: all.at(-1) };
+  }, [messages]);
   const show = (at: number) => {
     setTyped('');
     setShownAt(at);
@@ -110,7 +117,12 @@ function Opened({ history, ...props }: Props & { readonly history: ImportedHisto
           value={typed}
           onChange={({ target }) => setTyped(target.value)}
         />
-        <TextField label={t('day')} type="date" onChange={({ target }) => showDay(target.value)} />
+        <TextField
+          label={t('day')}
+          type="date"
+          {...days}
+          onChange={({ target }) => showDay(target.value)}
+        />
       </div>
       <Page
         key={isSearch ? `words ${words}` : shownAt}
@@ -159,6 +171,7 @@ function Page(props: {
       className="imported"
       aria-label={t('messages')}
       tabIndex={page.length > 0 ? 0 : -1}
+      onPlayCapture={pauseOthers}
     >
       {from > 0 && <Button onClick={() => turnTo(from)}>{t('earlier')}</Button>}
       <ol>
@@ -166,12 +179,12 @@ function Page(props: {
           const message = messages[at];
           if (message === undefined) return null;
           const before = messages[page[index - 1] ?? -1];
+          const isNewDay = before?.time.slice(0, 10) !== message.time.slice(0, 10);
+          const isContinued = !isNewDay && !onShow && before?.author === message.author;
           return (
             <li key={at} data-row={from + index} aria-current={at === shownAt || undefined}>
-              {before?.time.slice(0, 10) !== message.time.slice(0, 10) && (
-                <h3>{dateInWords(Date.parse(message.time), 'dayAndYear')}</h3>
-              )}
-              <Row message={message} folders={folders} onShow={onShow && (() => onShow(at))} />
+              {isNewDay && <h3>{dateInWords(Date.parse(message.time), 'dayAndYear')}</h3>}
+              <Row {...{ message, folders, isContinued }} onShow={onShow && (() => onShow(at))} />
             </li>
           );
         })}
@@ -183,6 +196,23 @@ function Page(props: {
   );
 }
 
+function pauseOthers({ currentTarget, target }: SyntheticEvent): void {
+  for (const player of currentTarget.querySelectorAll<HTMLMediaElement>('audio, video'))
+    if (player !== target) player.pause();
+}
+
+function withLinks(words: string) {
+  return splitAtLinks(words).map(({ start, text, href }) =>
+    href === undefined ? (
+      text
+    ) : (
+      <a key={start} href={href} target="_blank" rel="noopener noreferrer">
+        {text}
+      </a>
+    ),
+  );
+}
+
 function hueOf(name: string): number {
   return [...name].reduce((hue, letter) => (hue * 31 + (letter.codePointAt(0) ?? 0)) % 360, 0);
 }
@@ -190,26 +220,32 @@ function hueOf(name: string): number {
 function Row(props: {
   readonly message: ImportedMessage;
   readonly folders: Folders;
+  /** The message before it has the same author and day. */
+  readonly isContinued: boolean;
   readonly onShow: (() => void) | undefined;
 }) {
   const { time, author, text, file, folder = 0, lacksFile, isEdited } = props.message;
   return (
     <div className={author === undefined ? 'imported-notice soft small' : 'imported-message'}>
-      {author !== undefined && (
+      {author !== undefined && !props.isContinued && (
         <b dir="auto" style={{ '--hue': hueOf(author) } as CSSProperties}>
           {author}
         </b>
       )}
       {file !== undefined && <Attachment name={file} folder={folder} folders={props.folders} />}
       {lacksFile !== undefined && <p className="soft small">{t('lacks', { name: lacksFile })}</p>}
-      {text !== '' && <p dir="auto">{text}</p>}
+      {text !== '' && <p dir="auto">{withLinks(text)}</p>}
       {author !== undefined && (
         <time className="soft small" dateTime={time}>
           {isEdited && `${t('edited')} · `}
           {timeInWords(Date.parse(time))}
         </time>
       )}
-      {props.onShow && <Button onClick={props.onShow}>{t('show')}</Button>}
+      {props.onShow && (
+        <Button look="quiet" onClick={props.onShow}>
+          {t('show')}
+        </Button>
+      )}
     </div>
   );
 }
@@ -220,7 +256,12 @@ function DeleteAll({ poolId, entry, folders, onClose }: Props & { readonly folde
   const { busy, error, run } = useAction();
   const [isAsking, setAsking] = useState(false);
   if (pool === undefined || !(entry.mine || mayModerate(entry, pool))) return null;
-  if (!isAsking) return <Button onClick={() => setAsking(true)}>{t('delete')}</Button>;
+  if (!isAsking)
+    return (
+      <Button look="quiet" onClick={() => setAsking(true)}>
+        {t('delete')}
+      </Button>
+    );
   const remove = async () => {
     // A second import of the same export, such as one with better names, uses the folders of the first.
     const isShared = pool.files.some(
