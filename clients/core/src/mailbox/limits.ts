@@ -77,8 +77,8 @@ export const TRANSFER_TIMEOUT_MS = 120_000;
 export const UPLOAD_BYTES_PER_MS_MIN = 2;
 /** The least time between the starts of two `wait` requests, whatever the mailbox answers. */
 export const WAIT_PAUSE_MS = 250;
-/** How often a device asks whether its servers have a mailbox, and how full it is. */
-export const INFO_RENEWAL_MS = 3600_000;
+/** How often a device asks whether its servers have a mailbox, how full it is, and how large a file may be. */
+export const INFO_RENEWAL_MS = 15 * 60_000;
 export const RETRY_PAUSES = { firstMs: 1_000, maxMs: 60_000 };
 /** Two owners who disagree about the newest setting send the switch at most this often. */
 export const SWITCH_PAUSE_MS = 10 * 60_000;
