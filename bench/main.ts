@@ -29,6 +29,7 @@ import { tableOf } from './src/harness/table.ts';
 import { heavyBench } from './src/heavy/heavy-bench.ts';
 import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
+import { importBench } from './src/import/import-bench.ts';
 import { liveBench } from './src/live/live-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
 import { mailboxBench } from './src/mailbox/mailbox-bench.ts';
@@ -62,6 +63,7 @@ const BENCHES: readonly Bench[] = [
   heavyBench,
   historyBench,
   identityBench,
+  importBench,
   joinBench,
   liveBench,
   loadBench,

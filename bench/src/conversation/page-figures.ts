@@ -3,7 +3,7 @@ import { type Person, RunningCluster } from '@rockpool/e2e';
 import type { Sample } from '../harness/bench.ts';
 import { spreadOf } from '../harness/spread.ts';
 import { percentile } from '../raft/percentile.ts';
-import { openMeasuredBrowser } from '../transfer/measured-browser.ts';
+import { type MeasuredBrowser, openMeasuredBrowser } from '../transfer/measured-browser.ts';
 import { fillBrowser, NEWEST_TEXT } from './filled-browser.ts';
 
 const SCROLL_FRAMES = 600;
@@ -32,11 +32,15 @@ async function openFilled(running: AsyncDisposableStack, messages: number) {
   );
   const browser = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   await fillBrowser(browser, cluster, messages);
-  // A new tab has a new process, as an installed app has.
-  const page = await browser.context.newPage();
+  return openNewTab(browser, cluster.origin);
+}
+
+/** A new tab has a new process, as an installed app has. The time ends when it shows `NEWEST_TEXT`. */
+export async function openNewTab({ context }: MeasuredBrowser, origin: string) {
+  const page = await context.newPage();
   page.setDefaultTimeout(WAIT_MAX_MS);
   await page.addInitScript(watchPage, { newest: NEWEST_TEXT, waitMaxMs: WAIT_MAX_MS });
-  await page.goto(cluster.origin);
+  await page.goto(origin);
   return { page, openMs: await page.evaluate(() => globalThis.openedMs) };
 }
 

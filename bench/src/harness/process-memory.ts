@@ -16,6 +16,12 @@ export function processProportionalKib(pid: number): number {
   return kibOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), /^Pss:\s+(\d+) kB$/m);
 }
 
+/** Like the PSS without mapped files, whose share changes when the same program starts or ends elsewhere on the machine. */
+export function processAllocatedKib(pid: number): number {
+  const rollup = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8');
+  return kibOf(rollup, /^Pss_Anon:\s+(\d+) kB$/m) + kibOf(rollup, /^Pss_Shmem:\s+(\d+) kB$/m);
+}
+
 /** Parses the text of /proc/PID/smaps_rollup, in which kB means KiB. */
 export function anonymousKibOf(rollup: string): number {
   return kibOf(rollup, /^Anonymous:\s+(\d+) kB$/m);
