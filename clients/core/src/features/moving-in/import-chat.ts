@@ -111,6 +111,8 @@ function asStored({ messages, names }: ImportTask, folders: readonly Folder[]) {
     // A notice such as "Ada added +44 7700 900123" would tell the number that the owner has replaced.
     if (author === undefined) return { ...message, text: text.replace(inNotice, rename) };
     const folder = file === undefined ? undefined : places.get(file);
+    // Most messages stay as they are, and copies of all would take much memory.
+    if (folder === undefined && rename(author) === author) return message;
     return { ...message, author: rename(author), ...(folder !== undefined && { folder }) };
   });
 }

@@ -2,6 +2,7 @@
 
 import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { type CommandInput, command, UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core';
 import {
@@ -100,6 +101,8 @@ async function importFile(
     signal.throwIfAborted();
     line.show(progressLine({ name, size, bytes, bytesPerSecond: 0 }, line.columns, 'reading'));
   };
+  // All messages stay alive. V8 would answer that by growing its space for new objects to 128 MiB, and keep that to the end.
+  setFlagsFromString('--semi-space-growth-factor=1');
   const chat = await openExport(name, file, onProgress);
   const messages = chat.messages(orderOf(chat, options.dates));
   const preview = { ...previewOf(chat, messages), isHidden: rules.history === 'sinceJoining' };
