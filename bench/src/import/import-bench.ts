@@ -60,7 +60,7 @@ async function prepare(running: AsyncDisposableStack) {
   await person.reads(NEWEST_TEXT);
   const backedUp = async () => {
     const deadlineMs = performance.now() + WAIT_MAX_MS;
-    while (bytesIn(cluster.dataDirectory) < mediaBytes) {
+    while (bytesIn(join(cluster.mailbox.directory, 'backup')) < mediaBytes) {
       if (performance.now() > deadlineMs) throw new Error('the backup lacks the media');
       await sleep(DISK_POLL_MS);
     }
