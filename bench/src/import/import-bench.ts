@@ -1,4 +1,4 @@
-// Imports a large WhatsApp export into a pool with a backup, by the command and in the page.
+// Imports a large WhatsApp export by the command and in the page.
 import { readdirSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -47,8 +47,8 @@ export const importBench: Bench = {
 };
 
 /** `running` removes all of it. */
-async function prepare(running: AsyncDisposableStack) {
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: true }), (it) =>
+async function prepare(running: AsyncDisposableStack, { mailbox }: { mailbox: boolean }) {
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox }), (it) =>
     it.discard(),
   );
   const browser = running.adopt(await openMeasuredBrowser(), (it) => it.close());
@@ -60,7 +60,7 @@ async function prepare(running: AsyncDisposableStack) {
   await person.reads(NEWEST_TEXT);
   const backedUp = async () => {
     const deadlineMs = performance.now() + WAIT_MAX_MS;
-    while (bytesIn(join(cluster.mailbox.directory, 'backup')) < mediaBytes) {
+    while (mailbox && bytesIn(join(cluster.mailbox.directory, 'backup')) < mediaBytes) {
       if (performance.now() > deadlineMs) throw new Error('the backup lacks the media');
       await sleep(DISK_POLL_MS);
     }
@@ -76,7 +76,7 @@ function bytesIn(path: string): number {
 
 async function byCommand(): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const { person, backedUp } = await prepare(running);
+  const { person, backedUp } = await prepare(running, { mailbox: true });
   const desk = running.adopt(await AgentDevice.create(), (it) => it.leave());
   await desk.joinAccount(person, 2);
   await person.say('Hello, desk');
@@ -120,7 +120,8 @@ async function byCommand(): Promise<Sample> {
 
 async function inPage(): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const { cluster, browser, person, backedUp } = await prepare(running);
+  // Under Playwright even an empty page keeps what it has uploaded in memory, so this pool has no backup.
+  const { cluster, browser, person, backedUp } = await prepare(running, { mailbox: false });
   const address = person.page.url();
   await person.page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await person.page.close();
