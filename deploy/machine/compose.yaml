@@ -1,7 +1,7 @@
 # All of Rockpool on one machine. Open the ports 80/tcp, 443/tcp, 3478/udp and 3479/udp.
 services:
   rockpool:
-    image: rockpool:0.4.0
+    image: rockpool:0.5.0
     pull_policy: never # an image of this name in a registry is somebody else's
     command: up
     environment:

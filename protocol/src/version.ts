@@ -2,7 +2,7 @@
  * The version of the program, as in package.json. Devices name it to each other.
  * @internal
  */
-export const VERSION = '0.4.0';
+export const VERSION = '0.5.0';
 /** Version of the frames between client and server, shown in hello. */
 export const WIRE_VERSION = 1;
 /**

@@ -2,7 +2,7 @@ import type { AdminAnswer } from '@rockpool/client-core';
 import type { AccountPage, AdminRequest, Overview } from '@rockpool/protocol';
 
 const time = Date.UTC(2026, 10, 23, 9, 0);
-const version = '0.4.0';
+const version = '0.5.0';
 const PAGE = 4;
 
 const well: Overview = {

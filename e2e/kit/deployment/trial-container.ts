@@ -48,7 +48,7 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
     const trust = `--volume ${root}:/root.crt:ro --env NODE_EXTRA_CA_CERTS=/root.crt`;
     const start = `docker run --detach --read-only --network ${NETWORK} --network-alias pool.test ${trust} \
       --name rockpool --volume rockpool:/data --publish 80:80 --publish 443:443 --publish 3478:3478/udp \
-      rockpool:0.4.0 up --nodes 1 --data /data --host pool.test --authority https://acme.test/acme/local/directory`;
+      rockpool:0.5.0 up --nodes 1 --data /data --host pool.test --authority https://acme.test/acme/local/directory`;
     await docker('tag', 'rockpool', /rockpool:[\d.]+/.exec(start)![0]);
     await cluster.operator.paste(start);
     await waitUntil('the link is printed', TIMEOUT_MS, async () => {
