@@ -91,6 +91,11 @@ journey(
       await ada.say('Who else is seasick?');
       await ben.joinAsMember(link);
       await ben.reads('Who else is seasick?');
+      const limit = ben.page.getByText('Messages here are deleted after a day.');
+      await limit.waitFor();
+      await looksRight(ben, 'time-limit');
+      await ben.press('Hide this note');
+      await limit.waitFor({ state: 'detached' });
       if (!(await ada.button('Pool settings').isVisible())) await ada.press('Members and files');
       await ada.press('Pool settings');
       await expect(ada.page.getByLabel('How long the pool keeps messages')).toHaveValue('1');

@@ -13,7 +13,12 @@ import { IgnoredPeople } from './members/ignored-people.tsx';
 import { LeaveDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
-import { useNamesakeNote, useSecondOwnerNote, useStaleLinkNote } from './pool-notes.tsx';
+import {
+  useNamesakeNote,
+  useSecondOwnerNote,
+  useStaleLinkNote,
+  useTimeLimitNote,
+} from './pool-notes.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 
 const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
@@ -46,7 +51,7 @@ export const pools: Feature = {
     }),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
-  poolNotes: [useStaleLinkNote, useSecondOwnerNote, useNamesakeNote],
+  poolNotes: [useStaleLinkNote, useSecondOwnerNote, useNamesakeNote, useTimeLimitNote],
   withoutPools: [atEnd(NoPools)],
   detailControls: [MemberList],
   detailSections: [atEnd(Ignoring)],

@@ -1,7 +1,8 @@
 // What a conversation asks for: a second owner, a new link in place of one whose welcome has stopped, or another name.
+// It also tells members of a time limit.
 
 import { nameKey, type PoolView } from '@rockpool/client-core';
-import { Link, UserPlus, Users, X } from 'lucide-react';
+import { Link, Timer, UserPlus, Users, X } from 'lucide-react';
 import { type ReactNode, useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -78,12 +79,33 @@ export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | und
   return { topic: 'namesake', content };
 }
 
+/** An owner chooses the limit, but a member would find it only in the settings. */
+export function useTimeLimitNote({ id, role, rules }: PoolView): PoolNote | undefined {
+  const [, update] = useReducer((count: number) => count + 1, 0);
+  const count = rules?.keptDays ?? 0;
+  const known = pageFlag(`rockpool-time-limit-${count}-${id}`);
+  if (count === 0 || role === 'owner' || known.isSet()) return undefined;
+  const hide = () => {
+    known.set(true);
+    update();
+  };
+  const content = (
+    <Asking
+      icon={<Timer aria-hidden="true" />}
+      text={t('timeLimit.note', { count })}
+      hide={t('timeLimit.hide')}
+      onHide={hide}
+    />
+  );
+  return { topic: 'timeLimit', content };
+}
+
 function Asking(props: {
   readonly icon: ReactNode;
   readonly text: string;
   readonly hide: string;
   readonly onHide: () => void;
-  readonly children: ReactNode;
+  readonly children?: ReactNode;
 }) {
   const hide = () => {
     props.onHide();

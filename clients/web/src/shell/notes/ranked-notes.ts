@@ -35,6 +35,7 @@ export const NOTE_PANES = {
   staleLink: 'conversation',
   secondOwner: 'conversation',
   added: 'conversation',
+  timeLimit: 'conversation',
   notifications: 'conversation',
   forgetful: 'page',
   newFolder: 'conversation',
