@@ -1,5 +1,5 @@
 # Rockpool on one machine: three nodes, a front door with TLS, STUN, and a mailbox, a relay and an always-on member
-# where they are wanted. docs/operating/compose.md walks through it.
+# where they are wanted. docs/operating/other-ways.md walks through it.
 #
 #   cd deploy && echo 'ROCKPOOL_HOST=pool.example.org' >.env && docker compose up --detach
 #
@@ -66,7 +66,7 @@ x-settings: &settings
 x-relay-secret: &relay-secret
   RELAY_SECRET: ${RELAY_SECRET:-}
 
-# By this secret a node with an empty volume joins the others (docs/operating/forming.md). `init` writes the file: what .env says, or else
+# By this secret a node with an empty volume joins the others (docs/operating/other-ways.md). `init` writes the file: what .env says, or else
 # a random one, once.
 x-cluster-secret: &cluster-secret
   CLUSTER_SECRET: ${CLUSTER_SECRET:-}

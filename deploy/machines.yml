@@ -1,4 +1,4 @@
-# Added to docker-compose.yml on each machine of a cluster of several (docs/operating/compose.md). In .env:
+# Added to docker-compose.yml on each machine of a cluster of several (docs/operating/other-ways.md). In .env:
 #
 #   COMPOSE_FILE=docker-compose.yml:machines.yml
 #   MACHINE_ADDRESS=198.51.100.1    # an address of this machine at which the other machines reach it

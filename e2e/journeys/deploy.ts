@@ -40,7 +40,7 @@ type Test = ClusterTest<Deployment>;
 /** Names and messages that no server may learn. */
 const secrets: string[] = [];
 
-/** Begins with the commands of docs/operating/compose.md in a clean clone, and checks what the pages for operators promise. */
+/** Begins with the commands of docs/operating/other-ways.md in a clean clone, and checks what the pages for operators promise. */
 requires(async () => {
   if (!(await isOnPath('traefik'))) return 'there is no traefik (conda-forge has it)';
   return Deployment.missingRequirement();
@@ -114,7 +114,7 @@ async function makeMistakes(test: Test, ada: Person, ben: Person): Promise<void>
 
 async function changeSettings(test: Test, ada: Person): Promise<void> {
   const { cluster } = test;
-  const page = 'docs/operating/compose.md';
+  const page = 'docs/operating/other-ways.md';
   await test.step('one setting starts the mailbox', () => checkMailbox(cluster));
   await test.step('a relay and other ports restart one node after another', async () => {
     const lines = blockOf(page, 'Beside a coturn') + inlineOf(page, '**Relay:**');
@@ -234,7 +234,7 @@ async function loseNodes(test: Test, ada: Person, ben: Person): Promise<void> {
   await Promise.all([cam.leave(), dan.leave()]);
 }
 
-/** Tests the relay as docs/operating/compose.md describes. The test runs on the relay's own machine, to which relays forward nothing. */
+/** Tests the relay as docs/operating/other-ways.md describes. The test runs on the relay's own machine, to which relays forward nothing. */
 async function usesRelay(cluster: Deployment, owner: Person): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-relay-'));
   const device = await cluster.agentDevice(directory);

@@ -18,7 +18,7 @@ const COMMAND = join(ROOT, 'bin', 'rockpool.cjs');
 const VISITOR = join(ROOT, 'e2e', 'kit', 'deployment', 'kubernetes-visitor-main.ts');
 const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
 const [COPY_POOLS, RESTORE_POOLS] = [
-  '**Add the backups of pools**',
+  '**Add the pool backups**',
   '**If the mailboxes have lost',
 ];
 const LOOK_EVERY_MS = 1_000;
@@ -189,7 +189,7 @@ async function losePods(test: Test, people: People): Promise<void> {
     await cluster.hasReady(3);
   });
   await test.step('a pod whose volume is deleted joins again', async () => {
-    await cluster.paste('**One volume is lost**');
+    await cluster.paste('## One volume is lost');
     await cluster.hasReady(3);
     await cluster.hasVoters(3);
     await accountsWork(people);
@@ -303,8 +303,8 @@ async function loseMajority(test: Test, people: People): Promise<void> {
     await talk(people);
   });
   await test.step('that node is recovered, and the others join it', async () => {
-    await cluster.paste('**Most volumes are lost**');
-    await cluster.paste('**Once it has succeeded,**');
+    await cluster.paste('## Most volumes are lost');
+    await cluster.paste('Once the recovery has succeeded');
     await comesBack();
   });
   await test.step('a rollback to the install does not repeat its permission', async () => {
@@ -313,18 +313,18 @@ async function loseMajority(test: Test, people: People): Promise<void> {
     assert.match(await cluster.run('kubectl', 'logs', 'job/rockpool-form'), /^Nothing is done/);
   });
   await test.step('with all data gone, a plain install makes no new cluster', async () => {
-    await cluster.paste('**To restore a backup,**');
+    await cluster.paste('**Delete the old cluster.**');
     await cluster.shell(`helm install rockpool ${cluster.chart} --values rockpool.yaml
       until kubectl logs rockpool-0 | grep 'all are empty'; do sleep 2; done`);
     assert.equal(await cluster.run('kubectl', 'get', 'jobs', '--output=name'), '');
     assert.deepEqual((await cluster.pods()).filter(isServing), []);
-    await cluster.paste('**To restore a backup,**');
+    await cluster.paste('**Delete the old cluster.**');
   });
   await test.step('the backup is restored', async () => {
     await cluster.shell(`kubectl delete pvc ${MAILBOXES}`);
-    await cluster.paste('**Then install**');
+    await cluster.paste('**Install again,**');
     await cluster.paste(RESTORE_POOLS);
-    await cluster.paste('**Last, restore**');
+    await cluster.paste('**Restore the cluster');
     await comesBack();
     await (await test.person('cam')).joinAsNewcomer(await people[0].invite());
     await hasWholeCopies(cluster);
@@ -334,7 +334,7 @@ async function loseMajority(test: Test, people: People): Promise<void> {
 async function restoreFromClaim(test: Test): Promise<void> {
   const { cluster } = test;
   const install = async () => {
-    await cluster.paste('**Then install**', { false: 'false,backups.existingClaim=shared' });
+    await cluster.paste('**Install again,**', { false: 'false,backups.existingClaim=shared' });
   };
   const mailbox = 'kubectl exec rockpool-mailbox-0 --';
   await test.step('mailboxes copy the backups of pools into a shared claim', async () => {
@@ -349,12 +349,12 @@ async function restoreFromClaim(test: Test): Promise<void> {
     await cluster.shell(`until ${mailbox} rockpool verify /backups/pool-backups; do sleep 2; done`);
   });
   await test.step('all other volumes are lost, and restored from that claim', async () => {
-    await cluster.paste('**To restore a backup,**');
+    await cluster.paste('**Delete the old cluster.**');
     await cluster.shell(`kubectl delete pvc ${MAILBOXES}`);
     await install();
     const [, fromFolder = ''] = blockOf(PAGE, RESTORE_POOLS).split('\n');
-    await cluster.paste(RESTORE_POOLS, { [fromFolder]: inlineOf(PAGE, 'the second line is') });
-    await cluster.paste('**Last, restore**', {
+    await cluster.paste(RESTORE_POOLS, { [fromFolder]: inlineOf(PAGE, 'second line with') });
+    await cluster.paste('**Restore the cluster', {
       'kubectl cp rockpool.backup rockpool-0:/data/rockpool.backup': '',
       '/data/rockpool.backup': '/backups/now',
     });

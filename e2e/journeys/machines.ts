@@ -14,7 +14,7 @@ const NEW_HOST = 'moved.test';
 
 type Test = ClusterTest<Machines>;
 
-/** The steps of docs/operating/compose.md, while people talk in browsers. */
+/** The steps of docs/operating/other-ways.md, while people talk in browsers. */
 requires(() => Machines.missingRequirement());
 
 journey(

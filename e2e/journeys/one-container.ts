@@ -59,12 +59,13 @@ async function onOne(test: Test): Promise<() => Promise<void>> {
     await configure(first);
   });
   await test.step('without its data it makes no new cluster, and is restored', async () => {
-    await first.paste(inlineOf(README, 'Or take one away'));
+    await first.paste(inlineOf(README, 'To save only a cluster backup'));
     await first.paste('docker compose down; docker volume rm rockpool; docker compose up --detach');
     await logs(first, /CLI_INIT_NOT_NEW/);
-    const fromFolder = inlineOf(README, 'For a file in this folder', { NAME: 'rockpool.backup' });
+    await first.paste(inlineOf(README, 'List the cluster backups'));
+    const fromFolder = inlineOf(README, 'For a single file', { NAME: 'rockpool.backup' });
     const own = { 'run --rm rockpool restore /backups/NAME': fromFolder };
-    await first.paste(blockOf(README, '**To restore,**', own));
+    await first.paste(blockOf(README, '## Restore a backup', own));
     await rockpool(first, 'grace', '--end');
     await serves(test, 0);
     await signsIn();
@@ -82,7 +83,7 @@ async function onThree(test: Test, signsIn: () => Promise<void>): Promise<void> 
   const { shells, internet, configure } = test.cluster;
   const [first, second, third] = shells as [Operator, Operator, Operator];
   const start = (shell: Operator) => shell.paste(inlineOf(PAGE, 'On one machine after another'));
-  const erase = (shell: Operator) => shell.paste(inlineOf(README, '**Remove, with all data:**'));
+  const erase = (shell: Operator) => shell.paste(inlineOf(README, '## Remove Rockpool'));
   const allServe = async () => {
     for (const at of shells.keys()) await serves(test, at, '/n/this-machine/readyz');
     for (const at of shells.keys()) await serves(test, at, '/mailbox');
@@ -106,7 +107,7 @@ async function onThree(test: Test, signsIn: () => Promise<void>): Promise<void> 
   });
   await test.step('the last machine recovers, and the others join it', async () => {
     await Promise.all([first, third].map(erase));
-    await second.paste(blockOf(PAGE, '**All but one:**'), { confirms: true });
+    await second.paste(blockOf(PAGE, 'On the remaining machine'), { confirms: true });
     await Promise.all([first, third].map(start));
     await allServe();
     await rockpool(second, 'grace', '--end');
@@ -116,7 +117,7 @@ async function onThree(test: Test, signsIn: () => Promise<void>): Promise<void> 
     await Promise.all(shells.map(erase));
     await Promise.all(shells.map(start));
     await logs(first, /all are empty/);
-    assert.match(await third.paste(blockOf(PAGE, 'If all are new')), /#admin=/);
+    assert.match(await third.paste(blockOf(PAGE, 'If all machines are new')), /#admin=/);
     await allServe();
   });
 }

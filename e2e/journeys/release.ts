@@ -1,4 +1,4 @@
-// Makes a release, and uses its files with the commands of docs/operating/compose.md and docs/operating/upgrade.md.
+// Makes a release, and uses its files with the commands of docs/operating/other-ways.md.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Deployment } from '../kit/deployment/deployment.ts';
@@ -17,7 +17,7 @@ const STUN_PORT = 3480;
 /** The command `invite` of that release does not wait for a node that is starting. */
 const UNTIL_READY =
   "timeout 100 sh -c 'until docker compose exec -T node-1 rockpool status; do sleep 1; done' </dev/null";
-const PAGE = 'docs/operating/upgrade.md';
+const PAGE = 'docs/operating/other-ways.md';
 
 type Test = ClusterTest<Deployment>;
 
@@ -88,7 +88,7 @@ async function upgradeAndGoBack(
   await test.step('the old release comes back, with a setting that it does not have', async () => {
     await cluster.operator.configure({ [inlineOf(PAGE, 'that it does not have')]: `${STUN_PORT}` });
     await install(cluster, released);
-    await cluster.operator.paste(inlineOf(PAGE, '`. Then'));
+    await cluster.operator.paste(inlineOf(PAGE, 'remove the newer containers'));
     assert.deepEqual(await imagesOf(cluster), before);
     assert.deepEqual(
       await linesOf(cluster, 'ps', '--all', '--format', '{{.Service}}'),
@@ -107,9 +107,9 @@ async function upgradeAndGoBack(
 async function install(cluster: Deployment, { directory }: ReleaseFiles): Promise<void> {
   const { operator } = cluster;
   const own = { DIR: join(operator.deploy, '..', '..') };
-  await operator.paste(blockOf(PAGE, '## Containers', own), { cwd: directory });
+  await operator.paste(blockOf(PAGE, '## Upgrade separate containers', own), { cwd: directory });
   await checkRestartsInTurn(cluster, () =>
-    operator.paste(inlineOf(PAGE, '`, run'), { cwd: inlineOf(PAGE, '3. In', own) }),
+    operator.paste(inlineOf(PAGE, 'upgrade with'), { cwd: inlineOf(PAGE, 'Change to', own) }),
   );
   await cluster.isHealthy();
 }

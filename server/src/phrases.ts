@@ -42,7 +42,7 @@ export function chainsOf(count: number): string {
 }
 
 /** Where the operator of a compose deployment finds the steps after a loss. */
-export const COMPOSE_LOSS_PAGE = 'docs/operating/compose.md, "Backup and loss"';
+export const COMPOSE_LOSS_PAGE = 'docs/operating/other-ways.md, "Backup and loss"';
 
 /** Where the operator finds what to do after the data of all nodes was put back from a copy. */
 export const GONE_BACK_PAGE = 'docs/operating/backup.md, "Gone back in time"';

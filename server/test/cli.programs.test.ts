@@ -232,7 +232,7 @@ t.test('rockpool init makes a cluster once, and finds it afterwards', async (t) 
   const inCompose = { STARTED_BY: 'rockpool-compose', CLUSTER_SECRET_FILE: join(dir, 'secret') };
   t.match(await run(['init', '--data', data, '--nodes', nodes], inCompose), {
     code: 0,
-    out: /cannot join: see docs\/operating\/compose.md/,
+    out: /cannot join: see docs\/operating\/other-ways.md/,
   });
   t.match(await run(['init', '--data', data]), {
     code: 1,

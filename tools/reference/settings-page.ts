@@ -155,7 +155,7 @@ refuse them.
 
 ${table(NODE)}
 
-- Other pages explain [forming a cluster](../operating/forming.md), [machines and zones](../operating/votes.md),
+- Other pages explain [forming a cluster](../operating/other-ways.md#on-three-machines), [machines and zones](../operating/votes.md),
   [backups](../operating/backup.md), [STUN and relays](../operating/relay-and-stun.md), [notifications](../operating/push.md)
   and [installers](../using/get-the-app.md#for-operators).
 - In paths, \`~/\` is your home directory. The path of \`ROCKPOOL_DATA\` may have at most 90 bytes.
@@ -203,7 +203,7 @@ ${Object.entries(MACHINE_VARIABLES)
 
 ## Containers
 
-These are read by the compose files of the [deployment with separate containers](../operating/compose.md).
+These are read by the compose files of the [deployment with separate containers](../operating/other-ways.md).
 
 ${table(CONTAINERS)}
 

@@ -27,6 +27,7 @@ const RELEASED_ADDRESSES: Readonly<Record<string, readonly string[]>> = {
     'Limits on clients',
     'STUN in containers',
   ],
+  'docs/operating/compose.md': ['Backup and loss'],
   'docs/phones.md': [],
   'docs/programs.md': [],
   'docs/protocol/push.md': [],

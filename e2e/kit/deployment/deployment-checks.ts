@@ -1,4 +1,4 @@
-// Checks what docs/operating/compose.md promises about the containers.
+// Checks what docs/operating/other-ways.md promises about the containers.
 import assert from 'node:assert/strict';
 import { toBase64url } from '@rockpool/protocol';
 import { encodeMailboxTicket } from '@rockpool/protocol/mailbox';
@@ -98,7 +98,7 @@ export async function checkMailbox(cluster: Deployment): Promise<void> {
       return (await cluster.ask({ path: '/mailbox' }).catch(() => undefined))?.status === status;
     });
   await answers(204);
-  await cluster.change(settingsOf(inlineOf('docs/operating/compose.md', '**Mailbox:**')));
+  await cluster.change(settingsOf(inlineOf('docs/operating/other-ways.md', '**Mailbox:**')));
   await answers(200);
   // The mailbox says 503 instead if it gets the key from no node.
   const ticket = {

@@ -21,7 +21,7 @@ const AUTHORITY = '/data/caddy/pki/authorities/local';
 const HEALTHY_TIMEOUT_MS = 100_000;
 const RESTARTED_TIMEOUT_MS = 60_000;
 const LAST_LOG_LINES = '40';
-const README = 'docs/operating/compose.md';
+const README = 'docs/operating/other-ways.md';
 
 const OTHER_SERVICES = ['stun', 'relay', 'front-door'];
 
@@ -184,7 +184,7 @@ export class Deployment implements Servers {
     return waitUntilHealthy(this.operator, this.nodes);
   }
 
-  /** docs/operating/compose.md, "Settings". */
+  /** docs/operating/other-ways.md, "Settings". */
   async change(settings: Settings): Promise<void> {
     await this.operator.configure(settings);
     await this.operator.apply();
@@ -215,7 +215,7 @@ export class Deployment implements Servers {
 
   /** Makes a backup in each way that the README has. Resolves to the name of one in the volume. */
   async backUp(): Promise<string> {
-    for (const words of ['**Now:**', '**Off the machine:**', 'or all of them with']) {
+    for (const words of ['**Write a cluster', '**Download a cluster', '**Download all']) {
       await this.operator.paste(inlineOf(README, words));
     }
     return this.operator.paste('test -s rockpool.backup; cd backups; echo now-*');
@@ -227,7 +227,7 @@ export class Deployment implements Servers {
   }
 
   async restore(name: string): Promise<void> {
-    await this.operator.paste(blockOf(README, '**All volumes are lost,**', { NAME: name }));
+    await this.operator.paste(blockOf(README, '**All volumes are lost.**', { NAME: name }));
     await this.isHealthy();
   }
 

@@ -7,7 +7,7 @@ import type { Deployment } from './deployment.ts';
 import { caddyImage } from './lab-engine.ts';
 import { blockOf, inlineOf, settingsOf } from './page-commands.ts';
 
-const COMPOSE_PAGE = 'docs/operating/compose.md';
+const COMPOSE_PAGE = 'docs/operating/other-ways.md';
 const PAGE = 'docs/operating/proxies.md';
 const SERVES_TIMEOUT_MS = 60_000;
 /** As in Tailscale: the front door trusts proxies there only by a setting. */
@@ -22,7 +22,7 @@ export async function joinProxyNetwork(cluster: Deployment): Promise<void> {
   await writeFile(join(operator.deploy, 'docker-compose.override.yml'), override);
   await cluster.change(
     settingsOf(
-      blockOf(COMPOSE_PAGE, 'Behind [your proxy]') + blockOf(PAGE, '**On another machine,**'),
+      blockOf(COMPOSE_PAGE, 'Behind [your reverse') + blockOf(PAGE, '**On another machine,**'),
     ),
   );
   const running = await cluster.exec('front-door', 'cat', '/config/caddy/autosave.json');

@@ -40,7 +40,7 @@ export class ReleaseFiles {
     return new ReleaseFiles(releases);
   }
 
-  /** Pastes the block of docs/operating/compose.md in a folder with nothing but these files. `pause` runs before its last line. */
+  /** Pastes the block of docs/operating/other-ways.md in a folder with nothing but these files. `pause` runs before its last line. */
   async start(engine: LabEngine, pause = ''): Promise<Deployment> {
     const site = await emptyDirectory(engine, 'site');
     for (const name of readdirSync(this.directory)) {
@@ -52,7 +52,7 @@ export class ReleaseFiles {
     // The page names the files of the clone's own version.
     const { version } = JSON.parse(readFileSync(join(engine.deploy, '..', 'package.json'), 'utf8'));
     const own = { ...OWN_HOST, [version]: this.version };
-    const block = blockOf('docs/operating/compose.md', '**From the files of a release,**', own);
+    const block = blockOf('docs/operating/other-ways.md', '**From the files of a release,**', own);
     const commands = block.replace(/.+\n$/, (last) => `${pause}\n${last}`);
     return Deployment.startWith(engine.at(join(site, 'rockpool', 'deploy')), commands, site);
   }

@@ -1,5 +1,5 @@
 // Tries Rockpool in one container, by the command that earlier releases printed, with a certificate authority in another one.
-// Then it grows to three nodes, as docs/operating/compose.md describes. No other deployment may be there.
+// Then it grows to three nodes, as docs/operating/other-ways.md describes. No other deployment may be there.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -48,7 +48,7 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
     const trust = `--volume ${root}:/root.crt:ro --env NODE_EXTRA_CA_CERTS=/root.crt`;
     const start = `docker run --detach --read-only --network ${NETWORK} --network-alias pool.test ${trust} \
       --name rockpool --volume rockpool:/data --publish 80:80 --publish 443:443 --publish 3478:3478/udp \
-      rockpool:0.4.0 up --nodes 1 --data /data --host pool.test --authority https://acme.test/acme/local/directory`;
+      rockpool:0.5.0 up --nodes 1 --data /data --host pool.test --authority https://acme.test/acme/local/directory`;
     await docker('tag', 'rockpool', /rockpool:[\d.]+/.exec(start)![0]);
     await cluster.operator.paste(start);
     await waitUntil('the link is printed', TIMEOUT_MS, async () => {
@@ -57,7 +57,7 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
     assert.equal(await docker('exec', TRIAL, 'node', '--eval', ASK), '200');
     const own = { 'pool.example.org': cluster.host };
     await cluster.operator.paste(
-      blockOf('docs/operating/compose.md', '## From one container', own),
+      blockOf('docs/operating/other-ways.md', '## From one container', own),
     );
     await cluster.isHealthy();
   } finally {

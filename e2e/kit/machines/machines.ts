@@ -15,7 +15,7 @@ import { INTERNET_PROGRAMS, Internet } from './internet.ts';
 import { Machine } from './machine.ts';
 
 const HOST = 'pool.test';
-const PAGE = 'docs/operating/compose.md';
+const PAGE = 'docs/operating/other-ways.md';
 const COMMON_PAGE = 'docs/operating/machines.md';
 const SERVES_TIMEOUT_MS = 180_000;
 const PURPOSE = 'machines';
@@ -122,7 +122,7 @@ export class Machines implements Servers {
     return this.#internet.rootPath;
   }
 
-  /** docs/operating/compose.md: one machine with three nodes. */
+  /** docs/operating/other-ways.md: one machine with three nodes. */
   async start(): Promise<void> {
     await this.#name(HOST, 0);
     await this.all[0]!.compose('up', '--detach');
@@ -152,7 +152,7 @@ export class Machines implements Servers {
     const peers = [...this.members];
     this.members.push(machine);
     await this.#name(HOST, ...this.members);
-    const shown = await this.#asked.paste(inlineOf(PAGE, '\n3. '));
+    const shown = await this.#asked.paste(inlineOf(PAGE, '3. Print the'));
     await this.#configure(machine, '4. The new machine', {
       'pool.example.org': HOST,
       '198.51.100.2': this.#network.addressOf(machine),
@@ -197,7 +197,7 @@ export class Machines implements Servers {
     this.members.splice(this.members.indexOf(machine), 1);
     await this.#name(HOST, ...this.members);
     for (const node of nodes) await this.#asked.rockpool('remove', node);
-    await this.all[machine]!.paste(inlineOf(COMMON_PAGE, 'names). Then'));
+    await this.all[machine]!.paste(inlineOf(COMMON_PAGE, 'On the old machine'));
   }
 
   /** Loses all machines but one for good, and recovers the cluster there. */

@@ -8,12 +8,12 @@ const PATH = join(import.meta.dirname, '..', '..', '..', 'docs', 'operating', 'n
 
 const page = (table: string, more: string) => `# Which networks connect
 
-The table shows how the devices of two homes connect, by the kind of their routers (RFC 3489). *None* is a device with a
-public address, and *member* means through a third member's device that both can reach.
+The table shows how two devices connect, by the kind of NAT in their routers (RFC 3489). *None* is a device with a
+public address. *Member* means that they connect through a third device in the pool, which both can reach.
 
 ${table}
 
-Where UDP is blocked, or [no third member](../using/reaching.md) is online, devices say so after about 20 seconds. A
+If UDP is blocked or [no third device](../using/reaching.md) is online, devices report it after about 20 seconds. A
 [relay](relay-and-stun.md) connects them.
 
 ## Other situations

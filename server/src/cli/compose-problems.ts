@@ -51,7 +51,7 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
 function composeMailboxProblems(env: Environment): readonly string[] {
   if (env['ROCKPOOL_MAILBOX_MACHINE'] && env['MACHINE_ADDRESS'] === undefined)
     return [
-      'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/compose.md)',
+      'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/other-ways.md)',
     ];
   // SHARED_VALUES has the stricter check of the switch.
   return mailboxProblems({ ...env, ROCKPOOL_MAILBOX: '' });

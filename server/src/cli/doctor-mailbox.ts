@@ -41,7 +41,7 @@ export async function mailboxFindings(
   if (new Set(living.map(({ instance }) => instance)).size > 1) {
     const words = 'the machines do not all lead to the same mailbox';
     const remedy =
-      'Let the others stand by, or name one as ROCKPOOL_MAILBOX_MACHINE (docs/operating/mailbox-server.md).';
+      'Let the others stand by, or name one as ROCKPOOL_MAILBOX_MACHINE (docs/operating/other-ways.md).';
     return [{ check, tone: 'bad', words, remedy }];
   }
   const down = places.filter((_, place) => verdicts[place]?.state === 'down');

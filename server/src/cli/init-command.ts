@@ -111,7 +111,7 @@ function partialClusterMessage(empty: readonly string[]): string {
   return [
     `There is no node in ${joinWithAnd(empty)}, but there is one in the other directories. Nothing was created.`,
     'Keep those: they may hold the only copy of the data. Replace a lost node with a new one: rockpool token, join, replace.',
-    'With containers, follow "Backup and loss" in docs/operating/compose.md.',
+    'With containers, follow "Backup and loss" in docs/operating/other-ways.md.',
     'If most nodes are lost, see docs/operating/backup.md. A machine that joined with a token needs further-machine.yml in COMPOSE_FILE.',
   ].join(' ');
 }

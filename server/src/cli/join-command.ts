@@ -63,7 +63,7 @@ export const joinCommand = command({
     }
     if (token === '') {
       throw new UsageError(
-        'TOKEN is empty. With containers, set MACHINE_PEERS and CLUSTER_SECRET, or MACHINE_TOKEN (docs/operating/machines.md)',
+        'TOKEN is empty. With containers, set MACHINE_PEERS and CLUSTER_SECRET, or MACHINE_TOKEN (docs/operating/other-ways.md)',
       );
     }
     try {

@@ -41,7 +41,7 @@ export const tokenCommand = command({
           `The token works once, within ${minutes} minutes, while this node runs. On the new machine, which must reach ${address}, run:`,
           '  rockpool join TOKEN --name NAME --peer-address HOST:PORT --data DIR',
           'HOST:PORT is where the other nodes reach the new one. Then start the node there: rockpool node',
-          'With containers on a further machine, write the token into deploy/.env there, as MACHINE_TOKEN (docs/operating/compose.md).',
+          'With containers on a further machine, write the token into deploy/.env there, as MACHINE_TOKEN (docs/operating/other-ways.md).',
           ...(LOOPBACK.test(address) ? [LOOPBACK_HINT] : []),
         ].join('\n'),
       );

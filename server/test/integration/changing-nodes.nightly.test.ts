@@ -1,4 +1,4 @@
-// Adds, replaces and removes nodes as docs/operating/operations.md describes ("Changing nodes"), while a client keeps writing.
+// Adds, replaces and removes nodes as docs/operating/other-ways.md describes, while a client keeps writing.
 // Uses real processes.
 
 import { join } from 'node:path';

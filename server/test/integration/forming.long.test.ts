@@ -1,4 +1,4 @@
-// Identical nodes form a cluster as docs/operating/forming.md describes, get lost volumes back, grow, and begin again from a backup.
+// Identical nodes form a cluster as docs/operating/other-ways.md describes, get lost volumes back, grow, and begin again from a backup.
 // Uses real processes.
 
 import { mkdir, rm, writeFile } from 'node:fs/promises';
