@@ -17,10 +17,7 @@ const ROOT = join(import.meta.dirname, '..', '..');
 const COMMAND = join(ROOT, 'bin', 'rockpool.cjs');
 const VISITOR = join(ROOT, 'e2e', 'kit', 'deployment', 'kubernetes-visitor-main.ts');
 const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
-const [COPY_POOLS, RESTORE_POOLS] = [
-  '**Add the pool backups**',
-  '**If the mailboxes have lost',
-];
+const [COPY_POOLS, RESTORE_POOLS] = ['**Add the pool backups**', '**If the mailboxes have lost'];
 const LOOK_EVERY_MS = 1_000;
 
 type Test = ClusterTest<Kubernetes>;

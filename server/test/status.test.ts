@@ -399,7 +399,10 @@ t.test('after a loss it names the page that fits one machine or several', async 
   };
   const self = { ...apart.self, peerAddress: 'node-1.peers:7400' };
   const inCompose = { ...apart, self, peers: apart.peers.map(named) };
-  t.match(words(inCompose).join('\n'), 'replace it (docs/operating/other-ways.md, "Backup and loss")');
+  t.match(
+    words(inCompose).join('\n'),
+    'replace it (docs/operating/other-ways.md, "Backup and loss")',
+  );
 });
 
 t.test('a wrong clock is the next step', async (t) => {
