@@ -1,5 +1,5 @@
 // Tries Rockpool in one container, by the command that earlier releases printed, with a certificate authority in another one.
-// Then it grows to three nodes, as docs/operating/compose.md describes. No other deployment may be there.
+// Then it grows to three nodes, as docs/operating/other-ways.md describes. No other deployment may be there.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -57,7 +57,7 @@ export async function checkTrialContainer(cluster: Deployment): Promise<void> {
     assert.equal(await docker('exec', TRIAL, 'node', '--eval', ASK), '200');
     const own = { 'pool.example.org': cluster.host };
     await cluster.operator.paste(
-      blockOf('docs/operating/compose.md', '## From one container', own),
+      blockOf('docs/operating/other-ways.md', '## From one container', own),
     );
     await cluster.isHealthy();
   } finally {
