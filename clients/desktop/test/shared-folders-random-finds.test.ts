@@ -2,6 +2,8 @@
 import t, { type Test } from 'tap';
 import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { DAY_MS } from '../src/features/shared-folders/limits.ts';
+import { Club } from './kit/folder-club.ts';
+import { remove } from './kit/folder-club-steps.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 /** A computer has shared a folder, which the backup has. */
@@ -241,5 +243,41 @@ t.test(
     const copy = (await phone.list()).rows.find(({ path }) => path !== 'plan')?.path ?? '';
     t.equal(String(await phone.read('plan')), 'unrelated');
     t.equal(String(await phone.read(copy, true)), 'first');
+  },
+);
+
+t.test(
+  '[REC-16] the uploads of a removed computer are not dropped without a question',
+  async (t) => {
+    const { pool, b } = await backedUp(t, ['b']);
+    await b.client.succeeds(b.client.rockpool.setRestorable(true));
+    await b.join();
+    await b.holds({ plan: 'first' });
+    const club = new Club(pool, [b]);
+    const phone = await club.further(b, 'phone');
+    await phone.lists(['plan']);
+    await pool.only(b);
+    b.write('notes', 'only here');
+    await isSaved(pool, b);
+    await club.only();
+    await club.destroy(b);
+    // The phone ends the computer's logs without their last records, because it cannot read the backup for over a day.
+    pool.mailbox.state = 'down';
+    await pool.only(phone);
+    await remove(club, phone, b);
+    await pool.pass(5_000);
+    await pool.only();
+    pool.world.time.jump(2 * DAY_MS);
+    await pool.only(phone);
+    await pool.world.time.pass(50_000);
+    await pool.only();
+    pool.mailbox.state = 'up';
+    await pool.only(phone);
+    const { client } = phone;
+    await pool.until('its person is asked', () => client.pool.unconfirmed !== undefined);
+    const question = client.pool.unconfirmed?.[0]?.id ?? '';
+    await client.succeeds(client.rockpool.decideUnconfirmed(client.pool.id, question, true));
+    await phone.lists(['notes', 'plan']);
+    t.equal(String(await phone.read('notes')), 'only here');
   },
 );

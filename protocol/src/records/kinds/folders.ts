@@ -27,14 +27,13 @@ export const FOLDERS_KINDS = {
     isState: true,
   },
   /** Whether always-on devices keep the folder. */
-  folderKept: { ...CHANGE, counted: 'never', body: map({ v, folder: id, on }), isState: true },
+  folderKept: { ...CHANGE, body: map({ v, folder: id, on }), isState: true },
   /**
    * Offers a file with these batches and their content. `to` has the numbers of copies, and is empty in a parcel for guests. A guest's
    * parcel has none, and is for any copy that writes. With `thin`, it leaves out content that they should have.
    */
   parcel: {
     ...CHANGE,
-    counted: 'never',
     mark: 'file',
     body: map(
       {
@@ -50,7 +49,6 @@ export const FOLDERS_KINDS = {
   /** Whether the pool's backup keeps the folder, which then needs no computer. */
   folderBackup: {
     ...CHANGE,
-    counted: 'never',
     body: map({ v, definition: definitionShape, on }),
     isState: true,
   },
@@ -60,7 +58,6 @@ export const FOLDERS_KINDS = {
    */
   backupParcel: {
     ...CHANGE,
-    counted: 'never',
     mark: 'file',
     body: map({
       ...{ v, folder: id, name: id, secret: id, hash: id },
