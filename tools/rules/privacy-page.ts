@@ -1,9 +1,9 @@
-// Checks that docs/using/privacy.md lists everything that servers store and count, by comparing it with the tables of row keys
-// and the labels of the metrics.
+// Checks that docs/internals/stored-on-servers.md lists everything that servers store and count, by comparing it with
+// the tables of row keys and the labels of the metrics.
 import type { Finding, RepositoryFile, Rule } from './repository.ts';
 import { lineAt, viewsOf } from './source-text.ts';
 
-const PAGE = 'docs/using/privacy.md';
+const PAGE = 'docs/internals/stored-on-servers.md';
 const DIRECTORY = 'server/src/directory/keys.ts';
 const STORE = 'cluster/src/format/store-key.ts';
 const METRICS = 'server/src/observability/';
@@ -18,7 +18,7 @@ interface RowKind {
 }
 
 export const privacyPage: Rule = {
-  name: 'docs/using/privacy.md lists everything that servers store and count',
+  name: 'docs/internals/stored-on-servers.md lists everything that servers store and count',
   check: (files) => {
     const textOf = (path: string) => files.find((file) => file.path === path)?.text ?? '';
     const page = files.find((file) => file.path === PAGE);
@@ -97,6 +97,7 @@ function hex(byte: number): string {
 }
 
 function finding(line: number, what: string): Finding {
-  const remedy = 'explain in docs/using/privacy.md what is stored, why, and for how long';
+  const remedy =
+    'explain in docs/internals/stored-on-servers.md what is stored, why, and for how long';
   return { path: PAGE, line, what, remedy };
 }

@@ -445,16 +445,22 @@ t.test('row kinds and labels that the privacy page omits are found', async (t) =
   const row = '| `0x20` `row` | what | why | how long |\n';
   const labels = 'Their labels are `code` and `peer`; none is a person.\n';
   const check = (page: string) =>
-    findingsIn(privacyPage, { ...files, 'docs/using/privacy.md': page });
+    findingsIn(privacyPage, { ...files, 'docs/internals/stored-on-servers.md': page });
   t.same(check(user + row + labels), []);
-  t.same(check(user + labels), ['docs/using/privacy.md:1'], 'a missing row');
-  t.same(check(`${user}${user}${row}${labels}`), ['docs/using/privacy.md:1'], 'a row twice');
+  t.same(check(user + labels), ['docs/internals/stored-on-servers.md:1'], 'a missing row');
+  t.same(
+    check(`${user}${user}${row}${labels}`),
+    ['docs/internals/stored-on-servers.md:1'],
+    'a row twice',
+  );
   t.same(check(`${user}${row}${row.replace('0x20', '0x21')}${labels}`), [
-    'docs/using/privacy.md:3',
+    'docs/internals/stored-on-servers.md:3',
   ]);
-  t.same(check(`${user}${row.replace(' | how long', '')}${labels}`), ['docs/using/privacy.md:2']);
+  t.same(check(`${user}${row.replace(' | how long', '')}${labels}`), [
+    'docs/internals/stored-on-servers.md:2',
+  ]);
   t.same(check(user + row + labels.replace('peer', 'user')).length, 2, 'another label');
-  t.same(findingsIn(privacyPage, files), ['docs/using/privacy.md:1']);
+  t.same(findingsIn(privacyPage, files), ['docs/internals/stored-on-servers.md:1']);
 });
 
 t.test('a selector may not match most of the page after :has()', (t) => {

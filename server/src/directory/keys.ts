@@ -1,10 +1,11 @@
-// The keys of all rows of the directory, relative to their slot. The first byte is the kind of row. docs/using/privacy.md lists purpose and
-// lifetime of each kind, and a test compares it with this table. Numbers in keys are big-endian, so that scans return rows in order.
+// The keys of all rows of the directory, relative to their slot. The first byte is the kind of row.
+// docs/internals/stored-on-servers.md lists purpose and lifetime of each kind, and a test compares it with this table.
+// Numbers in keys are big-endian, so that scans return rows in order.
 
 import { concatBytes } from '@rockpool/protocol';
 import type { Bytes } from './ports.ts';
 
-/** docs/using/privacy.md uses the same names. */
+/** docs/internals/stored-on-servers.md uses the same names. */
 export const KEY_PREFIXES = {
   /** `u` user id -> replayed state of the user's chain, and its size. */
   userState: 0x75,
