@@ -1,7 +1,13 @@
 // A scene `note-TOPIC` for each note of the page. A topic without one fails the check of types, and e2e/test/notes.test.ts
 // looks at each.
 
-import type { ClientView, Me, PoolView, ServerView } from '@rockpool/client-core';
+import {
+  type ClientView,
+  DEFAULT_RULES,
+  type Me,
+  type PoolView,
+  type ServerView,
+} from '@rockpool/client-core';
 import { setSetting } from '../src/features/notifications/settings.ts';
 import { QuestionBars } from '../src/features/shared-folders/in-window.tsx';
 import { lastSaved } from '../src/features/window/agent-work.ts';
@@ -117,6 +123,9 @@ export function noteScenes(others: Scenes): Scenes {
     staleLink: like('stale-link'),
     secondOwner: like('lone-owner'),
     added: like('conversation', { pool: { addedBy: leo } }),
+    timeLimit: like('conversation', {
+      pool: { role: 'member', rules: { ...DEFAULT_RULES, keptDays: 1 } },
+    }),
     notifications: plain,
     forgetful: plain,
     newFolder: like('conversation', {
