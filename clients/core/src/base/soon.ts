@@ -5,8 +5,7 @@ export class Soon {
   readonly #clock: Clock;
   readonly #delayMs: number;
   readonly #run: () => void;
-  #cancel: (() => void) | undefined;
-  #isStopped = false;
+  #isRequested = false;
 
   constructor(clock: Clock, delayMs: number, run: () => void) {
     this.#clock = clock;
@@ -15,15 +14,11 @@ export class Soon {
   }
 
   readonly request = (): void => {
-    if (this.#isStopped) return;
-    this.#cancel ??= this.#clock.after(this.#delayMs, () => {
-      this.#cancel = undefined;
+    if (this.#isRequested) return;
+    this.#isRequested = true;
+    this.#clock.after(this.#delayMs, () => {
+      this.#isRequested = false;
       this.#run();
     });
   };
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancel?.();
-  }
 }

@@ -1,5 +1,6 @@
 // [MESH-10] Says in which pools this device is online, and how much it needs each connection there.
 
+import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import type { Need } from '../net/mesh/mesh-host.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -14,6 +15,7 @@ const AGENT_KINDS: readonly unknown[] = ['desktop', 'anchor'];
 
 export class ConnectedPools {
   readonly #engine: EngineContext;
+  readonly #scope: Scope;
   #shown: readonly Id[] = [];
   /** The pools in which the person has just acted, each with the function that cancels its timer. */
   readonly #used = new Map<Id, () => void>();
@@ -26,18 +28,14 @@ export class ConnectedPools {
   readonly #changed = new Set<Id>();
   readonly #check: Soon;
 
-  constructor(engine: EngineContext) {
+  constructor(engine: EngineContext, scope: Scope) {
+    this.#scope = scope;
     this.#engine = engine;
-    this.#check = new Soon(engine.platform.clock, NEEDS_DELAY_MS, () => {
+    this.#check = new Soon(scope, NEEDS_DELAY_MS, () => {
       const changed = [...this.#changed];
       this.#changed.clear();
       for (const id of changed) this.#reconsider(id);
     });
-  }
-
-  stop(): void {
-    this.#check.stop();
-    for (const cancel of this.#used.values()) cancel();
   }
 
   /** Whether this device is online in the pool. It is so in sleeping pools too. */
@@ -68,7 +66,7 @@ export class ConnectedPools {
       this.#used.delete(id);
       this.#reconsider(id);
     };
-    this.#used.set(id, this.#engine.platform.clock.after(IN_USE_MS, end));
+    this.#used.set(id, this.#scope.after(IN_USE_MS, end));
     if (cancel === undefined) this.#reconsider(id);
   }
 

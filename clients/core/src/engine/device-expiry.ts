@@ -3,6 +3,7 @@
 
 import type { ErrorCode } from '@rockpool/protocol';
 import { failed, failureText } from '../base/result.ts';
+import type { Scope } from '../base/scope.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import { joined, type Text } from '../base/text/wording.ts';
 import type { Account } from '../identity/account.ts';
@@ -26,19 +27,15 @@ export interface DeviceExpiryHost extends EngineContext {
 
 export class DeviceExpiry {
   readonly #host: DeviceExpiryHost;
+  readonly #scope: Scope;
   #running: Promise<void> | undefined;
   #cancel: () => void = () => {};
-  #isStopped = false;
   /** Why the last renewal failed. */
   #refusal: ErrorCode | undefined;
 
-  constructor(host: DeviceExpiryHost) {
+  constructor(host: DeviceExpiryHost, scope: Scope) {
     this.#host = host;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancel();
+    this.#scope = scope;
   }
 
   /** Called when this device is online, and from then on from time to time. */
@@ -70,13 +67,13 @@ export class DeviceExpiry {
     const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
     if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#host))
       await replaceExposedKeys(this.#host);
-    if (this.#isStopped) return;
+    if (this.#scope.isClosed) return;
     const account = this.#host.account();
     const leftMs =
       account === undefined ? Number.POSITIVE_INFINITY : account.expiry - session.nowMs();
     const isTemporary = isTemporaryDevice(this.#host);
     const pauseMs = isTemporary ? Math.max(1, leftMs) : DEVICE_EXPIRY_CHECK_MS;
-    this.#cancel = platform.clock.after(pauseMs, () => {
+    this.#cancel = this.#scope.after(pauseMs, () => {
       this.check().catch((cause) => this.#host.fail('Keys could not be renewed.', cause));
     });
     if (account === undefined || leftMs > DEVICE_RENEWAL_MS) return;

@@ -6,6 +6,7 @@ import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protoco
 import { loadOnce } from '../base/load-once.ts';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
+import { OwnScope } from '../base/scope.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { type Text, worded } from '../base/text/wording.ts';
@@ -85,8 +86,10 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly #notices: NoticeList;
   readonly #publisher: Publisher;
   readonly #log: Log;
-  readonly #frames = new HeldFrames((frame) => this.#stopped || this.#onServerFrame(frame));
-  readonly #expiry = new DeviceExpiry(this);
+  /** Closes first when the engine stops. The parts that stop later use the platform's own clock. */
+  readonly #scope: OwnScope;
+  readonly #frames = new HeldFrames((frame) => this.#scope.isClosed || this.#onServerFrame(frame));
+  readonly #expiry: DeviceExpiry;
   readonly names: OwnNames = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
   features: FeatureHost = new FeatureHost([], this);
@@ -99,25 +102,25 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #isSigningIn = false;
   #hasCaughtUp = false;
   #lastTurn: Promise<unknown> = Promise.resolve();
-  #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
   #seesPeers: Promise<unknown> = this.#watching;
-  /** The functions that end the timers and subscriptions of `start`. */
-  readonly #cancels: (() => void)[] = [];
 
   constructor(given: Platform, entriesShown = ENTRIES_SHOWN, entriesUnshown = ENTRIES_UNSHOWN) {
     this.entriesUnshown = given.poolsSleep ? Math.min(entriesShown, entriesUnshown) : entriesShown;
     this.entriesShown = entriesShown;
     this.failures = new RecentFailures(() => given.clock.nowMs(), given.log);
     // Work that was under way fails when the engine stops.
-    const platform = withLog(given, (entry) => this.#stopped || this.failures.write(entry));
+    const platform = withLog(given, (entry) => this.#scope.isClosed || this.failures.write(entry));
     this.#log = logOf(platform, 'engine');
     this.platform = platform;
+    const scope = new OwnScope(platform);
+    this.#scope = scope;
+    this.#expiry = new DeviceExpiry(this, scope);
     this.writer = new RowWriter(platform.store);
     this.arrival = new CurrentArrival(platform, () => this.changed());
     this.#notices = new NoticeList(platform.clock, () => this.changed());
-    this.#publisher = new Publisher(platform.clock, (before) =>
+    this.#publisher = new Publisher(scope, (before) =>
       clientView(before, {
         engine: this,
         parts: [...this.features.parts()],
@@ -153,7 +156,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       onChanged: (name, ref) => this.#onChainChanged(name, ref),
     });
     this.#retries = new Retries({
-      ...platform,
+      ...scope.platform,
       isOnline: () => this.session.online,
       background: (work) => this.#background(work),
     });
@@ -168,6 +171,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     });
     this.paths = new PathChoice({
       ...platform,
+      scope,
       writer: this.writer,
       nowMs: () => this.session.nowMs(),
       ask: (frame) => this.session.request(frame),
@@ -175,8 +179,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       onCredentialsRenewed: () => this.mesh.renewRelays(),
       onPathsChanged: () => this.mesh.reconnectAll(),
     });
-    this.relayQuota = new RelayQuota(platform, this.writer, () => this.mesh.onQuotaChanged());
-    this.credibility = new Credibility(platform, this.writer);
+    this.relayQuota = new RelayQuota(scope.platform, this.writer, () => this.mesh.onQuotaChanged());
+    this.credibility = new Credibility(scope.platform, this.writer);
     this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
   }
 
@@ -278,20 +282,20 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     );
     if (account && (await hasExpired(this.platform, account))) this.#showSignInEnded(account);
     else this.#account = account;
-    if (this.#stopped) return;
+    if (this.#scope.isClosed) return;
     const started = Promise.withResolvers<void>();
     this.session.start(started.promise);
     if (this.#account !== undefined) {
       await this.#signIn(this.#account, this.platform.firstScreen?.poolId);
       for (const ref of this.chains.poolRefs()) await this.signedIn?.openStored(ref);
     }
-    if (this.#stopped) return;
+    if (this.#scope.isClosed) return;
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
     started.resolve();
     if (this.session.hello !== undefined) this.#onServerTime();
     this.signedIn?.sleep.onStarted();
     const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
-      this.platform.clock.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
+      this.#scope.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
     const unwatch = this.platform.network.watch(() => {
       this.relayQuota.check();
       // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
@@ -306,14 +310,11 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
       this.#publisher.publishNow();
     });
-    this.#cancels.push(
-      unwatch,
-      () => unwatchVisibility?.(),
-      loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
-        this.prepareSignIn(),
-      ),
-      loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse')),
+    this.#scope.own({ stop: unwatch }, { stop: () => unwatchVisibility?.() });
+    loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
+      this.prepareSignIn(),
     );
+    loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse'));
     for (const part of this.features.parts()) part.onStarted?.();
   }
 
@@ -326,7 +327,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   async #signIn(account: Account, first?: Id): Promise<PoolRoom | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
     await this.#inTurn(async () => {
-      if (this.#stopped) throw new Error('the engine was stopped');
+      if (this.#scope.isClosed) throw new Error('the engine was stopped');
       if (this.signedIn !== undefined) return;
       this.#swarm ??= createSwarm(this);
       const signedIn = new SignedIn(this, account);
@@ -357,13 +358,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
-    for (const cancel of this.#cancels) cancel();
-    this.#expiry.stop();
-    this.#retries.stop();
+    void this.#scope.close();
     void this.pairing.cancel();
-    this.#publisher.stop();
-    this.paths.stop();
     this.session.stop();
     this.mesh.stop();
     this.relayQuota.stop();
@@ -517,7 +513,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
   async #catchUp(): Promise<Tried> {
     const refused = await this.#follower.readAll(this.#watching);
-    if (this.#stopped) return undefined;
+    if (this.#scope.isClosed) return undefined;
     if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
     if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();
     await this.#expiry.check();

@@ -1,21 +1,20 @@
 // Combines changes within VIEW_INTERVAL_MS into one view, and calls listeners only if it differs.
 
-import type { Clock } from '../base/ports.ts';
+import type { Scope } from '../base/scope.ts';
 import type { ClientView } from '../view/client.ts';
 import { INITIAL_VIEW } from './client-view.ts';
 import { VIEW_INTERVAL_MS } from './limits.ts';
 
 export class Publisher {
   view: ClientView = INITIAL_VIEW;
-  readonly #clock: Clock;
+  readonly #scope: Scope;
   /** Builds the current view; returns `before` if nothing changed. */
   readonly #build: (before: ClientView) => ClientView;
   readonly #listeners = new Set<() => void>();
   #scheduled = false;
-  #stopped = false;
 
-  constructor(clock: Clock, build: (before: ClientView) => ClientView) {
-    this.#clock = clock;
+  constructor(scope: Scope, build: (before: ClientView) => ClientView) {
+    this.#scope = scope;
     this.#build = build;
   }
 
@@ -25,23 +24,19 @@ export class Publisher {
   }
 
   publishSoon(): void {
-    if (this.#scheduled || this.#stopped) return;
+    if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#clock.after(VIEW_INTERVAL_MS, () => {
+    this.#scope.after(VIEW_INTERVAL_MS, () => {
       this.#scheduled = false;
       this.publishNow();
     });
   }
 
   publishNow(): void {
-    if (this.#stopped) return;
+    if (this.#scope.isClosed) return;
     const view = this.#build(this.view);
     if (view === this.view) return;
     this.view = view;
     for (const listener of this.#listeners) listener();
-  }
-
-  stop(): void {
-    this.#stopped = true;
   }
 }

@@ -34,7 +34,6 @@ export class Retries {
   /** The functions that cancel the timers, by the name of the work. */
   readonly #waiting = new Map<string, () => void>();
   #generation = 0;
-  #isStopped = false;
 
   constructor(host: RetriesHost) {
     this.#host = host;
@@ -60,7 +59,6 @@ export class Retries {
   runLater(name: string, work: () => Promise<Tried>, waitMs: number, tries = 0): void {
     const { clock, background } = this.#host;
     this.#cancel(name);
-    if (this.#isStopped) return;
     const again = () => background(this.run(name, work, tries));
     this.#waiting.set(name, clock.after(waitMs, again));
   }
@@ -69,12 +67,6 @@ export class Retries {
   cancelAll(): void {
     this.#generation += 1;
     for (const name of this.#waiting.keys()) this.#cancel(name);
-  }
-
-  /** Work that is under way may still begin further tries. Those are not repeated either. */
-  stop(): void {
-    this.#isStopped = true;
-    this.cancelAll();
   }
 
   #cancel(name: string): void {

@@ -106,9 +106,9 @@ export class SignedIn implements SignIn {
       for (const room of rooms.values()) room.readMembers();
       for (const { user } of this.#suspensions.all()) this.#outdatePoolsOf(user);
     });
-    this.connected = new ConnectedPools(engine);
+    this.connected = new ConnectedPools(engine, this.scope);
     this.sleep = new Sleep({
-      ...{ engine, connected: this.connected },
+      ...{ engine, scope: this.scope, connected: this.connected },
       open: (ref) => this.open(ref),
       putToSleep: (ref, summary) => this.#putToSleep(ref, summary),
     });
@@ -316,8 +316,6 @@ export class SignedIn implements SignIn {
   /** Resolves once no pool uses the store any more. */
   close(): Promise<unknown> {
     const stopped = this.scope.close();
-    this.connected.stop();
-    this.sleep.stop();
     const closing = this.sleep.closeAll();
     // Those who have asked for these pools get their failures.
     return Promise.all([

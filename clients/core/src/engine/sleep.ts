@@ -2,6 +2,7 @@
 // (docs/internals/sleeping-pools.md).
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import { isTextOrFile } from '../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -29,6 +30,7 @@ import { SummaryRows } from './summary-rows.ts';
 
 export interface SleepHost {
   readonly engine: EngineContext;
+  readonly scope: Scope;
   readonly connected: ConnectedPools;
   open(ref: Ref): Promise<PoolRoom>;
   /** Lists the pool with this summary, and closes its room if it has one. */
@@ -51,25 +53,17 @@ export class Sleep implements PoolSleep {
   /** The summaries of the rooms that close because the engine stops. */
   readonly #last = new Map<Id, Summary>();
   #opening = 0;
-  /** Set while the first pool has the page to itself. */
-  #endFirstTurn: (() => void) | undefined;
+  /** Whether the first pool has the page to itself. */
+  #isFirstTurn = false;
   #cancelDue: (() => void) | undefined;
 
   constructor(host: SleepHost) {
-    const { engine } = host;
-    const { clock } = engine.platform;
+    const { engine, scope } = host;
     this.#host = host;
     this.#engine = engine;
     this.#rows = new SummaryRows(engine, (id, isRecord) => this.#onWritten(id, isRecord));
-    this.#check = new Soon(clock, SLEEP_CHECK_MS, () => this.#checkRooms());
-    this.#waking = new Soon(clock, 0, () => this.#wakeDue());
-  }
-
-  stop(): void {
-    this.#check.stop();
-    this.#waking.stop();
-    this.#endFirstTurn?.();
-    this.#cancelDue?.();
+    this.#check = new Soon(scope, SLEEP_CHECK_MS, () => this.#checkRooms());
+    this.#waking = new Soon(scope, 0, () => this.#wakeDue());
   }
 
   /** Lists the stored pools that have a summary. */
@@ -165,10 +159,11 @@ export class Sleep implements PoolSleep {
   }
 
   onStarted(): void {
-    const { clock, firstScreen } = this.#engine.platform;
+    const { firstScreen } = this.#engine.platform;
     if (this.#engine.rooms.has(firstScreen?.poolId ?? '')) {
-      this.#endFirstTurn = clock.after(FIRST_POOL_ALONE_MS, () => {
-        this.#endFirstTurn = undefined;
+      this.#isFirstTurn = true;
+      this.#host.scope.after(FIRST_POOL_ALONE_MS, () => {
+        this.#isFirstTurn = false;
         this.checkDue();
       });
     } else this.checkDue();
@@ -271,8 +266,8 @@ export class Sleep implements PoolSleep {
 
   /** After a long absence all pools may be due, so they open a few at a time, the most recently active first. */
   #wakeDue(): void {
-    const { platform, session, rooms, isStarting } = this.#engine;
-    if (isStarting || this.#endFirstTurn) return;
+    const { session, rooms, isStarting } = this.#engine;
+    if (isStarting || this.#isFirstTurn) return;
     const nowMs = session.nowMs();
     const waiting = this.#sleeping;
     const newestMs = ({ summary, values }: SleepingPool) =>
@@ -302,7 +297,7 @@ export class Sleep implements PoolSleep {
     this.#cancelDue?.();
     // Timers stand still while a computer is suspended.
     const delayMs = Math.ceil(Math.min(DUE_CHECK_MAX_MS, ...delays));
-    if (waiting.length > 0) this.#cancelDue = platform.clock.after(delayMs, this.#waking.request);
+    if (waiting.length > 0) this.#cancelDue = this.#host.scope.after(delayMs, this.#waking.request);
   }
 
   /** The rooms that have just opened for the first time, and wait for their first message. */

@@ -233,6 +233,7 @@ export class PoolRoom {
 
   #createHistory(): StoredHistory {
     return new StoredHistory({
+      scope: this.scope,
       logs: this.logs,
       window: this.entries.window,
       startMs: () => this.keeping.startMs,

@@ -89,6 +89,7 @@ export class RoomPeers {
       },
     });
     this.sync = new PoolSync({
+      scope: room.scope,
       clock: {
         nowMs: () => host.session.nowMs(),
         after: (delayMs, run) => platform.clock.after(delayMs, run),

@@ -1,12 +1,14 @@
 import t from 'tap';
 import { Relays } from '../../src/net/paths/relays.ts';
+import { scopeOn } from '../../testing/scope-on.ts';
 import { VirtualTime } from '../../testing/virtual-time.ts';
 
 t.test('an engine that stops while it asks for relays does not ask again', async (t) => {
   const clock = new VirtualTime();
   let requests = 0;
+  const scope = scopeOn(clock);
   const relays = new Relays({
-    clock,
+    scope,
     nowMs: () => clock.nowMs(),
     ask: async () => {
       requests += 1;
@@ -16,7 +18,7 @@ t.test('an engine that stops while it asks for relays does not ask again', async
     onRelays: () => {},
   });
   void relays.refresh();
-  relays.stop();
+  void scope.close();
   await clock.pass(600_000);
   t.equal(requests, 1);
 });

@@ -6,6 +6,7 @@ import { Log } from '../../src/base/log.ts';
 import { Announcements } from '../../src/pool/live/announcements.ts';
 import type { LiveHost, LivePeer } from '../../src/pool/live/topic.ts';
 import { VirtualTime } from '../../testing/index.ts';
+import { scopeOn } from '../../testing/scope-on.ts';
 
 const BODY = Uint8Array.of(1);
 const MINUTE_MS = 60_000;
@@ -15,8 +16,9 @@ function twoDevices() {
   const startMs = time.nowMs();
   const offline = new Set<string>();
   const [a, b] = ['aa', 'bb'].map((digits) => {
+    const scope = scopeOn(time);
     const host = {
-      ...{ clock: time, pool: new Uint8Array(32), self: digits.repeat(32) },
+      ...{ scope, clock: time, pool: new Uint8Array(32), self: digits.repeat(32) },
       crypto: { verifyP256: async () => true },
       sign: async () => new Uint8Array(64),
       serverMs: () => time.nowMs(),
@@ -30,7 +32,7 @@ function twoDevices() {
     const all: Announcements = new Announcements(host, peers, (topic) => {
       changes.push(all.of(topic).size > 0);
     });
-    return { id: host.self, all, peers, changes };
+    return { id: host.self, scope, all, peers, changes };
   });
   if (a === undefined || b === undefined) throw new Error('there are no devices');
   const link = { sentAtSeconds: [] as number[], isLost: (_count: number) => false };
@@ -45,6 +47,7 @@ function twoDevices() {
   return {
     time,
     a: a.all,
+    scopeOfA: a.scope,
     b: b.all,
     changes: b.changes,
     link,
@@ -54,10 +57,10 @@ function twoDevices() {
 }
 
 t.test('[LIVE-2] an announcement is repeated every 10 seconds, and ends after 25', async (t) => {
-  const { time, a, changes, link } = twoDevices();
+  const { time, a, scopeOfA, changes, link } = twoDevices();
   a.announce('call', BODY);
   await time.pass(35_000);
-  a.stop();
+  await scopeOfA.close();
   t.same(link.sentAtSeconds, [0, 10, 20, 30]);
   await time.pass(19_000);
   t.same(changes, [true]);
@@ -68,10 +71,10 @@ t.test('[LIVE-2] an announcement is repeated every 10 seconds, and ends after 25
 t.test(
   '[LIVE-2] a lasting one is repeated ever more rarely, and ends after five minutes',
   async (t) => {
-    const { time, a, changes, link } = twoDevices();
+    const { time, a, scopeOfA, changes, link } = twoDevices();
     a.announce('folders', BODY, { isLasting: true });
     await time.pass(7 * MINUTE_MS);
-    a.stop();
+    await scopeOfA.close();
     t.same([link.sentAtSeconds, changes], [[0, 10, 30, 70, 150, 270, 390], [true]]);
     await time.pass(5 * MINUTE_MS);
     t.same(changes, [true, false]);

@@ -27,6 +27,7 @@ import {
   VirtualTime,
   writtenPool,
 } from '../../testing/index.ts';
+import { scopeOn } from '../../testing/scope-on.ts';
 import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
 
 useRealCryptography(t);
@@ -276,8 +277,9 @@ t.test('one device that answers nothing does not keep others from being asked', 
     isFull: false,
     missingPage: (_: string, length: number) => (length > 0 ? {} : undefined),
   };
+  const scope = scopeOn(time);
   const pages = new EarlyPages({
-    clock: time,
+    scope,
     early: early as unknown as EarlyRecords,
     peers: () => peers,
     refreshChains: async () => {},
@@ -297,5 +299,5 @@ t.test('one device that answers nothing does not keep others from being asked', 
   early.isFull = true;
   await time.pass(PAGE_TIMEOUT_MS + 1);
   t.same(asked, [2 * PAGES_ASKED_MAX, 2], 'nothing more is asked for than can be held');
-  pages.stop();
+  await scope.close();
 });

@@ -3,6 +3,7 @@
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
 import { Log } from '../../src/base/log.ts';
+import type { OwnScope } from '../../src/base/scope.ts';
 import { Broadcasts } from '../../src/features/broadcasts/broadcasts.ts';
 import { CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import type { MeshDevice } from '../../src/net/mesh/mesh-host.ts';
@@ -13,6 +14,7 @@ import { Topics } from '../../src/pool/live/topics.ts';
 import { cheapCrypto, createPoint, sign } from '../mesh/cheap-crypto.ts';
 import { SimClock } from '../mesh/clock.ts';
 import { Dice } from '../mesh/dice.ts';
+import { scopeOn } from '../scope-on.ts';
 
 /** Signals, ICE, DTLS and hello. */
 const CONNECT_ROUND_TRIPS = 8;
@@ -41,6 +43,7 @@ export interface DeviceOptions {
 export class LiveDevice {
   readonly id: string;
   readonly identity: MeshDevice;
+  readonly scope: OwnScope;
   readonly topics: Topics;
   readonly broadcasts: Broadcasts;
   readonly scores: Scores;
@@ -67,7 +70,9 @@ export class LiveDevice {
     this.latencyMs = options.weakBitsPerSecond ? WEAK_LATENCY_MS : dice.between(5, 30);
     this.scores = new Scores(clock, () => {});
     const { verifyP256 = async () => false } = cheapCrypto(dice);
+    this.scope = scopeOn(clock);
     this.topics = new Topics({
+      scope: this.scope,
       ...{ clock, random: dice, crypto: { verifyP256 }, pool: world.pool, self: this.id },
       log: new Log(undefined, 'live'),
       sign: async (message) => sign(point, message),
@@ -118,6 +123,7 @@ export class LiveWorld {
 
   crash(device: LiveDevice): void {
     device.isCrashed = true;
+    void device.scope.close();
     device.topics.stop();
     this.clock.after(NOTICE_MS, () => {
       for (const other of device.peers.keys()) this.disconnect(device, other);

@@ -3,6 +3,7 @@
 
 import { type Bytes, type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { Platform } from '../../src/base/ports.ts';
+import { OwnScope } from '../../src/base/scope.ts';
 import { RowWriter } from '../../src/base/store/row-writer.ts';
 import { Swarm } from '../../src/blocks/files/swarm.ts';
 import { Mesh } from '../../src/net/mesh/mesh.ts';
@@ -60,8 +61,10 @@ export class Program implements Client {
     this.#platform = platform;
     const writer = new RowWriter(platform.store);
     this.logs = this.#createLogs(writer);
+    const scope = new OwnScope(platform);
     this.#sync = new PoolSync({
-      clock: platform.clock,
+      scope,
+      clock: scope,
       log: this.logs,
       isReadable: () => true,
       sentTo: async (_, records) => records,

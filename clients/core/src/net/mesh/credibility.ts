@@ -65,7 +65,6 @@ export class Credibility {
   }
 
   stop(): void {
-    this.#saving.stop();
     this.#save();
   }
 

@@ -42,10 +42,6 @@ export class PathChoice {
     this.#hidesAddress = (await loadDeviceSettings(this.#host.store)).hidesAddress;
   }
 
-  stop(): void {
-    this.#relays.stop();
-  }
-
   /**
    * Resolves when the servers have answered or refused the request for relays, and the platform has tested
    * its STUN servers.

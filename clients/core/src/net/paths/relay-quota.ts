@@ -4,6 +4,7 @@
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
+import { Soon } from '../../base/soon.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Relaying } from '../../view/pool.ts';
@@ -36,13 +37,17 @@ export class RelayQuota {
   #usedBytes = 0;
   #isSaved = true;
   #mayRelay = true;
-  #cancelCheck: (() => void) | undefined;
+  readonly #checking: Soon;
 
   /** `onChanged` is called when `mayRelay` has changed. */
   constructor(platform: Platform, writer: RowWriter, onChanged: () => void) {
     this.#platform = platform;
     this.#writer = writer;
     this.#onChanged = onChanged;
+    this.#checking = new Soon(platform.clock, CHECK_MS, () => {
+      this.#saveCount();
+      this.check();
+    });
   }
 
   async load(): Promise<void> {
@@ -57,7 +62,6 @@ export class RelayQuota {
   }
 
   stop(): void {
-    this.#cancelCheck?.();
     this.#saveCount();
   }
 
@@ -99,13 +103,7 @@ export class RelayQuota {
     const { pause } = this.view();
     const before = this.#mayRelay;
     this.#mayRelay = pause === undefined;
-    if (!this.#isSaved || (pause !== undefined && pause !== 'off')) {
-      this.#cancelCheck ??= this.#platform.clock.after(CHECK_MS, () => {
-        this.#cancelCheck = undefined;
-        this.#saveCount();
-        this.check();
-      });
-    }
+    if (!this.#isSaved || (pause !== undefined && pause !== 'off')) this.#checking.request();
     if (before !== this.#mayRelay) this.#onChanged();
   }
 

@@ -2,7 +2,8 @@
 // and go, and renewed by a timer long before they expire.
 
 import type { Result, ServerFrame } from '@rockpool/protocol';
-import type { Clock, TurnServer } from '../../base/ports.ts';
+import type { TurnServer } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import type { NodeRequest } from '../session/node-request.ts';
 
 /** Share of the remaining lifetime after which credentials are renewed. The rest leaves time for retries. */
@@ -10,7 +11,7 @@ const RENEW_AFTER_SHARE = 0.75;
 const RETRY_MS = 60_000;
 
 export interface RelaysHost {
-  readonly clock: Clock;
+  readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** The servers' time. */
   nowMs(): number;
   ask(frame: NodeRequest): Promise<Result<ServerFrame> | 'offline'>;
@@ -24,7 +25,6 @@ export class Relays {
   #answer: { readonly turn: TurnServer | undefined; readonly renewAtMs: number } | undefined;
   #asking: Promise<void> | undefined;
   #cancelTimer: () => void = () => {};
-  #isStopped = false;
 
   constructor(host: RelaysHost) {
     this.#host = host;
@@ -51,14 +51,9 @@ export class Relays {
     return this.#answer?.turn === undefined || this.#host.nowMs() >= this.#answer.renewAtMs;
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelTimer();
-  }
-
   async #ask(): Promise<void> {
     const answer = await this.#host.ask({ type: 'relays' });
-    if (this.#isStopped) return;
+    if (this.#host.scope.isClosed) return;
     if (answer === 'offline' || !answer.ok || answer.value.type !== 'relays') {
       this.#refreshAfter(RETRY_MS);
       return;
@@ -80,6 +75,6 @@ export class Relays {
 
   #refreshAfter(delayMs: number): void {
     this.#cancelTimer();
-    this.#cancelTimer = this.#host.clock.after(delayMs, () => void this.refresh());
+    this.#cancelTimer = this.#host.scope.after(delayMs, () => void this.refresh());
   }
 }

@@ -1,9 +1,11 @@
 // Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
 
+import type { Scope } from '../../base/scope.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { EntryWindow } from './entry-window.ts';
 
 export interface StoredHistoryHost {
+  readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly window: EntryWindow;
   /** Records from before this time need not be read. */
@@ -21,7 +23,6 @@ export class StoredHistory {
   read: Promise<void> = Promise.resolve();
   readonly #host: StoredHistoryHost;
   #isReading = false;
-  #stopped = false;
   /** The latest start that the window has had; undefined until it is open. */
   #startMs: number | undefined;
   #wasWithholding = false;
@@ -47,22 +48,23 @@ export class StoredHistory {
 
   /** Reads the logs again if this device may now have earlier messages. Reading finds the missing bodies to ask for. */
   onStartChanged(): void {
-    const { logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
+    const { scope, logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
     if (this.#startMs === undefined) return;
     const isEarlier = startMs() < this.#startMs || (this.#wasWithholding && !isWithholding());
     this.#startMs = startMs();
     this.#wasWithholding = isWithholding();
     if (!isEarlier) return;
     this.read = this.read
-      .then(() => (this.#stopped ? undefined : window.readAgain(logs.logs())))
+      .then(() => (scope.isClosed ? undefined : window.readAgain(logs.logs())))
       .then(onEnd, onFailed);
   }
 
   async #readRest(): Promise<void> {
+    const { scope, logs } = this.#host;
     try {
-      for await (const _ of this.#host.logs.reader.readRest()) if (this.#stopped) break;
+      for await (const _ of logs.reader.readRest()) if (scope.isClosed) break;
     } catch (cause) {
-      if (!this.#stopped) this.#host.onFailed(cause);
+      if (!scope.isClosed) this.#host.onFailed(cause);
     }
     this.#isReading = false;
     this.#host.onEnd();
@@ -70,7 +72,6 @@ export class StoredHistory {
 
   /** Resolves once nothing is read any more. */
   stop(): Promise<void> {
-    this.#stopped = true;
     this.#host.window.close();
     return this.read;
   }

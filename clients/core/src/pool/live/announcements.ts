@@ -45,7 +45,6 @@ export class Announcements {
   readonly #forged: MinuteLimit;
   readonly #checks = new WeakMap<LivePeer, number>();
   #lastTime = 0;
-  #isStopped = false;
 
   constructor(
     host: LiveHost,
@@ -57,12 +56,6 @@ export class Announcements {
     this.#onChanged = onChanged;
     this.#limit = new MinuteLimit(host.clock, ANNOUNCEMENTS_PER_MINUTE_MAX);
     this.#forged = new MinuteLimit(host.clock, FORGED_ANNOUNCEMENTS_MAX);
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    for (const { cancel } of this.#own.values()) cancel?.();
-    for (const { cancelEnd } of this.#all()) cancelEnd?.();
   }
 
   topics(): readonly string[] {
@@ -146,10 +139,10 @@ export class Announcements {
 
   #sendAfter(topic: string, own: Own, delayMs: number): void {
     own.cancel?.();
-    if (this.#isStopped) return;
+    if (this.#host.scope.isClosed) return;
     if (delayMs <= 0)
       void this.#send(topic, own).catch(this.#host.log.warning('An announcement was not sent.'));
-    else own.cancel = this.#host.clock.after(delayMs, () => this.#sendAfter(topic, own, 0));
+    else own.cancel = this.#host.scope.after(delayMs, () => this.#sendAfter(topic, own, 0));
   }
 
   async #send(topic: string, own: Own): Promise<void> {
@@ -172,14 +165,14 @@ export class Announcements {
   #isNew({ from, topic, time }: LiveAnnouncement): boolean {
     const topics = this.#held.get(toHex(from));
     const held = topics?.get(topic)?.frame;
-    if (this.#isStopped) return false;
+    if (this.#host.scope.isClosed) return false;
     if (held === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
     // A time far ahead was written before a clock was put right.
     return time > held.time || held.time > this.#host.serverMs() + ANNOUNCEMENT_SKEW_MS;
   }
 
   #keep(frame: LiveAnnouncement, sender?: LivePeer): void {
-    const { clock, self } = this.#host;
+    const { clock, scope, self } = this.#host;
     const [device, { topic, body }] = [toHex(frame.from), frame];
     const topics = this.#held.get(device) ?? new Map<string, Held>();
     const before = topics.get(topic);
@@ -191,7 +184,7 @@ export class Announcements {
     this.#held.set(device, topics.set(topic, held));
     before?.cancelEnd?.();
     if (body.length > 0) {
-      held.cancelEnd = clock.after(frame.life, () => {
+      held.cancelEnd = scope.after(frame.life, () => {
         held.cancelEnd = undefined;
         changed();
       });

@@ -25,13 +25,13 @@ interface LiveRoom {
 }
 
 export function createTopics(room: LiveRoom): Topics {
-  const { host, ref, members, authors, rules, ignored, changed } = room;
-  const { clock, random, crypto } = room.scope.platform;
+  const { host, scope, ref, members, authors, rules, ignored, changed } = room;
+  const { clock, random, crypto } = scope.platform;
   const userOf = (device: string) => authors.userOf(device) ?? '';
   const isOwner = (device: string) =>
     members.isOwn || members.all().get(userOf(device))?.entry.role === 'owner';
   return new Topics({
-    ...{ clock, random, crypto, isOwner, changed },
+    ...{ scope, clock, random, crypto, isOwner, changed },
     log: logOf(host.platform, 'live'),
     pool: ref[1],
     self: room.deviceId,

@@ -3,6 +3,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import type { Clock, CryptoPort, Random } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 
@@ -13,6 +14,7 @@ export type LivePeer = Pick<
 
 /** What the pool gives to everything that is live. */
 export interface LiveHost {
+  readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;

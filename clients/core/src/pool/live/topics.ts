@@ -31,7 +31,6 @@ export class Topics {
 
   stop(): void {
     for (const topic of this.#topics.values()) topic.stop();
-    this.#announcements.stop();
   }
 
   /** The topics in which any device announces something now. */

@@ -2,14 +2,14 @@
 // page is asked from one device, and from the next one if that sends nothing valid.
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
-import type { Clock } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import { PAGE_TIMEOUT_MS, PAGES_ASKED_MAX } from '../limits.ts';
 import { logKeyOf } from '../logs/device-log.ts';
 import type { EarlyRecords } from '../logs/early-records.ts';
 import type { PeerSync } from './peer-sync.ts';
 
 export interface EarlyPagesHost {
-  readonly clock: Pick<Clock, 'after'>;
+  readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   readonly early: EarlyRecords;
   peers(): Iterable<PeerSync>;
   refreshChains(): Promise<void>;
@@ -26,7 +26,6 @@ export class EarlyPages {
   /** Logs of which pages may be missing. The newest pages of all come before any older one. */
   readonly #queue = new Set<string>();
   readonly #asked = new Map<string, Question>();
-  #stopped = false;
 
   constructor(host: EarlyPagesHost) {
     this.#host = host;
@@ -34,7 +33,7 @@ export class EarlyPages {
 
   /** To be called when these logs have grown, here or on another device. */
   ask(logKeys: Iterable<string>): void {
-    if (this.#stopped || this.#host.early.isFull) return;
+    if (this.#host.scope.isClosed || this.#host.early.isFull) return;
     for (const key of logKeys) this.#queue.add(key);
     for (const key of this.#queue) {
       // The answer queues this log again.
@@ -50,7 +49,7 @@ export class EarlyPages {
       if (page === undefined || sync.logsWithoutPages.has(key)) continue;
       if (sync.pagesAsked >= PAGES_ASKED_MAX) isBusy = true;
       else if (sync.askForPage(key, page)) {
-        const cancelTimeout = this.#host.clock.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
+        const cancelTimeout = this.#host.scope.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
         this.#asked.set(key, { sync, cancelTimeout, isAnswered: false });
         sync.pagesAsked++;
         return false;
@@ -70,7 +69,7 @@ export class EarlyPages {
     let result = await early.add(records);
     if (result === 'needsChains') {
       await refreshChains();
-      if (!this.#stopped) result = await early.add(records);
+      if (!this.#host.scope.isClosed) result = await early.add(records);
     }
     if (this.#asked.get(key) === question) this.#end(key, result === 'added');
   }
@@ -89,10 +88,5 @@ export class EarlyPages {
     for (const [key, question] of [...this.#asked]) {
       if (question.sync === sync) this.#end(key, false);
     }
-  }
-
-  stop(): void {
-    this.#stopped = true;
-    for (const { cancelTimeout } of this.#asked.values()) cancelTimeout();
   }
 }

@@ -10,6 +10,8 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
+import { Soon } from '../../base/soon.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
@@ -39,6 +41,8 @@ import { SilenceWatch } from './silence-watch.ts';
 import { WantedLogs } from './wanted-logs.ts';
 
 export interface PoolSyncHost {
+  readonly scope: Pick<Scope, 'after' | 'isClosed'>;
+  /** Tells the servers' time. Its timers are those of the scope. */
   readonly clock: Clock;
   readonly log: PoolLogs;
   /** Whether a device of this level can read the log. */
@@ -69,22 +73,31 @@ export class PoolSync {
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;
   readonly #unannounced = new Set<string>();
-  #cancelAnnouncement: (() => void) | undefined;
-  #cancelQuestion: (() => void) | undefined;
+  readonly #announcing: Soon;
+  /** Asks one device after another for missing bodies, and each only once. */
+  readonly #askingForBodies: Soon;
   readonly #inbox: { sync: PeerSync; records: readonly WireRecord[]; isLoose: boolean }[] = [];
   #isStoring = false;
-  #stopped = false;
 
   constructor(host: PoolSyncHost) {
     this.#host = host;
+    this.#announcing = new Soon(host.clock, VECTOR_DELAY_MS, () => {
+      const logs = [...this.#unannounced].flatMap((key) => host.log.log(key) ?? []);
+      this.#unannounced.clear();
+      this.#sendLengths(logs);
+    });
+    this.#askingForBodies = new Soon(host.clock, BODIES_PAUSE_MS, () => {
+      if ([...this.#peers.values()].some((sync) => this.#askForBodies(sync)))
+        this.#askingForBodies.request();
+    });
     this.#pages = new EarlyPages({
-      clock: host.clock,
+      scope: host.scope,
       early: host.log.early,
       peers: () => this.#peers.values(),
       refreshChains: () => host.refreshChains(),
     });
     this.#wanted = new WantedLogs({
-      clock: host.clock,
+      scope: host.scope,
       lengthOf: (key) => this.#neededFrom(key),
       peers: () => this.#peers.values(),
     });
@@ -167,22 +180,13 @@ export class PoolSync {
     return true;
   }
 
-  /** Asks one device after another for missing bodies, and each only once. */
-  #askForBodiesSoon(): void {
-    this.#cancelQuestion ??= this.#host.clock.after(BODIES_PAUSE_MS, () => {
-      this.#cancelQuestion = undefined;
-      if ([...this.#peers.values()].some((sync) => this.#askForBodies(sync)))
-        this.#askForBodiesSoon();
-    });
-  }
-
   /** False if there is nothing to ask this device for. */
   #askForBodies(sync: PeerSync): boolean {
     const { clock, log } = this.#host;
     const ids = sync.askForBodies(log.missingBodies.ids());
     if (ids.length === 0) return false;
     clock.after(BODIES_ANSWER_MS, () => {
-      if (!this.#stopped && this.#peers.get(sync.peer) === sync) this.#giveUp(sync, ids);
+      if (this.#peers.get(sync.peer) === sync) this.#giveUp(sync, ids);
     });
     return true;
   }
@@ -192,7 +196,7 @@ export class PoolSync {
   }
 
   onAwaitedChanged(): void {
-    if (!this.#stopped && this.#peers.size > 0) this.#announceSoon([]);
+    if (this.#peers.size > 0) this.#announceSoon([]);
   }
 
   #onAwaited(peer: Peer, logs: readonly VectorEntry[]): void {
@@ -218,13 +222,8 @@ export class PoolSync {
 
   /** Drops received records that are not stored yet. They are sent again at the next start. */
   stop(): void {
-    this.#stopped = true;
     this.#inbox.length = 0;
-    this.#pages.stop();
-    this.#wanted.stop();
-    for (const part of [...this.#peers.values(), ...this.#silences.values()]) part.stop();
-    this.#cancelAnnouncement?.();
-    this.#cancelQuestion?.();
+    for (const sync of this.#peers.values()) sync.stop();
   }
 
   onDrained(peer: Peer): void {
@@ -233,7 +232,7 @@ export class PoolSync {
 
   /** Called after older records were read from the store. Their bodies may be missing. */
   onOlderRead(): void {
-    if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
+    if (this.#peers.size > 0) this.#askingForBodies.request();
   }
 
   /** Whether a connected device has said that it has records that are not here. */
@@ -247,7 +246,7 @@ export class PoolSync {
 
   /** Called when the ends of logs have changed. Tells peers the lengths that count here, and asks again for refused records. */
   onEndsChanged(): void {
-    if (this.#stopped) return;
+    if (this.#host.scope.isClosed) return;
     const { log: logs } = this.#host;
     const ended = [...logs.logs()].filter(
       ({ key }) => logs.ends.removalEndOf(key) !== undefined || logs.ends.isReopened(key),
@@ -301,7 +300,7 @@ export class PoolSync {
     const sync = this.#peers.get(peer);
     if (sync === undefined) return;
     const first = !sync.isReady;
-    if (first) this.#askForBodiesSoon();
+    if (first) this.#askingForBodies.request();
     const lengths = entries.map(([device, incarnation, length]): LogLength => {
       const key = logKeyOf(device, incarnation);
       // Each neighbour names each log, so all share the log's own string.
@@ -315,7 +314,7 @@ export class PoolSync {
     );
     this.#pages.ask(ahead);
     this.#wanted.ask(ahead);
-    if (ahead.length > 0 && !this.#stopped) this.#silences.get(peer)?.onAnnounced();
+    if (ahead.length > 0) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (first) sync.sendLoose(this.#host.log.logsWithLoose());
     if (first) this.#showAuthorItsLogs(sync);
@@ -344,7 +343,7 @@ export class PoolSync {
   /** False if the device sends too much and should be disconnected. */
   #onRecords(peer: Peer, records: readonly WireRecord[], isLoose: boolean): boolean {
     const sync = this.#peers.get(peer);
-    if (sync === undefined || this.#stopped) return true;
+    if (sync === undefined || this.#host.scope.isClosed) return true;
     if (this.#inbox.length >= INBOX_FRAMES_MAX) return false;
     this.#inbox.push({ sync, records, isLoose });
     sync.framesUnstored++;
@@ -358,7 +357,7 @@ export class PoolSync {
       const { sync, records, isLoose } = next;
       const storing = isLoose ? this.#receive(records, sync) : this.#storeRecords(sync, records);
       await storing.catch(() => {
-        if (this.#stopped) return;
+        if (this.#host.scope.isClosed) return;
         this.#silences.get(sync.peer)?.onRecords();
         this.#host.onStoreFailed();
         this.#requestLater(sync, records);
@@ -390,7 +389,11 @@ export class PoolSync {
     isFromAuthor?: IsFromAuthor,
   ): Promise<RecordsResult> {
     // After a renewal, another room has opened the same rows.
-    const result = await this.#add(this.#stopped ? [] : wires, 'unconnected', isFromAuthor);
+    const result = await this.#add(
+      this.#host.scope.isClosed ? [] : wires,
+      'unconnected',
+      isFromAuthor,
+    );
     this.#announceStored(result.stored);
     if (result.missigned.length > 0) from?.peer.score?.strike('neighbour');
     const keys = result.loose.map(({ logKey }) => logKey);
@@ -409,7 +412,7 @@ export class PoolSync {
     let result = await log.addFromPeer(records, from, isFromAuthor);
     if (result.needsChains) {
       await this.#host.refreshChains();
-      if (this.#stopped) return result;
+      if (this.#host.scope.isClosed) return result;
       const again = await log.addFromPeer(records, from, isFromAuthor);
       const rolledBack = [...result.rolledBack, ...again.rolledBack];
       const loose = [...result.loose, ...again.loose];
@@ -428,7 +431,7 @@ export class PoolSync {
     const result = await this.#add(records, 'peer', (key) =>
       this.#host.isAuthor(sync.peer.device, key),
     );
-    if (this.#stopped) return;
+    if (this.#host.scope.isClosed) return;
     if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);
     this.#giveUp(sync, sync.refusedBodies(records));
@@ -446,9 +449,9 @@ export class PoolSync {
   }
 
   #announceStored(stored: readonly HeldRecord[]): void {
-    if (this.#stopped || stored.length === 0) return;
+    if (this.#host.scope.isClosed || stored.length === 0) return;
     const keys = new Set(stored.map((record) => record.logKey));
-    this.#askForBodiesSoon();
+    this.#askingForBodies.request();
     this.#announceSoon(keys);
     this.#forwardSoon(this.#peers.values(), keys);
     this.#pages.ask(keys);
@@ -470,12 +473,7 @@ export class PoolSync {
   /** Sends all devices the new log lengths, combined for VECTOR_DELAY_MS. */
   #announceSoon(keys: Iterable<string>): void {
     for (const key of keys) this.#unannounced.add(key);
-    this.#cancelAnnouncement ??= this.#host.clock.after(VECTOR_DELAY_MS, () => {
-      this.#cancelAnnouncement = undefined;
-      const logs = [...this.#unannounced].flatMap((key) => this.#host.log.log(key) ?? []);
-      this.#unannounced.clear();
-      this.#sendLengths(logs);
-    });
+    this.#announcing.request();
   }
 
   /** Devices of level 1 do not ask. If they still lack records after a delay, they probably have no connection to the author. */

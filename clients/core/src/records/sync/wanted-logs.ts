@@ -1,14 +1,14 @@
 // [CLI-8] Asks for the records that other devices have announced. Each log is asked from one device at a time, so that a
 // record comes once, however many neighbours have it.
 
-import type { Clock } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import { WANT_TIMEOUT_MS } from '../limits.ts';
 import { deviceOf } from '../logs/device-log.ts';
 import type { PeerSync } from './peer-sync.ts';
 
 export interface WantedLogsHost {
-  readonly clock: Pick<Clock, 'after'>;
+  readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** The length of a log here; infinite if no further record would count. */
   lengthOf(key: string): number;
   peers(): Iterable<PeerSync>;
@@ -24,7 +24,6 @@ interface Question {
 export class WantedLogs {
   readonly #host: WantedLogsHost;
   readonly #questions = new Map<string, Question>();
-  #stopped = false;
 
   constructor(host: WantedLogsHost) {
     this.#host = host;
@@ -32,7 +31,7 @@ export class WantedLogs {
 
   /** To be called when these logs have grown, here or on another device. */
   ask(keys: Iterable<string>): void {
-    if (this.#stopped) return;
+    if (this.#host.scope.isClosed) return;
     const asked = new Map<PeerSync, string[]>();
     for (const key of keys) {
       const length = this.#host.lengthOf(key);
@@ -65,7 +64,7 @@ export class WantedLogs {
 
   #wait(key: string, sync: PeerSync, upTo: number): void {
     const length = this.#host.lengthOf(key);
-    const cancelTimeout = this.#host.clock.after(WANT_TIMEOUT_MS, () => {
+    const cancelTimeout = this.#host.scope.after(WANT_TIMEOUT_MS, () => {
       this.#questions.delete(key);
       const now = this.#host.lengthOf(key);
       if (now < upTo && (now > length || sync.framesUnstored > 0)) this.#wait(key, sync, upTo);
@@ -83,10 +82,5 @@ export class WantedLogs {
     const keys = [...this.#questions].flatMap(([key, it]) => (it.sync === sync ? [key] : []));
     for (const key of keys) this.#end(key);
     this.ask(keys);
-  }
-
-  stop(): void {
-    this.#stopped = true;
-    for (const key of this.#questions.keys()) this.#end(key);
   }
 }
