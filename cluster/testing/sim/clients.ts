@@ -37,10 +37,6 @@ export class Clients {
     this.#coverage = coverage;
   }
 
-  get acknowledgedCount(): number {
-    return this.#acknowledged.size;
-  }
-
   /** The proposed value, or undefined if the process refused it. */
   propose(process: SimProcess): number | undefined {
     const value = this.#values + 1;

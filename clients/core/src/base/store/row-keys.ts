@@ -177,5 +177,4 @@ export const rowKeys = {
   // Hashes in the first version's format.
   leaves: (id: string) => `leaves/${id}`,
   treeParts: (id: string) => `tree/${id}/`,
-  treePart: (id: string, part: number) => `tree/${id}/${digits(part)}`,
 } as const;
