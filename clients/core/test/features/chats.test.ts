@@ -246,6 +246,34 @@ t.test('[CHAT-11] a phone is woken although only the laptop has been in the chat
   );
 });
 
+for (const isNew of [true, false])
+  t.test(
+    `[CHAT-11] [PUSH-15] ${isNew ? 'a new' : 'an old'} chat wakes a new phone that only the shared pool's mailbox knows`,
+    async (t) => {
+      const { world, mailbox, b, c, userC } = await apart();
+      if (!isNew) {
+        await visit(b, (it) => begin(it, userC, 'Hello'));
+        await visit(c, read);
+        await visit(b, read);
+      }
+      const toNewPhone = await visit(
+        Object.assign(await newPhone(c), { poolsSleep: true }),
+        subscribe,
+      );
+      mailbox.roundTripMs = 300;
+      const ben = b.open();
+      await ben.until('the pools are listed', () => ben.view.pools.length > 0);
+      await ben.succeeds(ben.rockpool.sendText(await open(ben, userC), 'A surprise'));
+      await world.time.pass(15_000);
+      t.same(
+        toNewPhone().map(({ message }) => message?.text),
+        ['A surprise'],
+      );
+      t.equal(chatOf(ben).unpushed, undefined);
+      await ben.stop();
+    },
+  );
+
 t.test(
   '[CHAT-11] without a mailbox, a member passes on the invite, and the push has the message',
   async (t) => {

@@ -2,11 +2,18 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
+import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
 import type { OpenPool, PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
 export type Targets = ReadonlyMap<string, Target>;
+
+export interface Borrowed {
+  readonly targets: Targets;
+  /** [PUSH-15] The shared pool's mailbox or backup may have newer subscriptions. */
+  readonly isBehind: boolean;
+}
 
 /** The partner (hex), if the pool is a chat in which they, or one of their devices, have not been yet. */
 export function unheardPartner({ authors, members, rules, programs, userId, host }: Room) {
@@ -29,7 +36,7 @@ export function borrowTargets(
   { pools, rooms, sleep }: FeatureContext,
   recordsOf: (room: Room) => PushRecords | undefined,
   chat: OpenPool,
-): Promise<Targets> {
+): Promise<Borrowed> {
   const partner = unheardPartner(chat.room);
   const shared = [...pools.values()].filter(
     (it) =>
@@ -53,6 +60,8 @@ export function borrowTargets(
           targets.set(key, { ...target, wishes: { ...wishes, level } });
       }
     }
-    return targets;
+    const read = best && rooms.get(best.id);
+    read?.activate();
+    return { targets, isBehind: read !== undefined && hasUnreadBox(read) };
   });
 }

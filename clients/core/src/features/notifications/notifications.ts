@@ -33,13 +33,17 @@ export function start(
   const borrow = async (pool: OpenPool) => {
     const { room } = pool;
     const borrowed = await borrowTargets(engine, recordsOf, pool);
-    if (borrowed.size > 0 || !hasHeardNobody(room)) return borrowed;
-    return preparedTargets(room, await personKeys.preparedPushes(room.ref));
+    if (borrowed.targets.size > 0 || !hasHeardNobody(room)) return borrowed;
+    const prepared = await personKeys.preparedPushes(room.ref);
+    return { ...borrowed, targets: preparedTargets(room, prepared) };
   };
   const client = new NotifyClient(engine);
   const own = new OwnPush(engine, scope, client, recordsOf);
   /** By pool (hex), because pending pushes must survive when new keys replace the room. */
   const senders = new Map<string, PushSender>();
+  const tellSenders = () => {
+    for (const sender of senders.values()) sender.onPoolChanged();
+  };
   return {
     actions: {
       setQuietHours: async (hours) => {
@@ -69,7 +73,7 @@ export function start(
       pushRecordsOf.set(room, pool.records);
       const sender = senders.get(room.id) ?? new PushSender(engine, client, pool, borrow);
       senders.set(room.id, sender);
-      return poolPart(pool, { values, own, sender, client });
+      return poolPart(pool, { values, own, sender, client, tellSenders });
     },
     onAsleep: ({ id }) => {
       void senders.get(id)?.scope.close();
@@ -112,11 +116,12 @@ interface Pushing extends Pick<SignIn, 'values'> {
   readonly own: OwnPush;
   readonly sender: PushSender;
   readonly client: NotifyClient;
+  readonly tellSenders: () => void;
 }
 
 function poolPart(
   pool: OpenPool,
-  { values, own, sender, client }: Pushing,
+  { values, own, sender, client, tellSenders }: Pushing,
 ): PoolPartOf<typeof notifications> {
   const { room } = pool;
   const joinPush = new JoinPush(client, pool);
@@ -139,7 +144,10 @@ function poolPart(
       return { ...(notifyLevel && { notifyLevel }), ...(unpushed.length > 0 && { unpushed }) };
     },
     hasUnsent: () => sender.hasUnsent,
-    onCaughtUp: () => sender.tryNow(),
+    onCaughtUp: () => {
+      sender.tryNow();
+      tellSenders();
+    },
     onAwayChanged: () => sender.onPublished(),
     onHidden: () => {
       own.hurry();
@@ -153,6 +161,7 @@ function poolPart(
     }),
     onPublished: () => {
       sender.onPublished();
+      tellSenders();
       joinPush.update();
     },
     onMadeOwner: (userId) =>

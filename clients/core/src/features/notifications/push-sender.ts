@@ -19,7 +19,7 @@ import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
-import { type Targets, unheardPartner } from './borrowed-targets.ts';
+import { type Borrowed, type Targets, unheardPartner } from './borrowed-targets.ts';
 import { CarriedRecords } from './carried-records.ts';
 import { DueRow } from './due-row.ts';
 import {
@@ -90,9 +90,9 @@ export class PushSender {
   /** The messages that were written while the mailbox or the backup may have had newer subscriptions and levels, with the keys of their targets. */
   readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<Target['record']>();
-  readonly #borrow: (chat: OpenPool) => Promise<Targets>;
+  readonly #borrow: (chat: OpenPool) => Promise<Borrowed>;
   #borrowed: Targets = new Map();
-  /** The messages that wait until a shared pool is open, with the keys of the targets for which they are due already. */
+  /** The messages that wait until a shared pool is open and read, with the keys of the targets for which they are due already. */
   readonly #unborrowed = new Map<Id, Set<string>>();
   #pool: OpenPool;
   /** Messages that are being written, and the reading of the row. */
@@ -109,7 +109,7 @@ export class PushSender {
     engine: FeatureContext,
     client: NotifyClient,
     pool: OpenPool,
-    borrow: (chat: OpenPool) => Promise<Targets>,
+    borrow: (chat: OpenPool) => Promise<Borrowed>,
   ) {
     this.#borrow = borrow;
     this.scope = new OwnScope(engine.platform);
@@ -210,6 +210,11 @@ export class PushSender {
     if (this.#retryMs === 0) this.tryNow();
   }
 
+  /** Any pool may have read its mailbox or backup. */
+  onPoolChanged(): void {
+    if (this.#unborrowed.size > 0) this.onPublished();
+  }
+
   tryNow(): void {
     const count = this.#due.size + this.#early.size + this.#unborrowed.size;
     if (this.scope.isClosed || (count === 0 && !this.#row.isStored)) return;
@@ -250,12 +255,13 @@ export class PushSender {
 
   /** [CHAT-11] */
   async #addBorrowed(): Promise<void> {
-    this.#borrowed = await this.#borrow(this.#pool);
+    const { targets, isBehind } = await this.#borrow(this.#pool);
+    this.#borrowed = targets;
     for (const [entryId, known] of this.#unborrowed) {
       const entry = this.#pool.room.entry(entryId);
       if (isTextOrFile(entry)) this.#makeNewDue(entry, known);
     }
-    this.#unborrowed.clear();
+    if (!isBehind) this.#unborrowed.clear();
   }
 
   get #targets(): Targets {
