@@ -112,7 +112,10 @@ t.test('without a majority nodes wait, and only a backup brings the cluster back
   start('1');
   t.match(await run('form'), { code: 1, errors: /has a backup.*CLI_INIT_NOT_NEW/s });
   t.match(await run('form', '--restore', secretFile), { code: 1, errors: /BACKUP_DAMAGED/ });
-  t.match(await run('form', '--restore', backup), { code: 0, errors: /For 24 h/ });
+  t.match(await run('form', '--restore', backup), {
+    code: 0,
+    errors: /For 24 h.*no notifications/s,
+  });
   const [restored] = await areWhole(THREE);
   t.not(restored!.cluster.clusterId, before.clusterId);
   t.equal(restored!.cluster.realm, before.realm);
