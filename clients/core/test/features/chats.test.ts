@@ -2,6 +2,7 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/invites.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { signInvite } from '../../src/features/pools/create.ts';
 import { deliveryMark, type Id } from '../../src/index.ts';
 import { DAY_MS, visit } from '../../testing/apart.ts';
 import {
@@ -157,6 +158,24 @@ t.test(
     t.same([toBen().length, toCy().length], [1, 2]);
   },
 );
+
+t.test('[CHAT-8] a renewal that was cut off is finished, also after a new sign-in', async (t) => {
+  const { world, b, c, userC } = await apart();
+  await visit(b, (it) => begin(it, userC, 'Hello'));
+  await world.time.pass(100 * DAY_MS);
+  const signIn = (it: TestClient) => it.succeeds(it.rockpool.signIn());
+  await visit(c, signIn);
+  await visit(b, async (it) => {
+    await signIn(it);
+    // The invite is in the chain, but its whisper was never written.
+    await it.until('the chat is listed', () => chatsOf(it).length > 0);
+    const room = await it.engine.sleep.wake(chatOf(it).id);
+    if (room === undefined) throw new Error('the chat did not open');
+    await it.succeeds(signInvite(it.engine, room, 1, 'owner'));
+  });
+  await visit(b);
+  t.same(await visit(c, read), ['Hello']);
+});
 
 t.test('[CHAT-8] the invite is renewed while a message waits, but not for ever', async (t) => {
   const { world, b, userC } = await apart();

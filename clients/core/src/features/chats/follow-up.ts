@@ -6,6 +6,7 @@ import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
+import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat, ChatList, OpenChat } from './chat-list.ts';
@@ -151,9 +152,11 @@ export class FollowUp {
     if (!chat.through || this.#paused.has(room.id) || this.#list.isBlocked(chat.partner))
       return false;
     if (!pool.hasOpenInvite) return true;
-    // The whisper was not written, or has expired with its pool. Another device may just not have it yet.
+    // The whisper was not written, or has expired with its pool. Another device may just not have it yet, so at first
+    // only the message's own device makes up for it. That one may be lost, or have other keys after a new sign-in.
+    const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + INVITE_LIFE_MS.all;
     const partner = chat.through.room.view().members.find((it) => it.userId === chat.partner);
-    return waiting.isFromHere && !!partner?.devices.length && !isInvited(chat, pool, nowMs);
+    return isInCharge && !!partner?.devices.length && !isInvited(chat, pool, nowMs);
   }
 
   /** [CHAT-15] The person has accepted an invite that has expired, and its author does not know that yet. */
