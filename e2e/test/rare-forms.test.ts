@@ -33,6 +33,7 @@ import { KeptFiles } from '../../clients/web/src/shell/composer/kept-files.ts';
 import { LevelHold } from '../../cluster/src/node/level-hold.ts';
 import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
 import { prefixOf } from '../../server/src/directory/keys.ts';
+import { restoredPushKeysRow } from '../../server/src/directory/push-key-row.ts';
 import { pairingTries, pendingAccount, userState } from '../../server/src/directory/queries.ts';
 import { outboxRow } from '../../server/src/directory/rows.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
@@ -91,7 +92,12 @@ function openAlone(kept: rare.KeptDevice) {
 for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday } = forms.devices;
 
-  const { standby } = forms;
+  const { standby, restoredRows } = forms;
+  if (restoredRows)
+    t.test(`${commit}: a restored cluster has its keys for pushes`, async (t) => {
+      const row = restoredRows[Buffer.from(prefixOf('restoredPushKeys')).toString('hex')]!;
+      t.has(restoredPushKeysRow.decode(bytes(row)), rare.RESTORED_PUSH_KEYS);
+    });
   if (standby)
     t.test(`${commit}: a mailbox knows its position, and what it has erased`, async (t) => {
       const disk = new MemoryDisk();

@@ -63,7 +63,9 @@ for (const path of globSync('*/{agent,cluster,more}/**/CURRENT', { cwd: copies }
   await cursor.close();
   await store.close();
 }
-for (const [, { devices, later, directory, standby }] of rareSamples()) {
+for (const [, { devices, later, directory, standby, restoredRows }] of rareSamples()) {
+  for (const key of Object.keys(restoredRows ?? {}))
+    sampled.add(`directory ${Buffer.from(key, 'hex')}`);
   for (const key of Object.keys(standby?.rows ?? {}))
     sampled.add(`mailbox ${Buffer.from(key.slice(0, 2), 'hex')}`);
   for (const [, key = ''] of directory?.rows.map((line) => line.split(' ')) ?? [])

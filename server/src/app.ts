@@ -273,7 +273,8 @@ async function startServices(
   const askPeers = () => parts.administration.peers();
   const setting = () => settings.config.backup.publicKey;
   const key = new ClusterBackupKey({ dataDir: config.dataDir, setting, askPeers });
-  const backups = startBackups(settings, { cluster, key, log: app.log });
+  const backup = () => parts.pushSecret.backup();
+  const backups = startBackups(settings, { cluster, backup, key, log: app.log });
   closers.push(backups.stop);
   const stun = await startStun(config, app);
   const stunSinceMs = Date.now();

@@ -120,7 +120,11 @@ function forwarderWith(answers: Response[], duringPause = async () => {}) {
     pause: (ms) => duringPause().then(() => pausesMs.push(ms)),
   });
   const request = async () => answers.shift() ?? new Response(null, { status: 201 });
-  const signer = ownSigner(randomBytes(32), 'mailto:ops@example.org', request);
+  const signer = ownSigner(
+    deriveKeyPair(randomBytes(32), 'vapid'),
+    'mailto:ops@example.org',
+    request,
+  );
   const message = {
     endpoint: 'https://push.example/a',
     topic: randomBytes(16),

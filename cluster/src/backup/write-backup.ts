@@ -7,9 +7,11 @@
 // delay only helps: whether the snapshots are consistent is decided by the check above alone.
 
 import { createHash } from 'node:crypto';
+import type { KeyValue } from '@rockpool/storage';
 import type { Clock } from '../driver/clock.ts';
 import { DELAY_MS_MAX } from '../format/command-delay.ts';
-import { ClusterError } from '../ports.ts';
+import { rowKey } from '../format/store-key.ts';
+import { ClusterError, META } from '../ports.ts';
 import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
@@ -45,11 +47,14 @@ interface GroupSnapshot {
 }
 
 /** Rejects with ClusterError. The returned generator must be read to its end, or closed by return(). */
-export async function startBackup(ports: BackupPorts): Promise<AsyncGenerator<Uint8Array>> {
+export async function startBackup(
+  ports: BackupPorts,
+  extra?: KeyValue,
+): Promise<AsyncGenerator<Uint8Array>> {
   const { realm, clusterId, nowMs } = ports;
   const snapshots = await consistentSnapshots(ports);
   const groups = snapshots.map(({ group, head: { base } }) => ({ group, base }));
-  const bytes = writeBackup({ realm, clusterId, timeMs: nowMs(), groups }, snapshots);
+  const bytes = writeBackup({ realm, clusterId, timeMs: nowMs(), groups }, snapshots, extra);
   await bytes.next();
   return bytes;
 }
@@ -121,6 +126,7 @@ async function snapshotAll({
 async function* writeBackup(
   head: BackupHead,
   snapshots: readonly GroupSnapshot[],
+  extra: KeyValue | undefined,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   const hashed = (bytes: Uint8Array) => {
@@ -136,7 +142,8 @@ async function* writeBackup(
       rows,
       head: { slots },
     } of snapshots) {
-      for await (const { bytes, isLast } of chunksOf(slots, rows)) {
+      const pages = () => (group === 0 && extra ? withMetaRow(rows, extra) : rows.pages());
+      for await (const { bytes, isLast } of chunksOf(slots, { pages })) {
         yield hashed(encodeChunk({ group, isLast, bytes }));
         chunks += 1;
       }
@@ -144,6 +151,18 @@ async function* writeBackup(
     yield encodeEnd(chunks, hash.digest());
   } finally {
     await closeAll(snapshots);
+  }
+}
+
+/** Keeps the order of keys, and a stored row with that key. The cluster's own rows always follow those of the application. */
+async function* withMetaRow(rows: SnapshotRows, [name, value]: KeyValue) {
+  const key = rowKey(0, META, name);
+  let isDue = true;
+  for await (const page of rows.pages()) {
+    const next = page.find(([other]) => isDue && Buffer.compare(other, key) >= 0);
+    if (next !== undefined) isDue = false;
+    const isMissing = next !== undefined && Buffer.compare(next[0], key) > 0;
+    yield isMissing ? page.toSpliced(page.indexOf(next), 0, [key, value]) : page;
   }
 }
 

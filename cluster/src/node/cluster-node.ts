@@ -1,6 +1,7 @@
 // The Cluster interface of a node in this thread: reads from the node's own applied state, writes through the
 // group's leader, and messages between the applications of two nodes.
 
+import type { KeyValue } from '@rockpool/storage';
 import { startBackup } from '../backup/write-backup.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
 import { EMPTY_CONFIGURATION } from '../core/configuration.ts';
@@ -207,20 +208,23 @@ export class ClusterNode implements Cluster {
     return !this.#parts.isStopped() && this.#readiness.isReady();
   }
 
-  async backup(): Promise<AsyncGenerator<Bytes>> {
+  async backup(extra?: KeyValue): Promise<AsyncGenerator<Bytes>> {
     const { identity, driver, groups, clock } = this.#parts;
     const store = this.#store();
-    return await startBackup({
-      groups,
-      realm: identity.realm,
-      clusterId: identity.clusterId,
-      nowMs: () => Date.now(),
-      appliedIndex: (group) => driver.member(group)?.appliedIndex ?? 0,
-      current: (group) => driver.reads.current(group, TIMEOUT_MS),
-      clock,
-      delayCommands: (forMs) => driver.delay.begin(forMs),
-      snapshotGroups: (all) => store.snapshotGroups(all),
-    });
+    return await startBackup(
+      {
+        groups,
+        realm: identity.realm,
+        clusterId: identity.clusterId,
+        nowMs: () => Date.now(),
+        appliedIndex: (group) => driver.member(group)?.appliedIndex ?? 0,
+        current: (group) => driver.reads.current(group, TIMEOUT_MS),
+        clock,
+        delayCommands: (forMs) => driver.delay.begin(forMs),
+        snapshotGroups: (all) => store.snapshotGroups(all),
+      },
+      extra,
+    );
   }
 
   status(): ClusterStatus {

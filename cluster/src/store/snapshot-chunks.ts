@@ -6,7 +6,7 @@ import type { SnapshotRows } from './snapshot-rows.ts';
 /** Splits the snapshot into chunks of equal size, at most CHUNK_BYTES_MAX; the last one may be shorter. */
 export async function* chunksOf(
   slots: Uint8Array,
-  rows: SnapshotRows,
+  rows: Pick<SnapshotRows, 'pages'>,
   chunkBytes = CHUNK_BYTES_MAX,
 ): AsyncGenerator<{ readonly bytes: Uint8Array; readonly isLast: boolean }> {
   let parts = [encodeSlotsHead(slots)];

@@ -42,7 +42,7 @@ export interface Calls {
   raiseLevel(): void;
   holdLevel(): void;
   /** Returns the number that identifies the backup. */
-  openBackup(): number;
+  openBackup(extra: readonly [key: Bytes, value: Bytes] | undefined): number;
   /** undefined at the end of the backup. */
   readBackup(backup: number): Bytes | undefined;
   closeBackup(backup: number): void;

@@ -1,5 +1,6 @@
 // Backups that the other thread is reading, piece by piece.
 
+import type { KeyValue } from '@rockpool/storage';
 import type { Bytes, Cluster } from '../ports.ts';
 
 export class OpenBackups {
@@ -11,8 +12,8 @@ export class OpenBackups {
     this.#cluster = cluster;
   }
 
-  async open(): Promise<number> {
-    const bytes = await this.#cluster.backup();
+  async open(extra?: KeyValue): Promise<number> {
+    const bytes = await this.#cluster.backup(extra);
     this.#opened += 1;
     this.#open.set(this.#opened, bytes);
     return this.#opened;

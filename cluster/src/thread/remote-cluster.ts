@@ -153,8 +153,8 @@ export class RemoteCluster implements Cluster {
     return this.#calls.call('holdLevel');
   }
 
-  async backup(): Promise<AsyncGenerator<Bytes>> {
-    const bytes = this.#readBackup(await this.#calls.call('openBackup'));
+  async backup(extra?: readonly [key: Bytes, value: Bytes]): Promise<AsyncGenerator<Bytes>> {
+    const bytes = this.#readBackup(await this.#calls.call('openBackup', extra));
     await bytes.next();
     return bytes;
   }

@@ -113,7 +113,7 @@ function handlersOf(cluster: Cluster): Handlers {
     replace: (former, node, options) => members.replace(former, node, options),
     raiseLevel: () => cluster.raiseLevel(),
     holdLevel: () => cluster.holdLevel(),
-    openBackup: () => backups.open(),
+    openBackup: (extra) => backups.open(extra),
     readBackup: (backup) => backups.read(backup),
     closeBackup: (backup) => backups.close(backup),
     stop: () => cluster.stop(),

@@ -59,6 +59,8 @@ export interface RareForms {
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };
   /** The rows of a mailbox with standbys that has erased ERASED_OBJECT in term 7, by their keys in hex. Not in 9630f90a. */
   readonly standby?: { readonly timeMs: number; readonly rows: HexByName };
+  /** The row that only backups and restored clusters have, with the keys RESTORED_PUSH_KEYS. Not in 9630f90a. */
+  readonly restoredRows?: HexByName;
   readonly files: HexByName;
   readonly keyring: HexByName;
   readonly localStorage: Record<string, string>;
@@ -119,6 +121,11 @@ export function fakeNearbyNetwork(): void {
         : next(url, context),
   });
 }
+
+export const RESTORED_PUSH_KEYS = {
+  vapid: new Uint8Array(32).fill(1),
+  seal: new Uint8Array(32).fill(2),
+};
 
 /** Has its settings in `directory`, and runs no program. */
 export const fakeMachine = (directory: string) => ({

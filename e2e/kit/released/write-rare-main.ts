@@ -574,6 +574,9 @@ const replica = await (await load('server/src/mailbox/standby/replica')).Replica
 replica.listener = () => {};
 await replica.begin(7);
 await replica.noteErasure(rare.ERASED_OBJECT, time.nowMs());
+const { RESTORED_PUSH_KEYS_KEY } = await load('server/src/directory/keys');
+const { restoredPushKeysRow } = await load('server/src/directory/push-key-row');
+const pushKeys = restoredPushKeysRow.encode(rare.RESTORED_PUSH_KEYS);
 const standbyRows = Object.fromEntries(
   [...disk.stored.rows].map(([key, row]) => [key, toHex(row)]),
 );
@@ -584,6 +587,7 @@ const forms: rare.RareForms = {
   later,
   directory: { timeMs: restored.timeMs, rows: restored.dump() },
   standby: { timeMs: time.nowMs(), rows: standbyRows },
+  restoredRows: { [toHex(RESTORED_PUSH_KEYS_KEY)]: toHex(pushKeys) },
   files: Object.fromEntries(paths.map((path) => [path, fs.readFileSync(path, 'hex')])),
   keyring,
   localStorage,

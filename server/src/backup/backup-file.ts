@@ -10,7 +10,7 @@ import { operatorMessage } from '../operator-errors.ts';
 import { type BackupContents, readContents } from './backup-contents.ts';
 import { encryptFor, type Target } from './backup-key.ts';
 
-/** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
+/** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships, and the keys for pushes. */
 const MODE = 0o600;
 
 export interface BackupFileOptions {

@@ -41,9 +41,10 @@ export interface BackupState {
 }
 
 export interface DailyBackupsOptions {
-  readonly cluster: Pick<Cluster, 'ready' | 'backup' | 'identity'> & {
+  readonly cluster: Pick<Cluster, 'ready' | 'identity'> & {
     status(): { readonly groups: Progress } | Promise<{ readonly groups: Progress }>;
   };
+  readonly backup: () => ReturnType<Cluster['backup']>;
   /**
    * When this node was made, restored or recovered. Older files may be of a former cluster of the same realm, and hold more than
    * this one, so they are never replaced or deleted.
@@ -179,7 +180,7 @@ export class DailyBackups {
   }
 
   async #write(path: string, publicKey: string | undefined): Promise<void> {
-    const bytes = await this.#options.cluster.backup();
+    const bytes = await this.#options.backup();
     try {
       const options = { publicKey, mayReplace: true };
       this.#written = await writeBackupFile(path, this.#untilStopped(bytes), options);

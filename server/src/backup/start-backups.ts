@@ -22,7 +22,7 @@ export function startBackups(
     readonly config: { readonly backup: BackupSettings; readonly dataDir: string };
     onChange(listener: () => void): void;
   },
-  parts: Pick<DailyBackupsOptions, 'cluster' | 'key' | 'log'>,
+  parts: Pick<DailyBackupsOptions, 'cluster' | 'backup' | 'key' | 'log'>,
 ): RunningBackups {
   const createdMs = statSync(join(settings.config.dataDir, 'node.json')).mtimeMs;
   let used: BackupSettings | undefined;

@@ -8,7 +8,7 @@ import { loadConfig } from '../config.ts';
 import { encodeOrder, type Restoring } from '../forming/founding.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { printProblems } from './config-command.ts';
-import { GRACE_OPTION, graceMessage, readGrace, SILENT_BROWSERS } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
 import { KEY_OPTION, readFailure } from './verify-command.ts';
 
 const TIMEOUT_SECONDS = '600';
@@ -98,7 +98,6 @@ function printResult(terminal: Terminal, result: FormingResult, restoring?: Rest
         `The nodes have formed cluster ${result.clusterId}${restoring ? ` from ${restoring.file}` : ''}.`,
       );
       if (restoring?.graceMs) terminal.error(graceMessage(restoring.graceMs));
-      if (restoring) terminal.error(SILENT_BROWSERS);
       return 0;
     case 'exists':
       if (restoring !== undefined) {

@@ -30,10 +30,6 @@ export function graceMessage(graceMs: number): string {
   ].join('\n');
 }
 
-/** Printed after a restore. The key for pushes is new, so Rockpool cannot tell people itself. */
-export const SILENT_BROWSERS =
-  'Browsers get no notifications until they have opened Rockpool again. Ask everybody, by other means, to open it once.';
-
 export function lostLine({ chains, sinceMs }: LostStatus): string {
   return `the cluster has lost changes of ${chainsOf(chains)}, the oldest from ${new Date(sinceMs).toISOString()}`;
 }

@@ -10,7 +10,7 @@ import { openBackup } from '../backup/open-backup.ts';
 import { nodeDirectory, SINGLE_NODE } from '../node-directory.ts';
 import { BackupProgress } from './backup-progress.ts';
 import { dataDirectory } from './data-directory.ts';
-import { GRACE_OPTION, graceMessage, readGrace, SILENT_BROWSERS } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
 import { countOf, readNodes } from './init-command.ts';
 import { KEY_OPTION, readFailure } from './verify-command.ts';
 
@@ -69,7 +69,6 @@ export const restoreCommand = command({
       progress.clear();
       terminal.out(`Made cluster ${clusterId} of ${countOf(nodes)} in ${data} from ${file}.`);
       if (graceMs > 0) terminal.error(graceMessage(graceMs));
-      terminal.error(SILENT_BROWSERS);
     } catch (error) {
       progress.clear();
       terminal.error(readFailure(error, file));

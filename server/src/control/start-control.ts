@@ -37,7 +37,7 @@ export interface ControlledNode {
   readonly cluster: Cluster;
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
-  readonly pushSecret: { check(): Promise<void> };
+  readonly pushSecret: { check(): Promise<void>; backup(): ReturnType<Cluster['backup']> };
   readonly lost: { dismiss(): void };
   status(): Promise<NodeStatus>;
   peers(): Promise<readonly PeerFigures[]>;
@@ -63,7 +63,7 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'invite-first-admin':
         return inviteFirstAdmin(commands, publicOrigin);
       case 'backup':
-        return backUp(cluster);
+        return backUp(node.pushSecret);
       case 'accounts':
       case 'suspend':
       case 'resume':
@@ -127,9 +127,11 @@ async function nodeFacts({ settings, commands, status }: ControlledNode): Promis
   };
 }
 
-async function backUp(cluster: Cluster): Promise<ControlAnswer | ControlStream> {
+async function backUp(
+  source: ControlledNode['pushSecret'],
+): Promise<ControlAnswer | ControlStream> {
   try {
-    return { answer: { ok: true, value: {} }, bytes: await cluster.backup() };
+    return { answer: { ok: true, value: {} }, bytes: await source.backup() };
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
     return { ok: false, code: error.code, detail: error.message };

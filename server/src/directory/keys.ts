@@ -51,6 +51,8 @@ export const KEY_PREFIXES = {
   accountSettings: 0x73,
   /** `n` (meta) -> the secret for Web Push, sealed to each node. */
   pushKey: 0x6e,
+  /** `v` (meta; only in backups and restored clusters) -> the private keys for Web Push. */
+  restoredPushKeys: 0x76,
 } as const;
 export type KeyPrefix = keyof typeof KEY_PREFIXES;
 
@@ -92,6 +94,7 @@ export const FIRST_ADMIN_KEY = prefixOf('firstAdmin');
 export const ADMINS_KEY = prefixOf('admins');
 export const ACCOUNT_SETTINGS_KEY = prefixOf('accountSettings');
 export const PUSH_KEY_KEY = prefixOf('pushKey');
+export const RESTORED_PUSH_KEYS_KEY = prefixOf('restoredPushKeys');
 
 function uint32(value: number): Bytes {
   const bytes = new Uint8Array(4);

@@ -16,3 +16,8 @@ export const pushKeyFields = {
 const pushKeyShape = map({ v: oneOf(1), ...pushKeyFields });
 export type PushKeyRow = Omit<ShapeType<typeof pushKeyShape>, 'v'>;
 export const pushKeyRow = versioned(pushKeyShape);
+
+/** Private P-256 keys. The secret cannot be found from them, so whoever has a backup still makes no tickets for the mailbox. */
+export const restoredPushKeysRow = versioned(
+  map({ v: oneOf(1), vapid: bytes(32), seal: bytes(32) }),
+);

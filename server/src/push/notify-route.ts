@@ -39,8 +39,8 @@ import { defaultContact } from '../push-services.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
 import { type Forwarded, Forwarder } from './forwarder.ts';
 import { HeldPushes } from './held-pushes.ts';
-import type { PushSecret } from './push-secret.ts';
-import { deriveKeyPair, type KeyPair, open } from './seals.ts';
+import type { PushKeys, PushSecret } from './push-secret.ts';
+import { deriveKeyPair, open } from './seals.ts';
 import { type Message, ownSigner, type Signer, serviceSigner } from './signers.ts';
 
 const DECOY = deriveKeyPair(new Uint8Array(32), 'seal');
@@ -55,9 +55,7 @@ export interface NotifyRouteOptions {
   readonly counted: (outcome: Forwarded | 'unwanted') => void;
 }
 
-interface Keys {
-  readonly secret: Bytes;
-  readonly seal: KeyPair;
+interface Keys extends PushKeys {
   readonly signer: Signer;
 }
 
@@ -75,12 +73,12 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
   const isOff = () => services.length === 0 || commands.cluster.level < PUSH_LEVEL;
   let last: Keys | undefined;
   const currentKeys = async () => {
-    const secret = await pushSecret.get();
-    if (secret === undefined) return undefined;
-    if (secret === last?.secret) return last;
+    const keys = await pushSecret.pushKeys();
+    if (keys === undefined) return undefined;
+    if (keys.vapid === last?.vapid) return last;
     const signer =
-      notifyService === undefined ? ownSigner(secret, contact) : serviceSigner(notifyService);
-    last = { secret, signer, seal: deriveKeyPair(secret, 'seal') };
+      notifyService === undefined ? ownSigner(keys.vapid, contact) : serviceSigner(notifyService);
+    last = { ...keys, signer };
     return last;
   };
 

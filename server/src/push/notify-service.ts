@@ -8,6 +8,7 @@ import { sendError } from '../http/error-answer.ts';
 import { addressKey, RateLimits } from '../limits/rate-limits.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
 import { type Forwarded, Forwarder } from './forwarder.ts';
+import { deriveKeyPair } from './seals.ts';
 import { ownSigner } from './signers.ts';
 
 const STATUS: Readonly<Record<Forwarded, number>> = {
@@ -30,7 +31,7 @@ export function createNotifyService(
 ): FastifyInstance {
   const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, logSink);
   const limits = new RateLimits();
-  const signer = ownSigner(options.secret, options.contact);
+  const signer = ownSigner(deriveKeyPair(options.secret, 'vapid'), options.contact);
   const forwarder = new Forwarder({ services: options.services, limits, log: app.log });
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request, reply) => {

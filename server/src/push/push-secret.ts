@@ -1,6 +1,7 @@
 // The cluster's secret for Web Push and the mailbox's tickets.
 // The first node that needs it makes it. A node that cannot open a copy names its public
 // key in the row, and one that can seals a copy to that. If no listed node has one, as after a restore, a new secret is made.
+// The keys for Web Push then come from the backup, because a browser that is never notified may never come to subscribe again.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
@@ -8,10 +9,10 @@ import { type Bytes, equalBytes, sha256Bytes, toHex, utf8 } from '@rockpool/prot
 import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
 import { encodeCommand } from '../directory/commands.ts';
 import { decodeEvent } from '../directory/events.ts';
-import { PUSH_KEY_KEY } from '../directory/keys.ts';
-import { type PushKeyRow, pushKeyRow } from '../directory/push-key-row.ts';
+import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
+import { type PushKeyRow, pushKeyRow, restoredPushKeysRow } from '../directory/push-key-row.ts';
 import { bytesOf } from '../node-states.ts';
-import { type KeyPair, keyPairOf, open, seal } from './seals.ts';
+import { deriveKeyPair, type KeyPair, keyPairOf, open, seal } from './seals.ts';
 
 const INFO = utf8('rockpool/push-secret/v1');
 /** Events start a check at once. This repeats one that failed. */
@@ -54,11 +55,17 @@ export async function nextStep(
   return secret ? { secret, next } : { next };
 }
 
+export interface PushKeys {
+  readonly vapid: KeyPair;
+  readonly seal: KeyPair;
+}
+
 export class PushSecret {
   readonly #cluster: Cluster;
   readonly #dataDir: string;
   readonly #onFailure: (error: unknown) => void;
   #secret: Bytes | undefined;
+  #keys: { readonly secret: Bytes; readonly keys: PushKeys } | undefined;
   #checking: Promise<void> = Promise.resolve();
   #making: Promise<void> | undefined;
 
@@ -95,6 +102,32 @@ export class PushSecret {
     });
     await this.#making;
     return this.#secret;
+  }
+
+  /** Undefined like `get()`. The same object until the secret changes. */
+  async pushKeys(): Promise<PushKeys | undefined> {
+    const secret = await this.get();
+    if (secret === undefined) return undefined;
+    if (secret === this.#keys?.secret) return this.#keys.keys;
+    const row = await this.#cluster.get(META, RESTORED_PUSH_KEYS_KEY);
+    const restored = row && restoredPushKeysRow.decode(row);
+    const pairFor = (use: keyof PushKeys) =>
+      restored ? keyPairOf(restored[use]) : deriveKeyPair(secret, use);
+    this.#keys = { secret, keys: { vapid: pairFor('vapid'), seal: pairFor('seal') } };
+    return this.#keys.keys;
+  }
+
+  /** A backup of the cluster, with the keys for Web Push if there are any. */
+  async backup(): Promise<AsyncGenerator<Bytes>> {
+    await this.check();
+    const keys = this.#secret && (await this.pushKeys());
+    if (keys === undefined) return this.#cluster.backup();
+    const scalarOf = ({ jwk }: KeyPair) => new Uint8Array(Buffer.from(jwk.d, 'base64url'));
+    const row = restoredPushKeysRow.encode({
+      vapid: scalarOf(keys.vapid),
+      seal: scalarOf(keys.seal),
+    });
+    return this.#cluster.backup([RESTORED_PUSH_KEYS_KEY, row]);
   }
 
   #checkInTurn(isNeeded: boolean): Promise<void> {

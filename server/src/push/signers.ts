@@ -5,7 +5,7 @@ import { sign } from 'node:crypto';
 import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
 import { type ForwardRequest, NOTIFY_PATH, notifyKeysShape } from '@rockpool/protocol/push';
 import { readShortBody } from '../http/short-body.ts';
-import { deriveKeyPair } from './seals.ts';
+import type { KeyPair } from './seals.ts';
 
 export const CBOR_TYPE = 'application/cbor';
 const TIMEOUT_MS = 10_000;
@@ -37,8 +37,7 @@ export interface Signer {
 }
 
 /** `contact`: an https: or mailto: URL, at which a push service can complain. */
-export function ownSigner(secret: Bytes, contact: string, request = fetch): Signer {
-  const { point, jwk } = deriveKeyPair(secret, 'vapid');
+export function ownSigner({ point, jwk }: KeyPair, contact: string, request = fetch): Signer {
   const tokens = new Map<string, string>();
   const tokenFor = (aud: string) => {
     const exp = (Math.floor(Date.now() / 3_600_000) + TOKEN_LIFE_HOURS) * 3600;

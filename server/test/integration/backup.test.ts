@@ -82,7 +82,6 @@ t.test('rockpool restore restores people and pools with a new cluster id', async
   const nodes = `1=127.0.0.1:${peerPort}`;
   const restored = await run('restore', file, '--data', target, '--nodes', nodes, '--grace', '0');
   t.match(restored, { code: 0, out: /Made cluster/ });
-  t.match(restored.errors, /no notifications.*Ask everybody/s, 'nothing else tells people');
   const again = await run('restore', file, '--data', target, '--nodes', nodes);
   t.match(again, { code: 1, errors: /BACKUP_TARGET_NOT_EMPTY: .*node-1\. Name empty directories/ });
   await rm(cluster.dataDir('1'), { recursive: true });

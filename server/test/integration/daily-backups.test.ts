@@ -43,19 +43,19 @@ function backupsOf(
       identity: identity as never,
       ready: () => true,
       status: () => ({ groups: [] }),
-      backup: async () => {
-        open += 1;
-        const reading = (async function* () {
-          try {
-            yield new Uint8Array(0);
-            yield* pieces;
-          } finally {
-            open -= 1;
-          }
-        })();
-        await reading.next();
-        return reading;
-      },
+    },
+    backup: async () => {
+      open += 1;
+      const reading = (async function* () {
+        try {
+          yield new Uint8Array(0);
+          yield* pieces;
+        } finally {
+          open -= 1;
+        }
+      })();
+      await reading.next();
+      return reading;
     },
     directory,
     createdMs,

@@ -114,7 +114,7 @@ t.test('without a majority nodes wait, and only a backup brings the cluster back
   t.match(await run('form', '--restore', secretFile), { code: 1, errors: /BACKUP_DAMAGED/ });
   t.match(await run('form', '--restore', backup), {
     code: 0,
-    errors: /For 24 h.*no notifications/s,
+    errors: /For 24 h/,
   });
   const [restored] = await areWhole(THREE);
   t.not(restored!.cluster.clusterId, before.clusterId);

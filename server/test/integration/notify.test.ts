@@ -5,6 +5,7 @@ import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Ref } from '@rockpool/protocol';
+import { MAILBOX_KEY_PATH } from '@rockpool/protocol/mailbox';
 import { NOTIFY_REQUEST_BYTES_MAX, PUSH_HOLD_MAX_MS } from '@rockpool/protocol/push';
 import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
@@ -209,27 +210,45 @@ t.test('[PUSH-8] all nodes have one key, also after a renewal and a restart', as
   t.match(await stub.next(), { endpoint, status: 201 });
 });
 
-t.test(
-  '[PUSH-8] a single node keeps the key when it renews its own, but not in a backup',
-  async (t) => {
-    const { cluster, ada, ben, at } = await start(t, 1);
-    const keys = await at('1').keys();
-    t.equal((await run('renew-key', '--data', cluster.dataDir('1'))).code, 0);
-    await cluster.stopNode('1');
-    await cluster.startNode('1');
-    t.same(await at('1').keys(), keys);
+t.test('[PUSH-8] a single node keeps the key when it renews its own', async (t) => {
+  const { cluster, at } = await start(t, 1);
+  const keys = await at('1').keys();
+  t.equal((await run('renew-key', '--data', cluster.dataDir('1'))).code, 0);
+  await cluster.stopNode('1');
+  await cluster.startNode('1');
+  t.same(await at('1').keys(), keys);
+});
 
-    const [file, restored] = [join(cluster.dir, 'backup'), join(cluster.dir, 'restored')];
-    const push = await at('1').pushTo(ben, stub.subscribe(keys.vapid!).endpoint);
-    await run('backup', file, '--data', cluster.dataDir('1'));
-    await cluster.stopNode('1');
-    const nodes = `1=127.0.0.1:${cluster.nodes[0]!.peerPort}`;
-    await run('restore', file, '--data', restored, '--nodes', nodes, '--grace', '0');
-    await rm(cluster.dataDir('1'), { recursive: true });
-    await rename(join(restored, 'node-1'), cluster.dataDir('1'));
-    await cluster.startNode('1');
-    t.notSame((await at('1').keys()).vapid, keys.vapid);
-    t.same(await at('1').send(ada, [push]), [0]);
+t.test(
+  '[PUSH-8] browsers are notified after restores, but a backup makes no tickets',
+  async (t) => {
+    const { cluster, ada, ben, node, at } = await start(t, 1);
+    const { endpoint } = stub.subscribe((await node.keys()).vapid!);
+    const push = await node.pushTo(ben, endpoint);
+    const ticketKey = async () => {
+      const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}${MAILBOX_KEY_PATH}`);
+      t.equal(answer.status, 200);
+      return new Uint8Array(await answer.arrayBuffer());
+    };
+    for (const round of ['first', 'second']) {
+      const [file, target] = [join(cluster.dir, `${round}.backup`), join(cluster.dir, round)];
+      const [before, data] = [await ticketKey(), cluster.dataDir('1')];
+      t.match(await run('backup', file, '--data', data), { code: 0 });
+      await cluster.stopNode('1');
+      const nodes = `1=127.0.0.1:${cluster.nodes[0]!.peerPort}`;
+      t.match(await run('restore', file, '--data', target, '--nodes', nodes), { code: 0 });
+      await rm(data, { recursive: true });
+      await rename(join(target, 'node-1'), data);
+      await cluster.startNode('1');
+      await cluster.ready();
+      t.strictSame(
+        await at('1').send(ada, [push]),
+        [],
+        'what the browser sealed before still opens',
+      );
+      t.match(await stub.next(), { endpoint, status: 201 }, 'with the key of its subscription');
+      t.notSame(await ticketKey(), before);
+    }
   },
 );
 
