@@ -4,7 +4,7 @@ import { journey, report, requires, runOnServers, tags } from '../kit/journey.ts
 import { Machines } from '../kit/machines/machines.ts';
 import { WorkloadProcess } from '../kit/machines/workload-process.ts';
 import { options } from '../kit/options.ts';
-import { waitUntil } from '../kit/waiting.ts';
+import { eventually, waitUntil } from '../kit/waiting.ts';
 
 const MACHINES = [0, 1, 2];
 /** Longer than devices need to notice a silent machine. */
@@ -38,6 +38,10 @@ journey(
       for (const machine of MACHINES.slice(1)) {
         await test.step(`machine ${machine + 1} joins`, () => cluster.join(machine));
       }
+      await test.step('the votes are spread over the machines', () =>
+        eventually(async () =>
+          assert.match(await cluster.all[0]!.rockpool('status'), /any 1 machine may fail/),
+        ));
       let memory: readonly number[] | undefined;
       for (const fault of faultsOf(cluster).filter(({ name }) =>
         name.includes(options.pairs ?? ''),

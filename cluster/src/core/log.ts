@@ -128,7 +128,10 @@ export class Log {
     );
     assert(entry.term >= this.#lastTerm, 'terms in a log must not decrease');
     assert(entry.entryTimeMs >= this.lastEntryTimeMs, 'times in a log must not decrease');
-    this.#entries.push(entry);
+    // A view would keep all 64 KiB of a socket's read until the log is compacted, and no limit counts those.
+    const { command } = entry;
+    const isView = command.byteLength < command.buffer.byteLength;
+    this.#entries.push(isView ? { ...entry, command: new Uint8Array(command) } : entry);
     this.#bytes += entryBytes(entry);
     const { index, configuration } = entry;
     if (configuration !== undefined) this.#configurations.push({ index, configuration });
