@@ -13,6 +13,7 @@ import { OPEN_POOL } from '../src/platform/first-screen.ts';
 import { loadLanguage } from '../src/platform/language/load-language.ts';
 import { ServicesContext } from '../src/platform/services.ts';
 import { App } from '../src/start/page.tsx';
+import { accented } from './accented.ts';
 import { APP_PAGES, pretendApp } from './app-scenes.tsx';
 import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
@@ -51,11 +52,11 @@ if (root === null) throw new Error('the page has no root element');
 localStorage.setItem(OPEN_POOL, name.startsWith('my-devices') ? me.userId : '');
 pretendNotifications(name);
 pretendApp(name);
-const forNote = pretendNote(name);
 
 const language = search.get('language') ?? undefined;
 const isPseudo = language !== undefined && language in pseudoTranslations;
 const inLanguage = isPseudo ? withPseudoData : (rockpool: Rockpool) => rockpool;
+const forNote = pretendNote(name, isPseudo ? accented : (text) => text);
 
 const content = () =>
   scene === undefined ? (

@@ -98,7 +98,10 @@ export function noteScenes(others: Scenes): Scenes {
     alarm: like('alarm'),
     leftOpen: like('left-open'),
     copied: like('conversation', {
-      me: { copyWarning: 'Another device uses the keys of this one.' },
+      me: {
+        copyWarning: 'Another device uses the keys of this one.',
+        wording: { copyWarning: [{ id: 'copyRuns' }] },
+      },
     }),
     chatOpened: like('chat-opened'),
     unconfirmed: like('removal'),
@@ -146,7 +149,10 @@ export function noteScenes(others: Scenes): Scenes {
 }
 
 /** Some notes depend on the browser, and not on the view. Returns the services that they need. */
-export function pretendNote(scene: string): Partial<AppServices> {
+export function pretendNote(
+  scene: string,
+  written: (text: string) => string,
+): Partial<AppServices> {
   const topic = (Object.keys(NOTE_PANES) as NoteTopic[]).find((it) => scene === `note-${it}`);
   // A reload shows what the page has remembered.
   const isFresh = !performance
@@ -168,14 +174,13 @@ export function pretendNote(scene: string): Partial<AppServices> {
     return { storageWarnings };
   }
   if (topic === 'saved')
-    lastSaved.set({ id: 's1', name: 'tides.pdf', path: `/home/${me.userId}/tides.pdf` });
-  return scene in NOTE_PAGES ? { askAgent: askAboutFolders as never } : {};
+    lastSaved.set({ id: 's1', name: 'tides.pdf', path: written(`/home/${me.userId}/tides.pdf`) });
+  return scene in NOTE_PAGES ? { askAgent: agentWithFolder(written('Minutes')) as never } : {};
 }
 
 /** Like an agent, it answers a second time only when something has changed. */
-function askAboutFolders(_request: string, known: { readonly digest?: string }) {
-  const folders = [{ id: 'f1', name: 'Minutes', here: { question: 'emptied' } }];
-  return new Promise(
-    (answer) => known.digest ?? answer({ ok: true, value: { folders, digest: '1' } }),
-  );
+function agentWithFolder(name: string) {
+  const folders = [{ id: 'f1', name, here: { question: 'emptied' } }];
+  return (_request: string, known: { readonly digest?: string }) =>
+    new Promise((answer) => known.digest ?? answer({ ok: true, value: { folders, digest: '1' } }));
 }

@@ -7,6 +7,7 @@ import { exampleFolder } from './file-scenes.ts';
 
 const WRITTEN_FIELDS = [
   'name',
+  'distinctName',
   'deviceName',
   'nameBefore',
   'text',

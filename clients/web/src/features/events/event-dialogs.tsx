@@ -17,7 +17,7 @@ import { EventFacts } from './event-card.tsx';
 import { eventOf, type Plan } from './event-text.ts';
 import { inMenu } from './menu-texts.ts';
 import { DAY_MS, nextWeek, pollOfPlan, startMsOf } from './plan.ts';
-import { answersInWords, dayInWords, ownZone, t } from './texts.ts';
+import { answersInWords, dayInWords, ownZone, t, zoneInWords } from './texts.ts';
 
 /** Two of these, the time and the zone fit into the question of a poll. */
 const LENGTH_MAX = 120;
@@ -51,7 +51,7 @@ export function PlanDialog(
           label={t('start')}
           type="datetime-local"
           max="9999-12-31T23:59"
-          hint={leftMs <= 0 ? t('past') : t('zone', { zone: plan.zone })}
+          hint={leftMs <= 0 ? t('past') : t('zone', { zone: zoneInWords(plan.zone) })}
           {...field('start')}
         />
         <TextField label={t('place')} dir="auto" maxLength={LENGTH_MAX} {...field('place')} />

@@ -24,6 +24,20 @@ export function dayInWords(plan: Plan): string {
 
 export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
+const zoneFormat = formatter(
+  (locale, timeZone: string) =>
+    new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'longGeneric' }),
+);
+
+/** "Central European Time" for Europe/Berlin. */
+export function zoneInWords(zone: string): string {
+  return (
+    zoneFormat(zone)
+      .formatToParts()
+      .find(({ type }) => type === 'timeZoneName')?.value ?? zone
+  );
+}
+
 export function startInWords(plan: Plan): string {
   return timeFormat(ownZone()).format(startMsOf(plan));
 }
@@ -32,5 +46,5 @@ export function startInWords(plan: Plan): string {
 export function startThereInWords(plan: Plan): string | undefined {
   const startMs = startMsOf(plan);
   if (offsetMs(startMs, plan.zone) === offsetMs(startMs, ownZone())) return undefined;
-  return t('there', { zone: plan.zone, time: timeFormat(plan.zone).format(startMs) });
+  return t('there', { zone: zoneInWords(plan.zone), time: timeFormat(plan.zone).format(startMs) });
 }
