@@ -145,7 +145,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.url }} does not lead to this cluster"
-          next_step: Start the front door, or read its log, and check the addresses of its name in DNS.
+          next_step: Start the reverse proxy, or read its log, and check the addresses of its name in DNS.
 
       - alert: RockpoolCertificateEnds
         expr: count by (url) (rockpool_service_up{kind="certificate"} == 0)
@@ -153,7 +153,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.url }} was not renewed in time, or is for another name
-          next_step: The log of the front door says why it gets no new certificate.
+          next_step: The log of the reverse proxy says why it gets no new certificate.
 
       - alert: RockpoolStunDown
         expr: count by (url) (rockpool_service_up{kind="stun"} == 0)

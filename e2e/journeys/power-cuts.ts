@@ -123,7 +123,7 @@ async function withoutMachine({ test, ada, ben, pushed }: Scene, machine: number
     await ada.passkeys.copyTo(device.passkeys);
     await device.signIn(ORIGIN);
     await device.openSetting('Administration');
-    const faults = ['front door', 'STUN server', 'relay', 'mailbox'].map(
+    const faults = ['reverse proxy', 'STUN server', 'relay', 'mailbox'].map(
       (part) => new RegExp(`${part} at ${ADDRESSES[machine]}\\S* does not answer`),
     );
     for (const fault of faults) await expect(device.page.getByRole('dialog')).toContainText(fault);

@@ -180,6 +180,9 @@ t.test('a node reports on a STUN server beside it, and serves its counters', asy
   t.match(metrics, /^rockpool_stun_answers\{scope="gateway"\} 0$/m);
   t.match(metrics, /^rockpool_service_up\{kind="stun",.*\} 1$/m);
   t.match(metrics, /^rockpool_service_up\{kind="front-door",.*\} 0$/m, 'it has another cluster');
-  t.match(await run('status', '--data', nodes.dir), { code: 0, out: /^Next: the front door/m });
-  t.match(await run('doctor', '--data', nodes.dir), { code: 1, out: /^problem +the front door/m });
+  t.match(await run('status', '--data', nodes.dir), { code: 0, out: /^Next: the reverse proxy/m });
+  t.match(await run('doctor', '--data', nodes.dir), {
+    code: 1,
+    out: /^problem +the reverse proxy/m,
+  });
 });

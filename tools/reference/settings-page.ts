@@ -20,7 +20,7 @@ const HEALTH: Rows = {
   HEALTH_CHECKS: ['yes', 'no: the node checks nothing'],
   HEALTH_FRONT_DOOR: [
     '',
-    "private address of this machine's front door, such as https://127.0.0.1",
+    "private address of this machine's reverse proxy, such as https://127.0.0.1",
   ],
   HEALTH_OWN_HOSTS: [
     '',
@@ -55,8 +55,8 @@ const MAILBOX: Rows = {
 
 const CONTAINERS: Rows = {
   FRONT_DOOR_SCHEME: ['https', 'http: a proxy of yours in front of it does the TLS'],
-  FRONT_DOOR_HTTP: ['80', 'PORT or ADDRESS:PORT at which the front door takes HTTP'],
-  FRONT_DOOR_HTTPS: ['443', 'PORT or ADDRESS:PORT at which the front door takes HTTPS'],
+  FRONT_DOOR_HTTP: ['80', 'PORT or ADDRESS:PORT at which the reverse proxy takes HTTP'],
+  FRONT_DOOR_HTTPS: ['443', 'PORT or ADDRESS:PORT at which the reverse proxy takes HTTPS'],
   STUN_HOST: ['', 'name or IPv4 address at which clients reach STUN (empty: ROCKPOOL_HOST)'],
   STUN_PORT: ['3478', 'port of STUN'],
   RELAY_HOST: ['', 'name or IPv4 address at which clients reach the relay (empty: ROCKPOOL_HOST)'],
@@ -179,7 +179,7 @@ next connect. The command and the log name the changes that need a restart. If a
 
 ### Health checks
 
-These tell a node how to check the front door, STUN and the relay. It reads them only from the environment, and the compose
+These tell a node how to check the reverse proxy, STUN and the relay. It reads them only from the environment, and the compose
 files set those that they need. Reserved names such as \`example.org\` are never checked.
 
 ${table(HEALTH)}

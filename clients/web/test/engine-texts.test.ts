@@ -33,7 +33,7 @@ const ONLY_ON_THE_COMMAND_LINE = [
   'no limit of open files',
   'answers, and has a whole copy',
   'mail and the backups of pools have one copy, because no mailbox stands by',
-  'the front door of',
+  'the reverse proxy of',
   'Ask again later: it has had only',
   'One node should, by its ROCKPOOL_BACKUP_DIR. With docker compose, node 1 does.',
   'this node makes no daily backups',

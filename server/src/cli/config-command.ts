@@ -30,7 +30,7 @@ export const configCommand = command({
     json: { help: 'prints one JSON object' },
     dotenv: {
       value: 'FILE',
-      help: 'the .env beside a compose file: shows only the settings that the compose file passes on, and also reports names that it does not pass on, and values that the front door or the relay cannot use',
+      help: 'the .env beside a compose file: shows only the settings that the compose file passes on, and also reports names that it does not pass on, and values that the reverse proxy or the relay cannot use',
     },
   },
   notes: 'Starts nothing. Exit code 1 if a node or the mailbox would refuse the settings.',

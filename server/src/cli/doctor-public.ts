@@ -115,7 +115,7 @@ function frontDoorFindings(place: Place, answer: FrontDoorAnswer | undefined): r
   const at = `${place.address} port ${place.port}`;
   if (answer !== undefined) return [certificateOf(answer, at), ...wrongClock(answer)];
   const remedy =
-    'Start the front door, open the port, or remove the address from DNS. Some routers block this way from inside only.';
+    'Start the reverse proxy, open the port, or remove the address from DNS. Some routers block this way from inside only.';
   return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
 }
 
@@ -131,7 +131,7 @@ function certificateOf({ certificate }: FrontDoorAnswer, at: string): Finding {
   const check = 'certificate';
   const { fromMs, toMs, refusal } = certificate;
   const remedy =
-    'The log of the front door says why it gets no new certificate. If you provide it yourself, renew its files.';
+    'The log of the reverse proxy says why it gets no new certificate. If you provide it yourself, renew its files.';
   if (refusal !== undefined) {
     const words = `browsers refuse the certificate at ${at} (${refusal})`;
     return { check, tone: 'bad', words, remedy };

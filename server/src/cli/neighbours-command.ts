@@ -13,7 +13,7 @@ export const neighboursCommand = command({
   options: {
     port: {
       value: 'PORT',
-      help: 'port that the front door of this machine asks (default: 8090)',
+      help: 'port that the reverse proxy of this machine asks (default: 8090)',
       default: DEFAULT_PORT,
     },
   },

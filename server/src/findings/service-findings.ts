@@ -16,7 +16,7 @@ const CHECKS = {
 
 /** A node in a container may reach the front door only from inside, which says nothing about the way from outside. */
 const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
-  'front-door': 'the front door of ',
+  'front-door': 'the reverse proxy of ',
   mailbox: 'the mailbox at ',
   standby: 'the standby mailbox at ',
 };
@@ -114,7 +114,7 @@ function faultOf({
       return { words: `the relay ${url} does not answer`, remedy };
     case 'front-door':
       return {
-        words: `the front door ${url} does not lead to this cluster`,
+        words: `the reverse proxy ${url} does not lead to this cluster`,
         remedy:
           'If the nodes there are ready, start it or read its log, and check its name in DNS.',
       };
@@ -123,7 +123,7 @@ function faultOf({
         words:
           endMs === undefined ? `the certificate of ${url} is for another name` : endOf(url, endMs),
         remedy:
-          'The log of the front door says why it gets no new certificate. If you provide it yourself, renew its files.',
+          'The log of the reverse proxy says why it gets no new certificate. If you provide it yourself, renew its files.',
       };
   }
 }

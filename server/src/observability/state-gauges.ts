@@ -174,7 +174,7 @@ function serviceGauges(gauge: MakeGauge): (services: readonly ServiceHealth[]) =
   );
   const end = gauge(
     'rockpool_certificate_end_timestamp_seconds',
-    'End of the certificate of the front door',
+    'End of the certificate of the reverse proxy',
     ['url'],
   );
   const onlyCopies = gauge(

@@ -66,7 +66,7 @@ export async function openMachineDoor(
         : 'If a web server has that port, run Rockpool behind it (docs/operating/proxies.md).';
     throw new OperatorFailure(
       code === 'EACCES' ? 'LAUNCHER_PORT_FORBIDDEN' : 'LAUNCHER_PORT_IN_USE',
-      `The front door cannot open: ${message}. ${remedy}`,
+      `Rockpool's reverse proxy cannot listen: ${message}. ${remedy}`,
     );
   });
   const use = door.useCertificate.bind(door);

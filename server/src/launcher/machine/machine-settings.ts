@@ -25,7 +25,7 @@ interface MachineVariable {
 /** The node gets none of these. */
 export const MACHINE_VARIABLES = {
   ROCKPOOL_ALL_IN_ONE: {
-    means: 'yes or no: whether rockpool up runs one node, front door, STUN, relay and mailbox',
+    means: 'yes or no: whether rockpool up runs one node, reverse proxy, STUN, relay and mailbox',
     isValid: isYesOrNo,
   },
   ROCKPOOL_CLUSTER_SECRET: {
