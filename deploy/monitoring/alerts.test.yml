@@ -149,7 +149,7 @@ tests:
           - exp_labels: { instance: node-2, severity: warning }
             exp_annotations:
               summary: The disk of node-2 has 512MiB left
-              next_step: Free space or enlarge the disk. Below ROCKPOOL_DISK_FREE_MIN the whole cluster refuses changes.
+              next_step: Free space or enlarge the disk. Changes stop unless a majority of the nodes has ROCKPOOL_DISK_FREE_MIN free.
 
   - name: services that cannot be checked, then restart, then fail for good
     interval: 1m

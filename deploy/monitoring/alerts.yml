@@ -66,7 +66,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left
-          next_step: Free space or enlarge the disk. Below ROCKPOOL_DISK_FREE_MIN the whole cluster refuses changes.
+          next_step: Free space or enlarge the disk. Changes stop unless a majority of the nodes has ROCKPOOL_DISK_FREE_MIN free.
 
       - alert: RockpoolClockOff
         expr: rockpool_clock_off == 1

@@ -27,7 +27,7 @@ export const VARIABLES = {
   ROCKPOOL_DATA: variable('data', 'data directory of this node'),
   ROCKPOOL_DISK_FREE_MIN: variable(
     '256',
-    'MB that must stay free on the disk of ROCKPOOL_DATA; with less on half of the nodes, changes are refused',
+    'MB that must stay free on the disk of ROCKPOOL_DATA; changes are refused unless a majority of the nodes has that much',
   ),
   ROCKPOOL_DISK_BALLAST: variable(
     '32',

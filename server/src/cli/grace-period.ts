@@ -25,7 +25,7 @@ export function readGrace(text = GRACE_HOURS, flag = '--grace'): number {
 export function graceMessage(graceMs: number): string {
   return [
     `For ${graceMs / HOUR_MS} h after its first start, the cluster refuses new changes and collects lost changes from devices.`,
-    'Devices that are signed in go on. Nobody can join, or sign in on a new or emptied device, until the period ends.',
+    'Devices that are signed in keep working. Until the period ends, nobody can join, or sign in on a device that is new or has lost its data.',
     'rockpool status shows the time left; rockpool grace --end ends the period early.',
   ].join('\n');
 }

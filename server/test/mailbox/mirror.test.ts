@@ -75,7 +75,7 @@ t.test('the printed restore brings the history to an empty machine', async (t) =
   t.match(await runWith({ env }, 'restore', file), {
     code: 0,
     out: /Made cluster.*Restored 4 objects/s,
-    errors: /Nobody can join, or sign in on a new or emptied device/,
+    errors: /nobody can join, or sign in on a device that is new or has lost its data/,
   });
   const { device, stop } = await start();
   t.strictSame((await device.data()).flat(), [1, 2, 2, 3], 'and what was deleted stays so');

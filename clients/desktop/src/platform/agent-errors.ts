@@ -305,7 +305,7 @@ export const AGENT_ERRORS = {
     'Export the chat without media, or split its text file.',
   ),
   IMPORT_TIME_LIMIT: entry(
-    'This pool deletes messages after a time, so it takes no older ones.',
+    'This pool deletes messages after a time, so older ones cannot be imported.',
     'Turn that off in its settings, or use another pool.',
   ),
   IMPORT_NOT_OWNER: entry('Only an owner can import a chat.', 'Give the export to an owner.'),

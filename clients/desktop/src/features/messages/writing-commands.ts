@@ -45,7 +45,7 @@ export const sayCommand = command({
       help: 'do not wait until the mailbox, or the one device that --to names, has the message',
     },
     confirm: {
-      help: `exit with 4 unless a recipient or the mailbox has the message within --timeout, or ${CONFIRM_SECONDS} seconds; it then stays queued`,
+      help: `wait until a recipient or the mailbox has the message; after --timeout (default: ${CONFIRM_SECONDS} seconds), exit with 4 and leave it queued`,
     },
     ...AGENT_OPTIONS,
   },

@@ -34,9 +34,7 @@ export async function start({ platform, tell }: AgentHost, rockpool: Rockpool): 
       const where = { id: end.pool, name: pool.name };
       tell({
         json: { event: 'accessEnded', pool: where, user, name, invite: end.invite },
-        text: plainLine(
-          `The time of ${name} in ${pool.name} is over, and the membership has ended.`,
-        ),
+        text: plainLine(`${name} was removed from ${pool.name}, because their access has expired.`),
       });
     }
   };
