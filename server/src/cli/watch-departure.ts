@@ -47,18 +47,18 @@ export async function watchDeparture(departure: Departure): Promise<number> {
     const leaving = allNodes(status.cluster).find((it) =>
       [it.name, it.id].includes(departure.node),
     );
-    const onlyCopy = () => leaving && onlyCopyAt(status, leaving);
+    const findOnlyCopy = () => leaving && onlyCopyAt(status, leaving);
     for (let faulty = 0; ; ) {
-      const only = onlyCopy();
-      if (!only?.hasStandby && !only?.isFormer) break;
-      if (isStopped || (!only.isCopied && ++faulty > FAULTY_POLLS_MAX))
-        return fail(refusalFor(only));
-      progress.say(only.words);
+      const onlyCopy = findOnlyCopy();
+      if (!onlyCopy?.hasStandby && !onlyCopy?.isFormer) break;
+      if (isStopped || (!onlyCopy.isCopied && ++faulty > FAULTY_POLLS_MAX))
+        return fail(refusalFor(onlyCopy));
+      progress.say(onlyCopy.words);
       status = await setTimeout(POLL_INTERVAL_MS).then(() => askStatus(data));
     }
     const node = await ask();
     // Once the node has left, the others may forget a mailbox that is silent.
-    const only = onlyCopy();
+    const onlyCopy = findOnlyCopy();
     const untilMs = performance.now() + TIMEOUT_MS;
     for (;;) {
       const words = progressText(await askStatus(data), node);
@@ -71,7 +71,9 @@ export async function watchDeparture(departure: Departure): Promise<number> {
       await setTimeout(POLL_INTERVAL_MS);
     }
     progress.clear();
-    terminal.out(`${done(node)} ${only ? `Keep its data: ${only.words}.` : unneeded}`.trim());
+    terminal.out(
+      `${done(node)} ${onlyCopy ? `Keep its data: ${onlyCopy.words}.` : unneeded}`.trim(),
+    );
     return 0;
   } catch (error) {
     if (!(error instanceof ControlError)) throw error;

@@ -12,7 +12,7 @@ export const FORMAT_KEY = Buffer.from('f');
 /** Of a mailbox with standbys. 0.4.0 ignores this row, and the table of erasures. */
 export const POSITION_KEY = Buffer.from('p');
 
-/** What is known of an item, its bytes unless they are in a file, a box's switch, and the erasure of a backup's object. */
+/** `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `e`: the erasure of a backup's object. */
 type Table = 'i' | 'd' | 's' | 'e';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;

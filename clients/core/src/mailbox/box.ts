@@ -185,7 +185,10 @@ export class Box {
     }
   }
 
-  /** [BKP-14] The cursor vouches only for what was listed. All that this device has put since must be named as changed. */
+  /**
+   * [BKP-14] A server that has reloaded the backup checks the cursor only against what it had listed. So a stream that this device
+   * has uploaded since may be lost, unless the answer lists it as changed.
+   */
   #mayHaveLostPuts({ isWhole, isReloaded, streams }: Pages): boolean {
     const isLost = ({ id, version }: Stream) => version === UNLISTED && !streams.has(id);
     return isReloaded && !isWhole && [...this.streams.values()].some(isLost);

@@ -14,7 +14,7 @@ export interface OldLogs {
   readonly digest: Bytes;
 }
 
-/** For a status of this time, the logs are old whose keys had expired before the result. */
+/** The cutoff for a status written at `statusMs`: a log counts as old if its keys expired before it. */
 export function oldBeforeMs(statusMs: number): number {
   return Math.floor((statusMs - OLD_LOG_MS) / OLD_LOGS_STEP_MS) * OLD_LOGS_STEP_MS;
 }

@@ -150,7 +150,7 @@ export class MailboxService {
     return typeof this.offer === 'object' && this.offer.hasBackup === true;
   }
 
-  /** By the name of a box. They outlast its room, because each lost item wakes the pool. */
+  /** The upload counts of a box. They are kept while its pool sleeps, or each lost item would wake the pool and reset them. */
   countsOf(box: string): PoolCounts {
     const create = () => new UploadCounts(this.engine.platform.clock);
     const counts = this.#counts.get(box) ?? { records: create(), files: create() };

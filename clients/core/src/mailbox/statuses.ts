@@ -37,7 +37,7 @@ export interface DeviceStatus {
     string,
     { readonly length: number; readonly head: Bytes; readonly readable: number }
   >;
-  /** [BOX-22] The people (hex) of whose old logs it has more than this device. */
+  /** [BOX-22] The people (hex) in whose old logs that device has more records than this one. */
   readonly ahead: Set<string>;
   readonly failed: ReadonlySet<string>;
   readonly has: ReadonlySet<string>;

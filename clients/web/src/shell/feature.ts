@@ -39,7 +39,7 @@ export interface Feature {
 
   /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
   readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
-  /** Stand in the list for pools that are yet to open or to be filled. They have no members. */
+  /** Placeholder rows, without members, for pools that a new device has not opened or downloaded yet. */
   readonly awaitedRows?: readonly ((view: ClientView) => readonly PoolView[])[];
   /** In the header of the list of pools. */
   readonly railButtons?: readonly FunctionComponent[];

@@ -65,7 +65,10 @@ async function paint(): Promise<void> {
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
 }
 
-/** A draft would make the field higher, and may be a whisper. It is encrypted, but its key names the pool. */
+/**
+ * Whether the pool opens as the stored screen shows it: at its end, and with an empty field. Drafts are encrypted, so only their
+ * keys in the storage tell whether the pool has one.
+ */
 function opensAtEnd(poolId: Id): boolean {
   const { pane, dialog } = places.current();
   const hasDraft = Object.keys(localStorage).some(

@@ -155,7 +155,10 @@ export class Listings {
     return Math.max(after, goneAfter) >= this.#forgottenAt;
   }
 
-  /** The sum that the present objects give for an earlier time. It differs if any have been lost, restored, hidden or erased. */
+  /**
+   * Recomputes the checksum of the listing as it was at `at`. It differs from the one in a cursor of that time if items have been
+   * lost, restored, hidden or erased since.
+   */
   #sumAt(at: number): number {
     let sum = 0;
     for (const { items } of this.#streams.values())

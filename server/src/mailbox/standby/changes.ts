@@ -22,7 +22,7 @@ export const FOLLOW_WAIT_MS = 25_000;
 const key = bytesUpTo(128);
 const keys = array(key, KEYS_PER_PAGE);
 const flag = oneOf(0, 1);
-/** Without it, the row, block or object is deleted. */
+/** A change without `data` deletes its row, block or object. */
 const content = { data: bytesUpTo(OBJECT_BYTES_MAX) };
 
 const changeShape = union('type', {

@@ -62,7 +62,7 @@ export class Feed {
   readonly #since: Position;
   #count = 0;
   #reports = 0;
-  /** How often a standby was given up. The nodes may still count on those of an earlier feed, so the start is one such time. */
+  /** How often a standby that was in step has been dropped. It starts at 1, because the nodes may still count on an earlier feed's. */
   #losses = 1;
   #announcedLosses = 0;
   #isClosed = false;

@@ -97,7 +97,10 @@ export async function payloadFor(
   return withRecords ?? encodePushPayload(message);
 }
 
-/** A chat has no namesake in it, but its recipient knows the author from a pool that may have one. */
+/**
+ * The author's name, with a fingerprint if another member has the same name. For a chat, the author's other pools decide, because
+ * the recipient knows the author from one of them.
+ */
 export function authorOfPush(room: Room, author = room.people.person(room.userId)): string {
   const isShared = author.distinctName !== undefined || (isChat(room) && hasNamesake(room));
   const end = isShared ? ` ${fingerprint(author)}` : '';

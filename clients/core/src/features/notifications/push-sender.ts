@@ -77,7 +77,7 @@ interface Step {
 
 /** Sends the pushes of one pool. It outlasts the room, which new keys replace. */
 export class PushSender {
-  /** It has its own, because it outlasts a room that new keys replace. */
+  /** Not the room's scope, which closes when new keys replace the room. */
   readonly scope: OwnScope;
   /** The messages for which a node may lack a push. */
   unpushed: readonly Id[] = [];

@@ -14,7 +14,7 @@ export const PLACEHOLDER_ID = utf8('rockpool/placeholder');
 /** The links of an account that has just been made with a paper key. */
 const FIRST_LINKS = 2;
 
-const read = new WeakMap<UserChain, { readonly length: number; readonly has: boolean }>();
+const read = new WeakMap<UserChain, { readonly length: number; readonly isFound: boolean }>();
 
 /**
  * Whether the account still has its placeholder. The id alone does not make one, or a thief could hide a passkey under it. Nor is
@@ -23,13 +23,13 @@ const read = new WeakMap<UserChain, { readonly length: number; readonly has: boo
 function hasPlaceholder(chain: UserChain): boolean {
   const { length } = chain.links;
   const before = read.get(chain);
-  if (before?.length === length) return before.has;
-  const has = findPlaceholder(chain);
-  read.set(chain, { length, has });
-  return has;
+  if (before?.length === length) return before.isFound;
+  const isFound = scanForPlaceholder(chain);
+  read.set(chain, { length, isFound });
+  return isFound;
 }
 
-function findPlaceholder(chain: UserChain): boolean {
+function scanForPlaceholder(chain: UserChain): boolean {
   const isListed = ({ credentials }: UserState) => credentials.some(({ id }) => isPlaceholder(id));
   if (!chain.states.every(isListed)) return false;
   return chain.links.every(({ envelope }, seq) => {

@@ -48,7 +48,7 @@ export class People {
     return this.tag(userId) ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
   }
 
-  /** Returns the others who have got or lost a distinct name by that. */
+  /** Returns the namesakes of the old and the new name, whose distinct names may have changed. */
   onRenamed(userId: string): readonly string[] {
     this.#views.delete(userId);
     const before = this.#calledLike(userId);

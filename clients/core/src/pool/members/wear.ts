@@ -16,7 +16,7 @@ import { WORN_SHARE } from '../limits.ts';
 import { say } from '../texts.ts';
 import type { Members } from './members.ts';
 
-interface WornRoom {
+interface RoomToCheck {
   readonly members: Members;
   readonly logs: PoolLogs;
   readonly isOwner: boolean;
@@ -28,13 +28,13 @@ export function accountWarning({ chainBytes }: { readonly chainBytes: number }):
 }
 
 /** "My devices" has the size of the person's own chain, and so shows the warning about that. */
-export function wearAlarm(room: WornRoom): Alarm | undefined {
+export function wearAlarm(room: RoomToCheck): Alarm | undefined {
   const { state, isOwn } = room.members;
   const message = isOwn ? accountWarning(state) : room.isOwner ? poolWarning(room) : undefined;
   return message && { level: 'check', ...worded({ message }) };
 }
 
-function poolWarning({ members, logs }: WornRoom): Text | undefined {
+function poolWarning({ members, logs }: RoomToCheck): Text | undefined {
   const used = Math.max(
     members.state.seq / (CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS),
     members.state.chainBytes / (CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),

@@ -28,7 +28,7 @@ export function mixedEntry([logKey, { count, id }]: readonly [string, End]): Log
   return [mixedName(logKey), count, id];
 }
 
-/** Names a ruling by its id. Releases up to 0.4.0 take the entry for that of an unknown log. */
+/** An entry that refers to a ruling by its id. Releases up to 0.4.0 read it as the end of a log that they do not know. */
 export function rulingEntry(id: Bytes): LogEnd {
   return [id.slice(0, 16), 0, id];
 }

@@ -22,7 +22,7 @@ export function isInBackup(
   return mail?.records.isBackedUp(id) === true && hasBackup(mail);
 }
 
-/** One that an owner has paused, or the operator has ended, counts as none. */
+/** False also if an owner has paused the backup, or the operator has ended it. */
 function hasBackup({ backup, room }: FolderMail): boolean {
   return backup.isOn && !['paused', 'absent'].includes(room.view().backup?.trouble ?? '');
 }

@@ -54,7 +54,7 @@ export class Folder {
   halt: Halt | undefined;
   /** The first scan has not ended, so the index may lack most files of this device. */
   isStarting = true;
-  /** What the person has chosen when they shared it is not recorded yet. */
+  /** True while the options of `share`, such as the backup, are still being recorded. */
   isBeingShared = false;
   /** Why the last turn ended early, or why the folder has stopped. */
   failure: string | undefined;

@@ -45,7 +45,7 @@ export async function countExistingFiles(directory: string): Promise<number> {
   return (await measureDirectory(directory, (files) => files === EXISTING_FILES_MAX)).files;
 }
 
-/** Those files and their size, until `isEnough` returns true. */
+/** Counts the files that a directory would bring into a folder, and their bytes. Stops once `isEnough` returns true. */
 export async function measureDirectory(directory: string, isEnough: (files: number) => boolean) {
   const found = { files: 0, bytes: 0 };
   const open = [directory];

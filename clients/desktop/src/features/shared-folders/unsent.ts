@@ -31,8 +31,8 @@ export function unsentOf(folders: SharedFolders, folder: Folder): readonly Unsen
 }
 
 /**
- * What is on its way to any computer, or else what has reached none. A change that one computer has, and another one lacks, is no
- * reason to worry the person.
+ * The changes that are being sent now or, if there are none, those that no other computer has. A change that has reached one other
+ * computer is safe, so the person is not warned of it.
  */
 function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChanges | undefined {
   const sender = folders.parcelsOf(folder)?.sender;

@@ -18,8 +18,8 @@ interface Change {
 const NO_PASSKEY: readonly ActionError['code'][] = ['PASSKEY_CANCELLED', 'PASSKEY_UNAVAILABLE'];
 
 /**
- * Runs changes of the account, which a passkey confirms. If only the paper key can, it asks for that, and after a failed prompt it
- * offers that. `outcome` shows the question or the failure. `run` is for actions that the paper key cannot confirm.
+ * `change` runs a change of the account, which a passkey confirms. It asks for the paper key if no passkey can confirm, and offers
+ * the paper key after a failed prompt. `run` is for actions that only a passkey can confirm. `outcome` shows the question or failure.
  */
 export function useAccountChange() {
   const { me } = useView();

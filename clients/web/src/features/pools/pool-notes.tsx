@@ -33,10 +33,10 @@ export function useStaleLinkNote(pool: PoolView): PoolNote | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const newest = pool.invites.findLast(({ usesLeft }) => usesLeft > 1);
   if (newest === undefined || !pool.staleInviteIds?.includes(newest.id)) return undefined;
-  const known = pageFlag(`rockpool-stale-invite-${newest.id}`);
-  if (known.isSet()) return undefined;
+  const dismissed = pageFlag(`rockpool-stale-invite-${newest.id}`);
+  if (dismissed.isSet()) return undefined;
   const hide = () => {
-    known.set(true);
+    dismissed.set(true);
     update();
   };
   const content = (
@@ -57,11 +57,11 @@ export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | und
   const [, update] = useReducer((count: number) => count + 1, 0);
   const me = members.find(({ isMe }) => isMe);
   if (me?.distinctName === undefined || chat !== undefined) return undefined;
-  const known = pageFlag(`rockpool-namesake-${id}`);
+  const dismissed = pageFlag(`rockpool-namesake-${id}`);
   const first = members.find(({ name }) => nameKey(name) === nameKey(me.name));
-  if (first === me || known.isSet()) return undefined;
+  if (first === me || dismissed.isSet()) return undefined;
   const hide = () => {
-    known.set(true);
+    dismissed.set(true);
     update();
   };
   const content = (
@@ -83,10 +83,10 @@ export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | und
 export function useTimeLimitNote({ id, role, rules }: PoolView): PoolNote | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const count = rules?.keptDays ?? 0;
-  const known = pageFlag(`rockpool-time-limit-${count}-${id}`);
-  if (count === 0 || role === 'owner' || known.isSet()) return undefined;
+  const dismissed = pageFlag(`rockpool-time-limit-${count}-${id}`);
+  if (count === 0 || role === 'owner' || dismissed.isSet()) return undefined;
   const hide = () => {
-    known.set(true);
+    dismissed.set(true);
     update();
   };
   const content = (

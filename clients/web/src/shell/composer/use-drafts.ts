@@ -89,7 +89,7 @@ export function useDrafts(
   }, []);
   useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
 
-  /** All that the page shows of the seen pool's draft outside of the composer. */
+  /** What the page shows of drafts outside of the composer. Typing redraws the page only if this changes. */
   const outline = () =>
     `${drafts.hasUnsavedContent} ${seenId && drafts.of(userId, seenId, redraw).whisperTo}`;
   const drawn = outline();

@@ -97,8 +97,8 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
 }
 
 /**
- * Returns a function that says, once, that the person has come to the end or written there. A message that arrives later above
- * newer ones stays unread until the next time.
+ * Returns a function that is true once each time the person scrolls to the end of the conversation, or writes there. A delayed
+ * message that is inserted further up stays unread until the next time.
  */
 function useArrival({ entries }: PoolView, scroll: EntryScroll) {
   const { atEnd, sought } = scroll;

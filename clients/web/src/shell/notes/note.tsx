@@ -14,7 +14,10 @@ import { firstNote, NOTE_PANES, type NoteTopic } from './ranked-notes.ts';
 /** The notes in the panes that are on the screen. */
 const due = new Held<readonly { readonly topic: NoteTopic }[]>([]);
 
-/** Shows its children while no note of the page comes before it. A dialog that it opens belongs beside it, or would go with it. */
+/**
+ * Shows its children while no other note ranks higher. Render a note's dialog outside of it, because the dialog would otherwise
+ * close when the note is hidden.
+ */
 export function Note(props: {
   readonly topic: NoteTopic;
   readonly onShown?: () => void;

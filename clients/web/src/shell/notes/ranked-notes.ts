@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 export const NOTE_PANES = {
   // It is gone after some seconds.
   notice: 'page',
-  // Somebody may be shut out, or read along.
+  // Security: somebody may be locked out, or a stranger may be reading.
   refused: 'page',
   paperKeyUsed: 'page',
   alarm: 'conversation',

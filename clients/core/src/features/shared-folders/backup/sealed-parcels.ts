@@ -54,14 +54,14 @@ export class SealedParcels {
   /** Whether the last listing has all its items. */
   isListed(parcel: SealedParcel): boolean {
     const { ranges = [] } = this.#box.streams.get(streamOf(parcel).id) ?? {};
-    return rangesWithout([0, countOf(parcel)], ranges).length === 0;
+    return rangesWithout([0, itemCountOf(parcel)], ranges).length === 0;
   }
 
   /** Reads `source` once, in order, and leaves out the items that are listed. */
   async put(parcel: SealedParcel, source: Pick<FileSource, 'read'>): Promise<void> {
     const { name, id } = streamOf(parcel);
     const [[first, count] = [0, 0]] = rangesWithout(
-      [0, countOf(parcel)],
+      [0, itemCountOf(parcel)],
       this.#box.streams.get(id)?.ranges.slice(0, 1) ?? [],
     );
     let items = [];
@@ -171,10 +171,10 @@ export class SealedParcels {
 
 export function streamOf(parcel: SealedParcel): Stream {
   const named = { account: parcel.account, kind: 'file', name: parcel.name } as const;
-  return { ...named, id: idOf(named), ranges: [[0, countOf(parcel)]], version: 0 };
+  return { ...named, id: idOf(named), ranges: [[0, itemCountOf(parcel)]], version: 0 };
 }
 
-function countOf(parcel: SealedParcel): number {
+function itemCountOf(parcel: SealedParcel): number {
   return itemAt(parcel, parcel.size - 1) + 1;
 }
 

@@ -33,7 +33,10 @@ export class DeletedFiles {
     return this.#uses.has(batch);
   }
 
-  /** Adds the batch to the index. Returns the batches that the index needs no more, and those that this may need no more. */
+  /**
+   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` ones have lost a use for deleted
+   * files, and `needs` tells whether they have another.
+   */
   add(batch: string, changes: readonly FolderChange[]) {
     const before = changes.map(({ path }) => this.#index.versions(path)[0]);
     const { unused } = this.#index.add(batch, changes);

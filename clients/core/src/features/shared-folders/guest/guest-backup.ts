@@ -1,4 +1,4 @@
-// [FOLD-25] Joins a guest's folder to its backup. What the guest uploads is in its own parcels, which it keeps until the backup has it.
+// [FOLD-25] Connects a guest's folder to the backup. The guest keeps its changes in parcels until the backup has them.
 
 import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../../base/store/row-keys.ts';
