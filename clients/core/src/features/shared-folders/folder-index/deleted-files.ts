@@ -34,8 +34,8 @@ export class DeletedFiles {
   }
 
   /**
-   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` ones have lost a use for deleted
-   * files, and `needs` tells whether they have another.
+   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` ones may no longer hold the last
+   * version of a deleted file, which `needs` tells.
    */
   add(batch: string, changes: readonly FolderChange[]) {
     const before = changes.map(({ path }) => this.#index.versions(path)[0]);
