@@ -5,9 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import type { CommandContext } from '@rockpool/cli';
 import t from 'tap';
 import WebSocket, { WebSocketServer } from 'ws';
 import { BoundedLog } from '../src/bounded-log.ts';
+import { upCommand } from '../src/cli/up-command.ts';
 import type { NodeStatus } from '../src/control/control-messages.ts';
 import { confirmFresh } from '../src/launcher/confirm-fresh.ts';
 import { freeTcpPort, freeTcpPorts, freeUdpPort } from '../src/launcher/free-ports.ts';
@@ -206,6 +208,23 @@ t.test('a taken port is an error that names it', async (t) => {
   await t.rejects(openFrontDoor({ port: door.port, upstreams: [] }), { code: 'EADDRINUSE' });
 });
 
+t.test('an option that npm start has kept for itself is not ignored', async (t) => {
+  const npm = { npm_lifecycle_event: 'start', npm_package_name: 'rockpool' };
+  const up = (env: object) =>
+    upCommand.run({ args: ['8081'], env: { ...npm, ...env } } as unknown as CommandContext);
+  for (const [option, kept] of [
+    ['--demo', { npm_config_demo: 'true' }],
+    ['--port', { npm_config_port: 'true' }],
+    ['--phone-address', { npm_config_phone_address: '192.168.1.20' }],
+    ['--no-mailbox', { npm_config_mailbox: '' }],
+  ] as const) {
+    await t.rejects(up(kept), { message: `npm start -- ${option} ` });
+  }
+  const stray = { message: /^Unexpected argument/ };
+  await t.rejects(up({}), stray);
+  await t.rejects(up({ npm_package_name: 'club', npm_config_port: '8081' }), stray);
+});
+
 t.test('options of rockpool up', (t) => {
   const read = (...args: string[]) => readLauncherOptions(args, {});
   t.match(read(), { nodes: 3, port: 8080, dataDir: /\/\.data$/, fresh: false, demo: false });
@@ -361,7 +380,7 @@ t.test("a node's line says its process, what it leads and how many sockets it ha
     cluster: { groups },
   } as unknown as NodeStatus;
   const node = { name: '2', pid: 77, lastEndReason: undefined, status };
-  t.equal(renderNodeLine(node), 'node 2  pid 77  leads 2 of 3 groups  1 socket');
+  t.equal(renderNodeLine(node), 'node 2  pid 77  leads 2 of 3 Raft groups  1 socket');
   t.equal(renderNodeLine({ ...node, status: undefined }), 'node 2  pid 77  starting');
   const dead = { ...node, pid: undefined, lastEndReason: 'SIGKILL', status: undefined };
   t.match(renderNodeLine(dead), /^node 2 {2}stopped \(SIGKILL\)/);

@@ -1,11 +1,15 @@
 // `rockpool up`: a complete Rockpool on this machine.
 
-import { command, UsageError } from '@rockpool/cli';
-import { LAUNCHER_OPTIONS, readLauncherOptions } from '../launcher/launcher-options.ts';
+import { command, type Subcommand, UsageError } from '@rockpool/cli';
+import {
+  LAUNCHER_OPTIONS,
+  readLauncherOptions,
+  refuseOptionsKeptByNpm,
+} from '../launcher/launcher-options.ts';
 import { isAllInOne } from '../launcher/machine/machine-settings.ts';
 import { printProblems } from './config-command.ts';
 
-export const upCommand = command({
+const declared = command({
   name: 'up',
   summary: 'runs a complete Rockpool on this machine',
   forms: [
@@ -27,3 +31,12 @@ export const upCommand = command({
     return launch(options, stopped);
   },
 });
+
+export const upCommand: Subcommand = {
+  ...declared,
+  async run(context) {
+    // This comes first, because the value of such an option would be refused as a stray argument.
+    refuseOptionsKeptByNpm(context.env);
+    return declared.run(context);
+  },
+};

@@ -114,6 +114,20 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   };
 }
 
+/** npm turns the options before `--` into variables, and .npmrc silences its warning about that. */
+export function refuseOptionsKeptByNpm(env: Environment): void {
+  if (env['npm_lifecycle_event'] !== 'start' || env['npm_package_name'] !== 'rockpool') return;
+  for (const name of Object.keys(LAUNCHER_OPTIONS)) {
+    const value = env[`npm_config_${name.replaceAll('-', '_')}`];
+    if (value === undefined) continue;
+    // An empty value is how npm writes --no-NAME.
+    const option = value === '' ? `--no-${name}` : `--${name}`;
+    throw new UsageError(
+      `npm has kept ${option} for itself. Put -- before the options: npm start -- ${option} …`,
+    );
+  }
+}
+
 function readMailboxChoice(isOn: boolean, isOff: boolean, env: Environment): boolean | undefined {
   if (isOn && isOff) throw new UsageError('give either --mailbox or --no-mailbox');
   if (isOn || isOff) return isOn;

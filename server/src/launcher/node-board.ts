@@ -21,7 +21,7 @@ export function renderNodeLine({ name, pid, lastEndReason, status }: NodeLine): 
   const sockets = status.sockets.anonymous + status.sockets.device;
   const state = status.ready ? '' : '  waiting for the other nodes';
   const plural = sockets === 1 ? '' : 's';
-  return `${head}  leads ${leads} of ${groups.length} groups  ${sockets} socket${plural}${state}`;
+  return `${head}  leads ${leads} of ${groups.length} Raft groups  ${sockets} socket${plural}${state}`;
 }
 
 /** Whether the first account is still to be made. Undefined until a ready node has answered, because others may not know. */
