@@ -32,6 +32,10 @@ journey(
     const phone = await test.person('phone', { ...PHONE, ignoreHTTPSErrors: true });
     const wakeLock = await watchWakeLock(phone.page);
 
+    await test.step('the phone opens the printed address before any account exists', async () => {
+      await phone.open((await test.cluster.phoneOrigin()).replace('https:', 'http:'));
+      await phone.page.getByText('Create yours on the computer').waitFor();
+    });
     await test.step('the introduction shows the address that the launcher printed', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.press('Next');
@@ -41,7 +45,6 @@ journey(
         ada.page.getByRole('img', { name: 'address for your phone' }),
       );
       assert.equal(address, await test.cluster.phoneOrigin());
-      await phone.open(address);
     });
     await test.step('the phone is offered only pairing, and is added', () => pair(ada, phone));
     await test.step('the introduction stays away once it is done', async () => {

@@ -90,6 +90,8 @@ t.test('a phone that has installed the certificate reaches a node without a warn
   t.equal(String((await ask('/n/1/a')).body), '/a');
   t.same((await ask('/rockpool.crt')).body, certificate.authority.raw);
   t.equal((await ask('/', { host: 'localhost' })).status, 421);
+  const typed = await fetch(`http://${ADDRESS}:${door.port}`, { redirect: 'manual' });
+  t.equal(typed.headers.get('location'), `${origin}/`, 'an address typed without https leads on');
 });
 
 t.test('a terminal shows the address as a QR code, a log does not', async (t) => {

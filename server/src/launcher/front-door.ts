@@ -32,7 +32,7 @@ import {
 } from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
 import type { PhoneCertificate } from './phone-certificate.ts';
-import { type SecurePort, securePort } from './secure-port.ts';
+import { redirectingPlainHttp, type SecurePort, securePort } from './secure-port.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
@@ -172,8 +172,9 @@ class NodeProxy implements FrontDoor {
       void this.#upgrade(request, socket, head, address);
     });
     server.keepAliveTimeout = IDLE_CONNECTION_MS;
-    await this.#listen(server, this.port, address);
-    return new URL(`https://${address}:${this.port}`).origin;
+    const { origin } = new URL(`https://${address}:${this.port}`);
+    await this.#listen(redirectingPlainHttp(server, origin), this.port, address);
+    return origin;
   }
 
   async close(): Promise<void> {

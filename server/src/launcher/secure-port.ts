@@ -10,6 +10,7 @@ import type { KeyAndCertificate } from './certificate.ts';
 import { LOOPBACK } from './free-ports.ts';
 
 const STUN_FIRST_BYTE_MAX = 3;
+const TLS_HANDSHAKE_BYTE = 22;
 const FIRST_BYTE_TIMEOUT_MS = 30_000;
 const STREAMS_MAX = 256;
 
@@ -44,21 +45,45 @@ export function securePort(http: HttpServer, relayPort: number | undefined): Sec
   const server = createServer({ noDelay: true }, (socket) => {
     unlessTurn(socket, relayPort, () => tls.emit('connection', socket));
   });
-  // Node enforces the time limits of requests only between these two.
-  server.on('listening', () => http.emit('listening'));
-  server.on('close', () => http.close());
+  standingIn(server, http);
   return { server, useCertificate: (certificate) => tls.setSecureContext(certificate) };
 }
 
-/** Calls `otherwise` while the socket is paused, with all its bytes still to be read. */
-function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: () => void): void {
+/** Browsers try plain HTTP when somebody types an address with a port. `https` must not listen itself. */
+export function redirectingPlainHttp(https: Server, origin: string): Server {
+  const server = createServer({ noDelay: true }, (socket) => {
+    onFirstByte(socket, (byte) => {
+      if (byte === TLS_HANDSHAKE_BYTE) return void https.emit('connection', socket);
+      socket.resume();
+      socket.end(
+        `HTTP/1.1 307 Temporary Redirect\r\nlocation: ${origin}/\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`,
+      );
+      socket.destroySoon();
+    });
+  });
+  return standingIn(server, https);
+}
+
+/** Node enforces the time limits of requests only between these two events. */
+function standingIn(server: Server, http: Server): Server {
+  return server.on('listening', () => http.emit('listening')).on('close', () => http.close());
+}
+
+/** Calls `then` while the socket is paused, with all its bytes still to be read. */
+function onFirstByte(socket: Socket, then: (byte: number) => void): void {
   const timer = setTimeout(() => socket.destroy(), FIRST_BYTE_TIMEOUT_MS);
   socket.on('error', () => socket.destroy());
   socket.once('close', () => clearTimeout(timer));
   socket.once('data', (bytes: Buffer) => {
     clearTimeout(timer);
     socket.pause().unshift(bytes);
-    if (relayPort === undefined || bytes.readUInt8() > STUN_FIRST_BYTE_MAX) return otherwise();
+    then(bytes.readUInt8());
+  });
+}
+
+function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: () => void): void {
+  onFirstByte(socket, (byte) => {
+    if (relayPort === undefined || byte > STUN_FIRST_BYTE_MAX) return otherwise();
     const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });
     // A failure closes both sockets, and the client then tries its other paths.
     relay.on('error', () => socket.destroy());

@@ -26,15 +26,14 @@ export function PhoneWelcome() {
     <WelcomeFrame title={phoneText('phone.title')}>
       <p>{phoneText(needsAccount ? 'phone.noAccount' : 'phone.lead')}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
-      {!server.unclaimed && (
-        <Button
-          look="primary"
-          busy={busy || server.status !== 'online'}
-          onClick={() => run(() => rockpool.linkThisDevice())}
-        >
-          {t('pair')}
-        </Button>
-      )}
+      {/* Also while there is no account: this page is not told when the first one is made. */}
+      <Button
+        look="primary"
+        busy={busy || server.status !== 'online'}
+        onClick={() => run(() => rockpool.linkThisDevice())}
+      >
+        {t('pair')}
+      </Button>
       {server.status !== 'online' && (
         <p role="status" className="soft small">
           {t(server.status === 'connecting' ? 'connecting' : 'offline')}
