@@ -99,7 +99,8 @@ export function noteScenes(others: Scenes): Scenes {
     leftOpen: like('left-open'),
     copied: like('conversation', {
       me: {
-        copyWarning: 'Another device uses the keys of this one.',
+        copyWarning:
+          'A copy of this device is running with the same keys, so only one of the two gets messages and files. Stop one of them for good. To use both, stop one, move its data directory away, and add it to your account anew. Do not sign one out: that signs out both.',
         wording: { copyWarning: [{ id: 'copyRuns' }] },
       },
     }),
