@@ -63,7 +63,9 @@ async function onOne(test: Test): Promise<() => Promise<void>> {
     await first.paste('docker compose down; docker volume rm rockpool; docker compose up --detach');
     await logs(first, /CLI_INIT_NOT_NEW/);
     await first.paste(inlineOf(README, 'List the cluster backups'));
-    const fromFolder = inlineOf(README, 'For a single file beside `compose.yaml`', { NAME: 'rockpool.backup' });
+    const fromFolder = inlineOf(README, 'For a single file beside `compose.yaml`', {
+      NAME: 'rockpool.backup',
+    });
     const own = { 'run --rm rockpool restore /backups/NAME': fromFolder };
     await first.paste(blockOf(README, '## Restore a backup', own));
     await rockpool(first, 'grace', '--end');
