@@ -7,6 +7,7 @@ import { message } from '../messages/message-actions.ts';
 import type { Person } from '../person.ts';
 import { shiftClock } from '../released/shift-clock.ts';
 import { DAY_MS } from './calendar.ts';
+import { nodesHaveTheTime } from './node-time.ts';
 import { Phone, type Surroundings } from './phone.ts';
 import { AWAY, linger, PATIENCE_MS, visit } from './visits.ts';
 
@@ -49,6 +50,7 @@ export async function gatherClub(test: ClusterTest, directory: string, world: Su
       for (const phone of phones) await phone.sleepFor(ms);
       for (const { page } of browsers.values()) await page.context().addInitScript(shiftClock, ms);
       await world.calendar.advance(ms);
+      await nodesHaveTheTime(world.origin);
     },
   };
 }
