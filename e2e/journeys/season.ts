@@ -15,6 +15,7 @@ import {
   loseAndLeave,
   outlastServers,
   restForMonths,
+  restoreBackup,
 } from '../kit/season/later-months.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 
@@ -27,6 +28,7 @@ const PARTS = [
   ['four quiet months', restForMonths],
   ['the minutes lie in a shared folder', keepMinutes],
   ['a node dies, and a snapshot is put back', outlastServers],
+  ['the disks are lost, and a backup is restored', restoreBackup],
 ] as const;
 
 journey(
@@ -39,7 +41,7 @@ journey(
     const cluster = await RunningCluster.start({ env });
     await runOnServers(cluster, async (test) => {
       const club = await gatherClub(test, directory, { origin: cluster.origin, stub, calendar });
-      for (const number of `1${options.pairs ?? '2345678'}`) {
+      for (const number of `1${options.pairs ?? '23456789'}`) {
         const part = PARTS[Number(number) - 1];
         if (part === undefined) throw new Error(`the story has no part ${number}`);
         await journey.step(`${number}. ${part[0]}`, () => part[1](club));

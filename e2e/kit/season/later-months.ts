@@ -266,3 +266,29 @@ export async function outlastServers(club: Club): Promise<void> {
   });
   await ben.use('Ben has all that was written', (it) => it.reads('Hello from Max'));
 }
+
+export async function restoreBackup(club: Club): Promise<void> {
+  const { cluster } = club.test;
+  const [data, backup] = [cluster.dataDirectory, join(club.directory, 'club.backup')];
+  const operate = async (...args: string[]) => {
+    const env = { NODE_OPTIONS: club.calendar.nodeOptions };
+    const { code, errors } = await runCommand([...args, '--data', data], { env });
+    expect(code, errors).toBe(0);
+  };
+  await operate('backup', backup);
+  await cluster.stop();
+  // Only the launcher's choice of ports is kept.
+  for (const name of await readdir(data))
+    if (name !== 'launcher.json') await rm(join(data, name), { recursive: true });
+  await club.passDays(1);
+  const launcher = JSON.parse(await readFile(join(data, 'launcher.json'), 'utf8'));
+  const nodes: { name: string; peerPort: number }[] = launcher.nodes;
+  const list = nodes.map(({ name, peerPort }) => `${name}=127.0.0.1:${peerPort}`).join();
+  await operate('restore', backup, '--nodes', list);
+  await cluster.startAgain();
+  const text = 'The server is new';
+  await club.ada.use('after the restore Ada writes', (it) => write(it, text));
+  await club.ben.answer(said('Ada', text), "Ben's phone has stayed locked, and he reads it", (it) =>
+    it.reads(text),
+  );
+}
