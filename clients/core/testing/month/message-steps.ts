@@ -90,9 +90,15 @@ export const MESSAGE_STEPS = {
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
     if (isWhole) device.rockpool.setActivePool(undefined);
-    else if (which === 'all' && device.version === 'today')
+    else if (which === 'all' && device.version === 'today') {
       device.rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
-    else
+      // Some of the pool's whispers are shown in a private chat, so skipping in the pool spares them.
+      for (const { id, entries } of device.rockpool.view().pools) {
+        const guests = entries.filter((it) => 'isInChat' in it).map((it) => it.id);
+        const read = guests.filter((guest) => shown.some((it) => it.id === guest));
+        if (read.length > 0) device.rockpool.markShown(id, read);
+      }
+    } else
       device.rockpool.markShown(
         pool.id,
         shown.map(({ id }) => id),
