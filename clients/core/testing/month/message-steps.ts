@@ -5,7 +5,7 @@ import { fileOf } from '../test-client.ts';
 import type { Device } from './device.ts';
 import { tracesOnDisk } from './find-traces.ts';
 import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
-import { find } from './model/screen.ts';
+import { find, type Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
 import { type DeviceVerb, isEarly, personOf } from './steps.ts';
@@ -90,15 +90,8 @@ export const MESSAGE_STEPS = {
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
     if (isWhole) device.rockpool.setActivePool(undefined);
-    else if (which === 'all' && device.version === 'today') {
-      device.rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
-      // Some of the pool's whispers are shown in a private chat, so skipping in the pool spares them.
-      for (const { id, entries } of device.rockpool.view().pools) {
-        const guests = entries.filter((it) => 'isInChat' in it).map((it) => it.id);
-        const read = guests.filter((guest) => shown.some((it) => it.id === guest));
-        if (read.length > 0) device.rockpool.markShown(id, read);
-      }
-    } else
+    else if (which === 'all' && device.version === 'today') skipAll({ scene, device, pool }, shown);
+    else
       device.rockpool.markShown(
         pool.id,
         shown.map(({ id }) => id),
@@ -114,6 +107,29 @@ export const MESSAGE_STEPS = {
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
+
+/** A chat shows whispers that count for their shared pool. Skipping reads them only in the chat. */
+function skipAll({ scene, device, pool }: InPool, shown: readonly Shown[]): void {
+  const { rockpool, name } = device;
+  const guestsOf = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
+  const skipped = new Set(guestsOf(pool).map(({ id }) => id));
+  for (const other of scene.madePools) {
+    for (const { id, label } of scene.screenOf(device, other)?.messages ?? []) {
+      if (!skipped.has(id)) continue;
+      other.facts.message(label).readBy.add(personOf(name));
+      other.facts.device(name).read.add(label);
+    }
+  }
+  rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
+  for (const chat of rockpool.view().pools) {
+    const read = guestsOf(chat).filter(({ id }) => shown.some((it) => it.id === id));
+    if (read.length > 0)
+      rockpool.markShown(
+        chat.id,
+        read.map(({ id }) => id),
+      );
+  }
+}
 
 function idOf({ scene, device }: InPool, label: string): string | undefined {
   const screen = scene.screenOf(device);
