@@ -105,10 +105,12 @@ async function pair(link: Link = PERFECT, chunkBytes?: number) {
     leading.want(1, 'b', state.term);
   };
   const untilEnded = async (count = 1) => {
-    // Turns are shorter than the delays of the stores, so that no timeout expires meanwhile.
     for (let turns = 0; turns < 200_000 && ended.length < count; turns += 1) {
       await turn();
-      if (turns % 100 === 0) leading.tick();
+      if (turns % 100 !== 0) continue;
+      // Ticks count turns, but lazy writes wait for a real timer. A fast machine would give up before it fires.
+      await to.settle();
+      leading.tick();
     }
   };
   return { from, to, state, sender, nextTerm, receiver, received, ended, untilEnded, sent };
