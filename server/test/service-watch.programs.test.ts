@@ -133,6 +133,10 @@ t.test('a dead machine is named by its address, though others answer for the nam
     await check('words'),
     'the STUN server at 127.0.0.2 does not answer; the relay at 127.0.0.2 does not answer',
   );
+  const proxy = { kind: 'front-door', url: HOST, state: 'down', silent: ['127.0.0.2'] } as const;
+  t.has(serviceFindings({ services: [proxy] }), [
+    { words: 'the reverse proxy at 127.0.0.2 does not answer' },
+  ]);
 });
 
 t.test('a single mailbox is asked at the front door', async (t) => {

@@ -21,6 +21,11 @@ const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
   standby: 'the standby mailbox at ',
 };
 
+const PARTS: Partial<Record<ServiceHealth['kind'], string>> = {
+  'front-door': 'reverse proxy',
+  stun: 'STUN server',
+};
+
 const STANDBY_FAULTS = {
   silent: ['does not answer', 'Start it, or read its log.'],
   cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
@@ -92,9 +97,8 @@ function faultOf({
 }: ServiceHealth): Pick<Finding, 'words' | 'remedy'> {
   const remedy = 'Start it, or read its log. Without it, some devices cannot connect.';
   if (silent !== undefined) {
-    const part = kind === 'stun' ? 'STUN server' : kind.replace('-', ' ');
     return {
-      words: `the ${part} at ${joinWithAnd(silent)} does not answer`,
+      words: `the ${PARTS[kind] ?? kind} at ${joinWithAnd(silent)} does not answer`,
       remedy: 'The other machines serve meanwhile. If this one stays away, take it out of DNS.',
     };
   }
