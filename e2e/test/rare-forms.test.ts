@@ -288,10 +288,8 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a device knows what others run, and what nobody has seen`, async (t) => {
       const b = await openAlone(later?.talked ?? removing);
       const devices = b.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
-      t.same(
-        [...new Set(devices.map(({ version }) => version))],
-        [later?.called ? '0.4.0' : '0.3.0'],
-      );
+      const writer = { '08f46f77': '0.3.0', '9630f90a': '0.4.0' }[commit] ?? '0.5.0';
+      t.same([...new Set(devices.map(({ version }) => version))], [writer]);
       // The order of the pool and the chat follows from their random ids.
       const reef = b.view.pools.find((it) => !it.chat);
       const { absent } = await loadUnread(b.device.store, bytes(reef?.id));
