@@ -2,9 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { FOR_GUESTS } from '@rockpool/client-core/folders';
 import { FLAG_ROUTINE } from '@rockpool/protocol';
 import t from 'tap';
+import { TIMING } from './kit/folder-devices.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 const text = (bytes: Buffer) => bytes.toString('latin1');
@@ -435,6 +437,8 @@ t.test('[FOLD-22] the newest files wait for guests, and do not pile up', async (
     a.write(name, randomBytes(120_000));
     utimesSync(join(a.root, name), day * 86_400, day * 86_400);
   }
+  // A scan puts off a file that has just been written. The first parcel could then go while "old" is among the newest.
+  await sleep(2 * TIMING.settleMs);
   await a.share();
   await a.leavesForGuests();
   const before = pool.fileBytes;
