@@ -9,6 +9,7 @@ import { type BrowserTest, journey, report, tags } from '../kit/journey.ts';
 import { options } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { Answers } from '../kit/released/answers.ts';
+import { hasCopiesSample, openCopies, writeCopies } from '../kit/released/copies.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { hasServersSample, openOnServers, writeOnServers } from '../kit/released/on-servers.ts';
 import { Everything } from '../kit/released/open-everything.ts';
@@ -36,6 +37,16 @@ for (const kept of options.write ? [undefined] : ReleasedData.commits()) {
       const commit = kept ?? (await thisCommit());
       if (!hasServersSample(commit)) await writeOnServers(test, commit, directory);
       await openOnServers(test, commit, directory);
+    },
+  );
+  if (kept !== undefined && !hasCopiesSample(kept)) continue;
+  journey(
+    `this version opens the copies and the unsent messages that ${kept ?? 'it'} has left`,
+    tags({ tier: 'ci' }),
+    async ({ inBrowser: test, directory }) => {
+      const commit = kept ?? (await thisCommit());
+      if (!hasCopiesSample(commit)) await writeCopies(test, commit, directory);
+      await openCopies(test, commit, directory);
     },
   );
 }

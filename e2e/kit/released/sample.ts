@@ -36,6 +36,8 @@ export const TEXTS = {
   plan: 'the second, better plan',
   letter: 'left in the mailbox',
   poll: 'Which day?',
+  imported: 'The key is under the geranium',
+  unsent: 'sent, but not yet stored',
 } as const;
 
 const READY_TIMEOUT_MS = 120_000;

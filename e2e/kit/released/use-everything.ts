@@ -78,10 +78,10 @@ async function changeMembers({ test, ada, ben }: Scene): Promise<void> {
   await ben.page.getByRole('textbox', { name: 'Name in this pool' }).fill('Skipper');
   await ben.press('Save');
   await changeMember(ada, 'Skipper', 'Make an owner');
-  await inSettings(ada, async (dialog) => {
+  await inSettings(ada, async () => {
     await choosePicture(ada, smallPicture());
     await ben.page.locator('.conversation-head img').waitFor();
-    await dialog.getByRole('switch', { name: 'Let others see' }).click();
+    await ada.pressAdvanced('Let others see what I have seen');
   });
 }
 
@@ -185,7 +185,8 @@ async function chooseSettings({ test, ada, ben, desk, keeper }: Scene): Promise<
   await beginWhisper(window, 'Skipper');
   await window.messageField.fill(TEXTS.windowDraft);
   await ben.press('New pool');
-  await ben.page.getByRole('checkbox', { name: 'Use the mailbox' }).uncheck();
+  const form = ben.page.getByRole('dialog');
+  await form.getByRole('combobox', { name: 'What the server keeps' }).selectOption('Nothing');
   await ben.page.getByRole('checkbox', { name: /whoever runs this server/ }).check();
   await ben.createPool('Kept for Ben');
   await keeper.agent.event('keeping');

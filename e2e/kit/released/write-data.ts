@@ -33,7 +33,7 @@ const FILES = [
   { name: 'barnacle notes.txt', content: 'Barnacles close at low tide.\n', offeredToAgent: false },
 ] as const;
 /** What the page has stored. The other files belong to Chromium. */
-const PROFILE_PARTS = ['IndexedDB', 'File System', 'Local Storage', 'WebStorage'].map(
+export const PROFILE_PARTS = ['IndexedDB', 'File System', 'Local Storage', 'WebStorage'].map(
   (name) => `Default/${name}`,
 );
 /** Reserved space, locks, logs, the ports of this machine, and the copy of the web client that each node keeps. */
@@ -196,7 +196,7 @@ export async function pack(archive: string, from: string, parts: readonly string
 }
 
 /** Overwrites the disk space that the page reserves with zeros, which compress well. */
-async function clearReserve(profile: string): Promise<void> {
+export async function clearReserve(profile: string): Promise<void> {
   const files = await readdir(profile, { recursive: true, withFileTypes: true });
   for (const file of files.filter((entry) => entry.isFile())) {
     const path = join(file.parentPath, file.name);
