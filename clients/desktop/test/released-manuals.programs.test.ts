@@ -1,14 +1,16 @@
-// The scripts and the bot of each release's manual, as its commit has them, while other members use today's features.
+// The scripts and programs in the manual of the previous release, as its commit has them, while other members use today's features.
 
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import type { PoolView } from '@rockpool/client-core';
 import { fileOf } from '@rockpool/client-core/testing';
 import { until } from '@rockpool/system/testing';
-import t from 'tap';
+import { Webhook } from 'standardwebhooks';
+import t, { type Test } from 'tap';
 import { unwrap } from '../src/agent/request.ts';
 import { connect } from '../src/connect.ts';
 import { COMMAND } from '../testing/index.ts';
@@ -18,26 +20,24 @@ import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
-const PAGES = [
-  'clients/desktop/README.md',
-  'docs/programs.md',
-  'docs/using/agent.md',
-  'docs/programming',
-];
+const RELEASE = '819604aa';
+const PAGES = ['docs/using/agent.md', 'docs/programming'];
+const SECRET = `whsec_${btoa('a secret for tests')}`;
 const SCRIPT =
   /^(?:\$ )?(?:npx --no-install )?((?:\w[^|`\n]* \| )?rockpool (?:say|send|receive|reply|react|forward|messages|search|polls|pools)\b[^#\n]*)/gm;
 /** These run until they are stopped. */
 const ENDLESS = /--follow|--resume/;
 
-const manuals = globSync('*/facts.json', { cwd: join(ROOT, 'e2e', 'released') }).map((path) =>
-  String(execFileSync('git', ['grep', '-h', '', dirname(path), '--', ...PAGES], { cwd: ROOT })),
+const manual = String(
+  execFileSync('git', ['grep', '-h', '', RELEASE, '--', ...PAGES], { cwd: ROOT }),
 );
-/** What several releases share runs once. */
-const inManuals = (pattern: RegExp) => [
-  ...new Set(
-    manuals.flatMap((it) => [...it.matchAll(pattern)].map(([, text = '']) => text.trim())),
-  ),
-];
+/** By their file names. */
+const examples = new Map(
+  [...manual.matchAll(/^```js\n(\/\/ (\S+)\n.*?)^```/gms)].map(([, text = '', name]) => [
+    name,
+    text,
+  ]),
+);
 
 const dir = shortDirectory(t);
 const servers = await startNodeWithMailbox(join(dir, 'server'));
@@ -65,6 +65,8 @@ const cwd = join(dir, 'work');
 for (const path of ['work/photos', 'bin', 'node_modules'])
   mkdirSync(join(dir, path), { recursive: true });
 symlinkSync(ROOT, join(dir, 'node_modules', 'rockpool'));
+const shopLibrary = join('node_modules', 'standardwebhooks');
+symlinkSync(join(ROOT, shopLibrary), join(dir, shopLibrary));
 symlinkSync(COMMAND, join(dir, 'bin', 'rockpool'));
 const PATH = [join(dir, 'bin'), dirname(process.execPath), process.env['PATH']].join(delimiter);
 const env = { ...process.env, PATH, HOME: dir, ROCKPOOL_AGENT_DATA: agent.data };
@@ -81,6 +83,33 @@ async function writePrivately({ rockpool }: TestPerson, text: string) {
   return { poolId, ...unwrap(await rockpool.sendText(poolId, text)) };
 }
 
+function startExample(t: Test, name: string, ...args: string[]) {
+  writeFileSync(join(cwd, name), examples.get(name) ?? '');
+  const child = spawn(process.execPath, [name, ...args], {
+    cwd,
+    env: { ...env, WEBHOOK_TOKEN: SECRET, SHOP_SECRET: SECRET },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  t.teardown(() => child.kill('SIGKILL'));
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  const exitCode = once(child, 'exit').then(([code]) => code);
+  return { child, exitCode, line: async () => String((await lines.next()).value) };
+}
+
+/** Starts an example that listens, and resolves to a function that posts to it. */
+async function startServer(t: Test, name: string) {
+  const { port } = JSON.parse(await startExample(t, name, 'Book club', '0').line());
+  return (body: string, headers: Record<string, string>) =>
+    fetch(`http://127.0.0.1:${port}`, { method: 'POST', body, headers });
+}
+
+async function benReads(text: string) {
+  const find = () =>
+    fromAda(poolAt(ben, club)).find((it) => it.kind === 'text' && it.text.includes(text));
+  await ben.until(`Ben reads ${text}`, () => find() !== undefined);
+  return find;
+}
+
 const isAnswered = (person: TestPerson, poolId: string, entryId: string | undefined) =>
   person.until('the bot answers', () =>
     fromAda(poolAt(person, poolId)).some(({ replyTo }) => replyTo?.entryId === entryId),
@@ -89,7 +118,7 @@ const isAnswered = (person: TestPerson, poolId: string, entryId: string | undefi
 const isListed = (name: string) =>
   until(`the agent lists ${name}`, async () => (await agent.run(['pools'])).out.includes(name));
 
-t.test('each line of a manual sends where it did, and nothing to Melanie', async (t) => {
+t.test('each line of the manual sends where it did, and nothing to Melanie', async (t) => {
   const { poolId: chat } = await writePrivately(melanie, 'Hello');
   unwrap(await cem.rockpool.createPoll(club, { question: 'When?', options: ['Now', 'Later'] }));
   unwrap(await ben.rockpool.sendText(club, 'Thursday at eight?'));
@@ -102,8 +131,9 @@ t.test('each line of a manual sends where it did, and nothing to Melanie', async
     [/chat book cem/, () => chatAt(cem)],
     [/--to "?book|rockpool reply/i, () => poolAt(cem, club)],
   ];
-  const lines = inManuals(SCRIPT).filter((line) => !ENDLESS.test(line));
-  t.ok(lines.includes('tar c . | rockpool send - --name backup.tar --to me'));
+  const found = new Set([...manual.matchAll(SCRIPT)].map(([, line = '']) => line.trim()));
+  const lines = [...found].filter((line) => !ENDLESS.test(line));
+  t.ok(lines.includes('df -h | rockpool say - --to me'));
   for (const line of lines) {
     for (const name of ['film.mkv', 'notes.txt', 'letter.txt', 'report.pdf', 'photos/crab.jpg'])
       writeFileSync(join(cwd, name), `${name} for ${line}`);
@@ -125,6 +155,78 @@ t.test('each line of a manual sends where it did, and nothing to Melanie', async
     else if (/ (messages|search thursday) /.test(line)) t.match(stdout, 'Thursday at eight?', line);
   }
   t.same(fromAda(poolAt(melanie, chat)), []);
+});
+
+t.test('each example of the manual has a test here', async (t) => {
+  t.same(
+    [...examples.keys()].sort(),
+    ['archivist', 'hello', 'lunch', 'sell', 'show', 'webhook'].map((it) => `${it}.mjs`),
+  );
+});
+
+t.test('hello.mjs writes and reacts', async (t) => {
+  t.equal(await startExample(t, 'hello.mjs').exitCode, 0);
+  const hello = await benReads('Hello');
+  await ben.until('it has a reaction', () => hello()?.reactions?.length === 1);
+});
+
+t.test('webhook.mjs posts for whoever has its token', async (t) => {
+  const post = await startServer(t, 'webhook.mjs');
+  t.equal((await post('The backup is done.', { authorization: `Bearer ${SECRET}` })).status, 204);
+  await benReads('The backup is done.');
+});
+
+t.test('sell.mjs makes an invite, and extends it', async (t) => {
+  const post = await startServer(t, 'sell.mjs');
+  const order = (fields: object) => {
+    const [id, now, body] = [crypto.randomUUID(), new Date(), JSON.stringify(fields)];
+    return post(body, {
+      'webhook-id': id,
+      'webhook-timestamp': String(Math.floor(now.getTime() / 1000)),
+      'webhook-signature': new Webhook(SECRET).sign(id, now, body),
+    });
+  };
+  const { id, link } = Object(await (await order({ paidUntil: '2099-01-01' })).json());
+  t.match(link, `${servers.origin}/#`);
+  t.equal((await order({ invite: id, paidUntil: '2099-06-30' })).status, 200);
+  t.equal((await order({ paidUntil: '30.6.2099' })).status, 400);
+});
+
+t.test('lunch.mjs closes its poll after three votes', async (t) => {
+  const lunch = startExample(t, 'lunch.mjs');
+  const entryId = (await benReads('Lunch?'))()?.id ?? '';
+  const pollAt = (person: TestPerson) => {
+    const entry = poolAt(person, club)?.entries.find(({ id }) => id === entryId);
+    return entry?.kind === 'text' ? entry.poll : undefined;
+  };
+  for (const person of [ben, cem]) {
+    await person.until('the poll is there', () => pollAt(person) !== undefined);
+    unwrap(await person.rockpool.vote(club, entryId, [0]));
+  }
+  t.equal(await lunch.exitCode, 0);
+  await ben.until('the poll is closed', () => pollAt(ben)?.isClosed === true);
+});
+
+t.test('show.mjs broadcasts its input', async (t) => {
+  // The header of IVF with 160 by 90 pixels and 25 frames a second, and a frame of three bytes.
+  const film = Buffer.alloc(32 + 12 + 3);
+  film.writeUInt16LE(160, 12);
+  film.writeUInt16LE(90, 14);
+  film.writeUInt32LE(25, 16);
+  film.writeUInt32LE(1, 20);
+  film.writeUInt32LE(3, 32);
+  const show = startExample(t, 'show.mjs', 'Book club', ben.rockpool.view().me?.userId ?? '');
+  show.child.stdin.write(film);
+  const broadcast = () => poolAt(ben, club)?.broadcasts?.[0];
+  await ben.until('a broadcast runs', () => broadcast() !== undefined);
+  const first = Promise.withResolvers<number | undefined>();
+  await ben.rockpool.listen(club, broadcast()?.id ?? '', {
+    onChunks: ([chunk]) => first.resolve(chunk?.data.length),
+    onStatus: () => {},
+  });
+  t.equal(await first.promise, 3);
+  show.child.stdin.end();
+  t.equal(await show.exitCode, 0);
 });
 
 t.test('a pool to which a member adds the person takes no message', async (t) => {
@@ -151,7 +253,7 @@ t.test('a pool to which a member adds the person takes no message', async (t) =>
   }
 });
 
-t.test('the bot of each manual answers, also privately if its agent joins nothing', async (t) => {
+t.test('archivist.mjs answers, also privately if its agent joins nothing', async (t) => {
   const dora = await arrive('Dora');
   await dora.until('she is in the pool', ({ pools }) => pools.length === 1);
   await ada.rockpool.stop();
@@ -162,31 +264,14 @@ t.test('the bot of each manual answers, also privately if its agent joins nothin
   );
   const { poolId: hers } = unwrap(await dora.rockpool.createPool('Strangers'));
   unwrap(await dora.rockpool.addMember(hers, adaId));
-  const bots = inManuals(/^(\/\/ archivist\.mjs\n.*?)^```/gms);
-  t.ok(bots.length > 1);
-  for (const [at, source] of bots.entries()) {
-    writeFileSync(join(cwd, 'archivist.mjs'), source);
-    const bot = spawn(process.execPath, ['archivist.mjs', 'Book club'], {
-      cwd,
-      env,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    t.teardown(() => bot.kill('SIGKILL'));
-    const greetings = () =>
-      fromAda(poolAt(ben, club)).filter(
-        (it) => it.kind === 'text' && it.text.startsWith('Write !'),
-      );
-    await ben.until('the bot greets', () => greetings().length > at);
-    await isAnswered(ben, club, unwrap(await ben.rockpool.sendText(club, '!members')).entryId);
-    const { poolId, entryId } = await writePrivately(dora, '!members');
-    await isAnswered(dora, poolId, entryId);
-    unwrap(await ben.rockpool.offerFile(club, fileOf(`page-${at}.txt`, Buffer.from(`page ${at}`))));
-    const [saved] = await once(bot.stdout, 'data');
-    t.equal(readFileSync(join(cwd, String(saved).trim()), 'utf8'), `page ${at}`);
-    await ben.until('it is marked', () => !!poolAt(ben, club)?.files.at(-1)?.reactions);
-    bot.kill('SIGTERM');
-    await once(bot, 'exit');
-  }
+  const bot = startExample(t, 'archivist.mjs', 'Book club');
+  await benReads('Write !members');
+  await isAnswered(ben, club, unwrap(await ben.rockpool.sendText(club, '!members')).entryId);
+  const { poolId, entryId } = await writePrivately(dora, '!members');
+  await isAnswered(dora, poolId, entryId);
+  unwrap(await ben.rockpool.offerFile(club, fileOf('page.txt', Buffer.from('page 12'))));
+  t.equal(readFileSync(join(cwd, await bot.line()), 'utf8'), 'page 12');
+  await ben.until('it is marked', () => !!poolAt(ben, club)?.files.at(-1)?.reactions);
   t.notMatch((await agent.run(['pools'])).out, /Dora|Strangers/);
   t.notMatch((await agent.run(['pools', 'show', club])).out, 'must update');
 });
