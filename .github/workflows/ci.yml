@@ -19,7 +19,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The journey `versions` builds the released commits.
+          # The journey `upgrade` builds the previous release, and a test reads its manual.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2

@@ -1,62 +1,44 @@
-// How a call looks on a phone and a laptop, what it says when the browser refuses, and a released page in it.
+// How a call looks on a phone and a laptop, and what it says when the browser refuses.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, tags } from '../kit/journey.ts';
 import { useFaceCameras } from '../kit/live/face-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
 import { options } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
-import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
-import { Program } from '../kit/versions/program.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
-const RELEASED = 'b3f8dd52';
 const WIDE = { width: 320, height: 180 };
 const UPRIGHT = { width: 180, height: 320 };
 
 interface Scene {
-  readonly test: ClusterTest<MixedCluster>;
+  readonly test: ClusterTest;
   /** She has a laptop. */
   readonly ada: Person;
   /** He has a phone. */
   readonly ben: Person;
   readonly cleo: Person;
-  /** She has the released page. */
   readonly dora: Person;
 }
 
-requires(() => Program.missingCommit(RELEASED));
-
 journey(
-  'whole pictures for two and four people, refused sound, and a released page in the call',
+  'whole pictures for two and four people, and refused sound',
   tags({ tier: 'nightly' }),
-  async () => {
-    const [current, released] = [await Program.current(), await Program.released(RELEASED)];
-    const { rockpool } = current;
-    const cluster = await MixedCluster.start({ rockpool, webDirectory: released.webDirectory });
-    const run = async (test: ClusterTest<MixedCluster>) => {
-      const scene = await test.step('four people are in a pool', () =>
-        gather(test, current, released));
-      await previewBroadcast(scene);
-      await callOfTwo(scene);
-      await callOfFour(scene);
-      await float(scene);
-      assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
-    };
-    await runOnServers(cluster, run);
+  async ({ onCluster: test }) => {
+    const scene = await test.step('four people are in a pool', () => gather(test));
+    await previewBroadcast(scene);
+    await callOfTwo(scene);
+    await callOfFour(scene);
+    await float(scene);
+    assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
   },
 );
 
-async function gather(test: Scene['test'], current: Program, released: Program): Promise<Scene> {
-  const kit = await released.load<typeof import('../kit/person.ts')>('e2e/kit/person.ts');
-  const dora = await kit.Person.arrive(test.browser, 'Dora');
-  await dora.createAccount(await test.cluster.firstAdminLink());
+async function gather(test: ClusterTest): Promise<Scene> {
+  const dora = await test.person('Dora');
+  await dora.createAccount(await test.cluster.firstAdminLink(), 'Dora');
   await dora.createPool('Tide tables');
-  await dora.rename('Dora');
-  // Her page keeps its version, because its service worker has all its files by then.
-  await dora.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
-  for (const node of NODES) await test.cluster.run(node, current);
   const ada = await test.person('Ada', { viewport: { width: 1280, height: 800 } });
   const ben = await test.person('Ben', { viewport: { width: 390, height: 780 }, hasTouch: true });
   const cleo = await test.person('Cleo', { viewport: { width: 360, height: 500 } });
@@ -65,7 +47,7 @@ async function gather(test: Scene['test'], current: Program, released: Program):
   for (const [at, { page }] of [ada, ben, cleo, dora].entries())
     await useFaceCameras(page, { ...(at === 1 ? UPRIGHT : WIDE), hue: 30 + 80 * at });
   // They join from the bar, and not when it rings.
-  for (const person of [ada, cleo])
+  for (const person of [ada, cleo, dora])
     await person.page.addLocatorHandler(person.button('Decline'), (button) => button.click());
   return { test, ada, ben, cleo, dora };
 }
@@ -154,7 +136,7 @@ async function float({ test, ada, ben }: Scene): Promise<void> {
 }
 
 async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> {
-  await test.step('Cleo and the released page join', async () => {
+  await test.step('Cleo and Dora join', async () => {
     for (const person of [cleo, dora]) {
       await person.press('Join');
       await person.press('Camera');
@@ -162,7 +144,7 @@ async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> 
     await becomes(() => shapesAt(ada), ['upright', 'wide', 'wide', 'wide']);
     await becomes(() => shapesAt(ben), ['wide', 'wide', 'wide', 'upright']);
     await becomes(() => isAudible(ada.page, '.call-voices > :nth-child(3) audio'), true);
-    await becomes(() => isAudible(dora.page, '.call-tile:nth-of-type(1) audio'), true);
+    await becomes(() => isAudible(dora.page, '.call-voices > :nth-child(1) audio'), true);
     await becomes(async () => (await shapesAt(dora)).length, 4);
     await look('four', ada, ben);
   });

@@ -39,7 +39,7 @@ journey(
       await offline(test, ada, directory);
     };
     // The app must get everything from a member or an export. The journey restore gets it from the servers.
-    await runOnServers(await MixedCluster.start(program, NODES, { hasMailbox: false }), steps);
+    await runOnServers(await MixedCluster.start(program, { hasMailbox: false }), steps);
   },
 );
 

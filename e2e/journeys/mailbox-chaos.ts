@@ -1,8 +1,7 @@
-// Checks that real mailboxes keep what they have acknowledged, through faults of machines and through an upgrade.
+// Checks that real mailboxes keep what they have acknowledged, through faults of machines.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '@rockpool/cluster/testing';
 import { Namespaces } from '../kit/chaos/namespaces.ts';
 import { journey, report, requires, tags } from '../kit/journey.ts';
@@ -10,14 +9,10 @@ import { Devices } from '../kit/mailbox-chaos/devices.ts';
 import { FAULTS, type Scene } from '../kit/mailbox-chaos/faults.ts';
 import { Machines } from '../kit/mailbox-chaos/machines.ts';
 import { options } from '../kit/options.ts';
-import { Program } from '../kit/versions/program.ts';
-import { waitUntil } from '../kit/waiting.ts';
 
 type Fault = keyof typeof FAULTS;
 
 const MINUTES = 20;
-const RELEASED = '9630f90a';
-const SERVED_MS = 120_000;
 const LINES_SHOWN = 12;
 /** The mutants of tools/mutants/replication.ts, and the fault that shows each. */
 const MUTANTS: Readonly<Record<string, Fault>> = {
@@ -57,43 +52,6 @@ for (const [mutant, fault] of Object.entries(MUTANTS)) {
     });
   });
 }
-
-journey(
-  '[STBY-8] 0.4.0 is upgraded machine by machine, and its mail then survives a lost disk',
-  tags({ tier: 'ci' }),
-  async ({ directory }) => {
-    const [released, random] = [await Program.releasedWithoutPage(RELEASED), new Random(1)];
-    await withMachines(directory, random, async (machines, devices) => {
-      const { members } = machines;
-      const current = members[0]!.root;
-      const allServe = async () => {
-        for (const it of members)
-          await waitUntil(`${it.address} serves`, SERVED_MS, () => devices.put(it, 'mailbox'));
-      };
-      for (const machine of members) machine.root = released.root;
-      await machines.form();
-      await allServe();
-      await devices.writeDuring(() => sleep(2_000));
-      const active = await machines.activeFor(members[0]!);
-      const [first, last] = members.filter((it) => it !== active);
-      // In this order each version stands by for the other.
-      for (const machine of [first!, active!, last!]) {
-        await machine.end('SIGTERM');
-        machine.root = current;
-        machine.start();
-        await allServe();
-        await devices.put(machine, 'mailbox/backup');
-        await devices.check(machine);
-      }
-      await suffer('lost disk', machines, devices, random);
-      for (const name of readdirSync(directory).filter((it) => it.endsWith('node.log')))
-        assert.doesNotMatch(
-          readFileSync(join(directory, name), 'utf8'),
-          /message from another node/,
-        );
-    });
-  },
-);
 
 async function suffer(fault: Fault, machines: Machines, devices: Devices, random: Random) {
   const active = await machines.inStep();

@@ -93,29 +93,23 @@ export class Person {
    * each run, because a random one would now and then contain a word that a journey looks for, as "Camel" does "Cam".
    */
   async submitName(name = friendlyName(hash('sha256', this.name, 'buffer')).name): Promise<void> {
-    // Released pages say "Create account" also for an invite.
     const submit = this.button('Create account').or(this.button('Join with a new account'));
     await submit.or(this.button('Join in the app')).first().waitFor();
     if (!(await submit.isVisible())) await this.page.locator('.welcome-more > summary').click();
     const field = this.page.getByRole('textbox', { name: 'Your name' });
-    // The first release asks for no name.
     if (await field.isVisible()) await field.fill(name);
     await submit.click();
   }
 
-  /** Takes a choice of the "+" beside the message field. Released pages have a button for it. */
+  /** Takes a choice of the "+" beside the message field. */
   async add(choice: string): Promise<void> {
-    const plus = this.button('Attach and more');
-    await plus.or(this.button(choice)).or(this.button('Call and more')).first().waitFor();
-    if (await plus.isVisible()) await this.#openAddMenu(choice);
-    else if (!(await this.button(choice).isVisible())) await this.press('Call and more');
+    await this.#openAddMenu(choice);
     await this.press(choice);
   }
 
   async #openAddMenu(choice: string): Promise<void> {
     await this.press('Attach and more');
     if (!RARE_CHOICES.test(choice)) return;
-    // Released pages have all choices in one menu.
     const more = this.page.getByRole('dialog').getByRole('button', { name: 'More', exact: true });
     await more.or(this.button(choice)).first().waitFor();
     if (await more.isVisible()) await more.click();
@@ -123,7 +117,7 @@ export class Person {
 
   /** Takes a choice of the telephone in the header. */
   async call(choice = 'Start a call'): Promise<void> {
-    await this.button('Call').or(this.button('Call and more')).click();
+    await this.button('Call').click();
     await this.press(choice);
   }
 
@@ -150,13 +144,8 @@ export class Person {
     const form = isInDialog ? this.page.getByRole('dialog') : this.page;
     const field = form.getByRole('textbox', { name: 'Pool name' });
     await field.fill(name);
-    if (declinesMailbox) {
-      const kept = form.getByRole('combobox', { name: 'What the server keeps' });
-      const released = form.getByRole('checkbox', { name: 'Use the mailbox' });
-      await kept.or(released).waitFor();
-      if (await kept.isVisible()) await kept.selectOption('Nothing');
-      else await released.uncheck();
-    }
+    if (declinesMailbox)
+      await form.getByRole('combobox', { name: 'What the server keeps' }).selectOption('Nothing');
     await form.getByRole('button', { name: 'Create pool', exact: true }).click();
     await field.waitFor({ state: 'detached' });
     await this.#leavesDialog();
@@ -174,26 +163,17 @@ export class Person {
 
   /** Opens Settings, and there the row of this name, such as "Account". Closing its dialog returns to the pools. */
   async openSetting(row?: string): Promise<void> {
-    // Released pages have a button for each row below the list of pools.
-    const released = this.page
-      .getByRole('button', { name: /^Your devices( and account)?$/ })
-      .first();
-    await this.button('Settings').or(released).waitFor();
-    if (await released.isVisible()) {
-      return row === undefined || row === 'Account' ? released.click() : this.press(row);
-    }
     await this.press('Settings');
     const settings = this.page.getByRole('dialog', { name: 'Settings', exact: true });
     await settings.waitFor();
     if (row !== undefined) await settings.getByRole('button', { name: row, exact: true }).click();
   }
 
-  /** Creates an invite for the open pool and returns its link. Programs of level 1 read only links without names. */
-  async invite({ hasNames = true } = {}): Promise<string> {
+  /** Creates an invite for the open pool and returns its link. */
+  async invite(): Promise<string> {
     await this.press('Invite');
     const field = this.page.getByRole('textbox', { name: 'Invite link' });
     await field.waitFor();
-    if (!hasNames) await this.page.getByRole('switch', { name: 'Say who invites' }).uncheck();
     const link = await field.inputValue();
     await this.page.keyboard.press('Escape');
     await this.#leavesDialog();
@@ -324,7 +304,7 @@ export class Person {
 
   /** Waits for this text in what the page says about the servers, and returns all of it. */
   async hearsOfServers(words: RegExp): Promise<string> {
-    // The status line leaves the nodes to Settings, and has those words in an attribute. Released pages show them.
+    // The status line leaves the nodes to Settings, and has those words in an attribute.
     const heard = await this.page.waitForFunction(
       (pattern) => {
         const line = document.querySelector<HTMLElement>('.server-status');
@@ -375,7 +355,6 @@ export class Person {
     await this.fileCard(fileName).getByText(words).first().waitFor();
   }
 
-  /** Found by its label, because released pages give it another role. */
   fileCard(fileName: string): Locator {
     return this.page.getByLabel(`File ${fileName}`, { exact: true });
   }

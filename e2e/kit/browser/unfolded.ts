@@ -1,8 +1,8 @@
 import type { Locator } from 'playwright-core';
 
 /**
- * Opens the "Advanced" under which a control is, and returns the control. Released pages have it in the open. It must be
- * found by its label or text, because roles leave out what is folded.
+ * Opens the "Advanced" under which a control is, and returns the control. It must be found by its label or text, because
+ * roles leave out what is folded.
  */
 export async function unfolded(control: Locator): Promise<Locator> {
   await control.waitFor({ state: 'attached' });

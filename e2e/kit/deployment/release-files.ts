@@ -40,8 +40,8 @@ export class ReleaseFiles {
     return new ReleaseFiles(releases);
   }
 
-  /** Pastes the block of docs/operating/other-ways.md in a folder with nothing but these files. `pause` runs before its last line. */
-  async start(engine: LabEngine, pause = ''): Promise<Deployment> {
+  /** Pastes the block of docs/operating/other-ways.md in a folder with nothing but these files. */
+  async start(engine: LabEngine): Promise<Deployment> {
     const site = await emptyDirectory(engine, 'site');
     for (const name of readdirSync(this.directory)) {
       await symlink(join(this.directory, name), join(site, name));
@@ -53,8 +53,7 @@ export class ReleaseFiles {
     const { version } = JSON.parse(readFileSync(join(engine.deploy, '..', 'package.json'), 'utf8'));
     const own = { ...OWN_HOST, [version]: this.version };
     const block = blockOf('docs/operating/other-ways.md', '**From the files of a release,**', own);
-    const commands = block.replace(/.+\n$/, (last) => `${pause}\n${last}`);
-    return Deployment.startWith(engine.at(join(site, 'rockpool', 'deploy')), commands, site);
+    return Deployment.startWith(engine.at(join(site, 'rockpool', 'deploy')), block, site);
   }
 }
 

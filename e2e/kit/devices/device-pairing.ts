@@ -1,6 +1,6 @@
 // The steps of pairing a new device with an account, on both devices.
 import assert from 'node:assert/strict';
-import { Person } from '../person.ts';
+import type { Person } from '../person.ts';
 import { readQrCode } from './qr-reader.ts';
 
 const SIX_DIGITS = /^\d{3} \d{3}$/;
@@ -19,8 +19,7 @@ export async function scanQrCode(newcomer: Person): Promise<string> {
 
 /** On a device of the account: opens the field for the code. */
 export async function openAddDevice(owner: Person): Promise<void> {
-  // A released page is driven by the class of its own release, which lacks this method.
-  await Person.prototype.openSetting.call(owner, 'Account');
+  await owner.openSetting('Account');
   await owner.press('Add a device');
 }
 

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createRockpool, type PoolView, type Rockpool } from '@rockpool/client-core';
 import { FakeAuthenticator, TestWorld } from '@rockpool/client-core/testing';
 import { nodeSockets, systemClock } from '@rockpool/desktop/testing';
-import { unwrap } from '../versions/device.ts';
+import { unwrap } from '../../../clients/desktop/src/agent/request.ts';
 import { waitUntil } from '../waiting.ts';
 
 /** Slow enough for POOL_INVITES_OPEN_MAX. */

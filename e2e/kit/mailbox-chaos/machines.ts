@@ -19,8 +19,6 @@ export class Machine {
   readonly place: number;
   readonly address: string;
   readonly door: string;
-  /** The clone whose code it runs. */
-  root = CLONE;
   readonly #all: Machines;
   readonly #data: string;
   readonly #running = new Map<Part, ChildProcess>();
@@ -36,7 +34,7 @@ export class Machine {
   /** Starts what does not run. */
   start(): void {
     const { directory, keySocket, mutant } = this.#all;
-    const rockpool = join(this.root, 'bin', 'rockpool.cjs');
+    const rockpool = join(CLONE, 'bin', 'rockpool.cjs');
     const preload = mutant ? ['--import', join(CLONE, 'tools', 'mutants', 'preload.ts')] : [];
     const lines = {
       doors: [
@@ -90,7 +88,7 @@ export class Machine {
   }
 
   rockpool(...args: readonly string[]) {
-    return this.#execute(process.execPath, join(this.root, 'bin', 'rockpool.cjs'), ...args);
+    return this.#execute(process.execPath, join(CLONE, 'bin', 'rockpool.cjs'), ...args);
   }
 
   /** Undefined while its node does not answer. */

@@ -46,7 +46,6 @@ async function menuOf({ page }: Person): Promise<Locator> {
 export async function act(person: Person, words: string, action: string): Promise<void> {
   const menu = await openMenu(person, words);
   const more = menu.getByRole('button', { name: 'More', exact: true });
-  // Released pages have all actions in one menu.
   if (RARE_ACTIONS.test(action) && (await more.isVisible())) await more.click();
   await menu.getByRole('button', { name: action, exact: true }).click();
 }

@@ -80,7 +80,6 @@ export class RunningCluster implements Servers {
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
       if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
       const env = { ...options.env };
-      // A variable, because released programs know no flag that turns it off.
       if (options.mailbox !== undefined) env['ROCKPOOL_MAILBOX'] = options.mailbox ? 'yes' : 'no';
       const variables = Object.entries(env).map((pair) => pair.join('='));
       command.unshift('env', ...variables);

@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { buildWebClient } from '@rockpool/server';
+import type { Page } from 'playwright-core';
+import { scriptsOf } from '../browser/worker-update.ts';
 import { sharePackages } from './share-packages.ts';
+
+/** 0.5.0. Nodes upgrade one by one only from this release. */
+export const PREVIOUS_RELEASE = '819604aa';
 
 const CLONE = join(import.meta.dirname, '..', '..', '..');
 /** Not below node_modules, where Node runs no TypeScript. */
@@ -68,6 +73,12 @@ export class Program {
 
   get webDirectory(): string {
     return join(this.root, 'clients', 'web', 'dist');
+  }
+
+  /** Whether the page has the scripts of this version. A small one may have the same name in two versions. */
+  async hasBuilt(page: Page): Promise<boolean> {
+    const scripts = await scriptsOf(page);
+    return scripts.length > 0 && scripts.every((it) => existsSync(join(this.webDirectory, it)));
   }
 
   /** Loads a module of this version. Of what the current version exports, callers use only what the released one has too. */

@@ -1,9 +1,7 @@
 // Lets the sources of a released commit use the packages of the clone around them, because `npm ci` takes a minute.
-import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, symlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 
-/** The first release's kit imports it for checks of accessibility, which nothing here asks for. So a name is enough. */
-const UNUSED = 'node_modules/@axe-core/playwright';
 /** The launcher runs it by this path. */
 const BUNDLER = 'node_modules/vite';
 /** Each version stops this native library when its own connections have closed, so versions in one process need their own copy. */
@@ -19,18 +17,12 @@ interface Locked {
 /** `root` must lie within `clone`. Resolves to false, and changes nothing, unless the clone has each package in the same version. */
 export async function sharePackages(clone: string, root: string): Promise<boolean> {
   const [here, needed] = await Promise.all([lockedIn(clone), lockedIn(root)]);
-  const importsUnused = needed.delete(UNUSED);
   if ([...needed].some(([path, { integrity }]) => integrity !== here.get(path)?.integrity))
     return false;
   const link = async (path: string, target: string) => {
     await mkdir(dirname(join(root, path)), { recursive: true });
     await symlink(target, join(root, path));
   };
-  if (importsUnused) {
-    await mkdir(join(root, UNUSED), { recursive: true });
-    await writeFile(join(root, UNUSED, 'package.json'), '{ "exports": "./index.mjs" }');
-    await writeFile(join(root, UNUSED, 'index.mjs'), 'export const AxeBuilder = undefined;');
-  }
   for (const path of COPIED) await cp(join(clone, path), join(root, path), { recursive: true });
   await link(BUNDLER, join(clone, BUNDLER));
   // Node finds the packages of the clone's top folder by itself, but not those of one workspace.
