@@ -149,11 +149,11 @@ export const NODE_ERRORS = {
   ),
   LEVEL_NOT_SHARED: entry(
     "The cluster's level cannot rise yet.",
-    'Start or update these nodes; on one that holds the level back, run rockpool upgrade finish.',
+    'Start or update these nodes. The level also rises without a minority that has been away for ten minutes.',
   ),
   KEY_LEVEL: entry(
     'Keys can be renewed from level 2 on.',
-    'Update all nodes, then run rockpool upgrade finish.',
+    'Update all nodes. The level then rises by itself.',
   ),
   KEY_NOT_STORED: entry(
     'The new key could not be written.',

@@ -80,8 +80,8 @@ export interface StartOptions {
    * level as rule version, so this is the highest level of a cluster that the node can run in.
    */
   readonly ruleVersion?: number;
-  /** How long all nodes must have known a newer level before the cluster's level rises to it. Default: 7 days. */
-  readonly levelRisesAfterMs?: number;
+  /** How long a node must have been away before the cluster's level may rise without it. Default: 10 minutes. */
+  readonly levelAwayMs?: number;
   /** Whoever proves this secret may join, and learn the list of nodes. Without it, only tokens admit nodes. */
   readonly secret?: string;
   /** With a secret: host:port of each node, or one name for all. Peers that have moved are looked for there. */

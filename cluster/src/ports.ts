@@ -190,8 +190,6 @@ export interface PeerState {
   readonly isBehind: boolean;
   /** The newest level that the peer knows; missing until it was connected. */
   readonly level?: number;
-  /** The peer keeps the cluster's level from rising. */
-  readonly holdsLevel?: boolean;
   /** The peer's last known incarnation (hex) and boot number. */
   readonly incarnation?: string;
   readonly bootNumber?: number;
@@ -252,7 +250,7 @@ export interface LevelStatus {
   readonly cluster: number;
   /** The newest level that this node knows. */
   readonly newest: number;
-  /** This node keeps the cluster's level from rising. */
+  /** Always false: nothing holds a level back. */
   readonly isHeld: boolean;
   /** When the cluster's level rises to the newest one, at the latest; missing while something prevents it. */
   readonly risesAtMs?: number;
@@ -264,8 +262,7 @@ export interface ClusterStatus {
   readonly self: NodeInfo & Place;
   /** host:port that the peer listener is bound to. */
   readonly listenAddress: string;
-  /** Missing from nodes of level 1, which a newer command may ask. */
-  readonly level?: LevelStatus;
+  readonly level: LevelStatus;
   readonly incarnation: string;
   readonly bootNumber: number;
   /** The longest delay of the event loop within the last 10 to 20 s. */
@@ -383,12 +380,10 @@ export interface Cluster {
   /** Called when the level rises. */
   onLevel(listener: (level: number) => void): void;
   /**
-   * Raises the level to the newest that this node knows, and ends its holdLevel(). Rejects with LEVEL_NOT_SHARED,
+   * Raises the level to the newest that this node knows, once `risesAtMs` has come. Rejects with LEVEL_NOT_SHARED,
    * which names the nodes that do not allow it, or with ClusterError.
    */
   raiseLevel(): Promise<void>;
-  /** Keeps the level from rising until raiseLevel() is called on this node, also after a restart. */
-  holdLevel(): Promise<void>;
   readonly nodes: NodeMessages;
   readonly members: ClusterMembers;
   /**

@@ -22,7 +22,6 @@ t.test(
 t.test('a hello survives a round trip, and other bytes are refused', (t) => {
   const hello = fc.record({
     level: fc.nat(0x7fff),
-    holdsLevel: fc.boolean(),
     peerAddress: fc.string(),
   });
   roundTrip(t, hello, encodeHello, decodeHello);

@@ -17,7 +17,7 @@ const onMachines = (names: string) => [...names].map((machine) => ({ machine }))
 const inZones = (names: string) => [...names].map((zone) => ({ zone }));
 
 async function clusterOf(places: readonly Place[], newestLevel = 3): Promise<CalmCluster> {
-  const cluster = new CalmCluster(1, { shardGroups: 3, newestLevel, levelRisesAfterMs: 0 });
+  const cluster = new CalmCluster(1, { shardGroups: 3, newestLevel, levelAwayMs: GONE_MS });
   for (const place of places) await cluster.add(place);
   await cluster.runFor(SETTLE_MS);
   return cluster;

@@ -17,6 +17,7 @@ import { encodeIdentity, encodeStoreState } from '../src/format/identity.ts';
 import { chainChecksum, encodeLogEntries } from '../src/format/log-entry.ts';
 import { encodePeerFrame, FRAME_KIND } from '../src/format/peer-frame.ts';
 import {
+  decodeHello,
   encodeHello,
   encodeProposal,
   encodeProposalReply,
@@ -160,9 +161,9 @@ t.test('[PEER-2] [PEER-3] [PEER-5] [PEER-6] [PEER-8] a frame and its payloads', 
   });
   const body = `03${A}${B}${C}00000001${'ab'.repeat(8)}00000000000000010000000000000003${A}000000000000000205c0ffee`;
   t.equal(hex(frame), `0000006d${body}${crc(body)}`);
-  const hello = { level: 1, holdsLevel: false, peerAddress: 'a:1' };
+  const hello = { level: 1, peerAddress: 'a:1' };
   t.equal(hex(encodeHello(hello)), '000103613a31');
-  t.equal(hex(encodeHello({ ...hello, level: 2, holdsLevel: true })), '800203613a31');
+  t.same(decodeHello(Buffer.from('800103613a31', 'hex')), hello, 'from a held node of 0.5.0');
   const proposal = { request: 2, group: 2, ruleVersion: 4, tableEpoch: 5 };
   const forwarded = encodeProposal({ ...proposal, command: bytes('c0') });
   t.equal(hex(forwarded), '000000000000000200000002000400000005c0');

@@ -62,7 +62,7 @@ async function setUp(test: Test): Promise<Setup> {
     receiver: nodes.made.nodes[0]!.id,
     clockMs: 1,
     kind: FRAME_KIND.hello,
-    payload: encodeHello({ level: 1, holdsLevel: false, peerAddress: '' }),
+    payload: encodeHello({ level: 1, peerAddress: '' }),
   };
   return { nodes, port: parseAddress(status.listenAddress)!.port, key, hello };
 }

@@ -54,7 +54,7 @@ function transportOf(
   const ports: PeerPorts = {
     self,
     clusterId: CLUSTER,
-    hello: () => ({ level: 1, holdsLevel: false, peerAddress: '' }),
+    hello: () => ({ level: 1, peerAddress: '' }),
     onHello: () => {},
     key: () => key,
     logger: new TestLog(),
@@ -273,7 +273,7 @@ t.test(
         encodePeerFrame({
           ...headerFrom('bb'.repeat(16), 'aa'.repeat(16)),
           kind: FRAME_KIND.hello,
-          payload: encodeHello({ level: 1, holdsLevel: false, peerAddress: '' }),
+          payload: encodeHello({ level: 1, peerAddress: '' }),
         }),
       );
       socket.once('data', () => arrived.resolve());

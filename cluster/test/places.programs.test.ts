@@ -18,7 +18,7 @@ t.test('[PEER-13] a place fits into a hello, and is never taken for an address',
   fc.assert(
     fc.property(places, (place) => {
       const peerAddress = encodePlace(place);
-      const hello = decodeHello(encodeHello({ level: 2, holdsLevel: false, peerAddress }));
+      const hello = decodeHello(encodeHello({ level: 2, peerAddress }));
       const isSame =
         JSON.stringify(decodePlace(hello?.peerAddress ?? '')) === JSON.stringify(place);
       return isSame && parseAddress(peerAddress) === undefined;

@@ -30,7 +30,6 @@ import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/orig
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
 import { KeptFiles } from '../../clients/web/src/shell/composer/kept-files.ts';
-import { LevelHold } from '../../cluster/src/node/level-hold.ts';
 import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
 import { prefixOf } from '../../server/src/directory/keys.ts';
 import { restoredPushKeysRow } from '../../server/src/directory/push-key-row.ts';
@@ -453,7 +452,6 @@ for (const [commit, forms] of rare.rareSamples()) {
       passphrases: { ask: async () => undefined },
     });
     t.same([toHex(key)], Object.values(forms.keyring));
-    t.ok((await LevelHold.read(directory)).isSet);
     t.same(readLauncherFile(directory)?.nodes, rare.NODES);
     const pem = readFileSync(at(`certificate/phone-${rare.PHONE_ADDRESS}.pem`));
     const { cert } = await phoneCertificate(directory, rare.PHONE_ADDRESS, last.cluster.nowMs);

@@ -6,11 +6,10 @@ export const VERSION = '0.5.0';
 /** Version of the frames between client and server, shown in hello. */
 export const WIRE_VERSION = 1;
 /**
- * The newest level that this version knows. A level stands for all frames, statements and stored forms that came
- * with it, so that older programs never receive them: two programs use the lower one of their levels, and a cluster
- * has a level that all its nodes know. 1 is the first release.
+ * The newest level that this version knows. A level stands for the statements and Raft commands that came with it. A
+ * cluster accepts those of its own level, which rises when its nodes are upgraded. 1 is the first release.
  */
-export const LEVEL = 3;
+export const LEVEL = 4;
 /**
  * The level that devices name to each other. Level 3 has changed nothing between them.
  * @internal

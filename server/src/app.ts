@@ -54,6 +54,7 @@ import { keepServedHost } from './passkey-hosts.ts';
 import { notifyRoute } from './push/notify-route.ts';
 import { PushSecret } from './push/push-secret.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
+import { Upgrade } from './upgrade.ts';
 import { announceGrace } from './ws/announce-grace.ts';
 import { Gateway } from './ws/gateway.ts';
 import { createRoute } from './ws/router.ts';
@@ -66,6 +67,8 @@ export interface NodeOptions {
   readonly timing?: Partial<ClusterTiming>;
   /** Rate limits that replace the default ones. */
   readonly allowances?: Partial<Allowances>;
+  /** For tests of a lower level: the cluster's level rises only at `rockpool upgrade finish`. */
+  readonly keepsLevel?: boolean;
   /** Where log lines go; standard output when left out. */
   readonly logSink?: LogSink;
   /** Called when the node stops by itself: after a failed write, on damaged data, or when its peers refuse it. */
@@ -151,7 +154,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
-    const node = await startServices(parts, closers, options.env);
+    const node = await startServices(parts, closers, options);
     closers.push(watch.start((err) => app.log.warn({ err }, 'the services could not be checked')));
     closers.push(logWhenReady(cluster, app.log, options.onReady).stop);
     await keepServedHost(config).catch((err) => {
@@ -262,7 +265,7 @@ async function settingsForHello(view: DirectoryView, { publicOrigin, hidesPaperO
 async function startServices(
   parts: Parts,
   closers: Closer[],
-  env?: Environment,
+  { env, keepsLevel }: NodeOptions,
 ): Promise<RunningNode> {
   const { settings, app, cluster, metrics, signaling, gateway } = parts;
   const { config } = settings;
@@ -276,6 +279,9 @@ async function startServices(
   const backup = () => parts.pushSecret.backup();
   const backups = startBackups(settings, { cluster, backup, key, log: app.log });
   closers.push(backups.stop);
+  const upgrade = new Upgrade({ cluster, backups, log: app.log });
+  if (!keepsLevel) upgrade.start();
+  closers.push(() => upgrade.stop());
   const stun = await startStun(config, app);
   const stunSinceMs = Date.now();
   if (stun !== undefined) closers.push(() => stun.close());
@@ -308,7 +314,7 @@ async function startServices(
     ...(stun === undefined ? {} : { stun: stunStatus(stun, stunSinceMs) }),
   });
   const peers = async () => (await Promise.all([askPeers(), key.learn()]))[0];
-  const control = await startControl({ ...parts, log: app.log, status, peers });
+  const control = await startControl({ ...parts, log: app.log, status, peers, upgrade });
   closers.push(() => control.close());
   parts.administration.start(control);
   if (config.alertWebhook) closers.push(parts.administration.startAlerts(config));

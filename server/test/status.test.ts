@@ -42,6 +42,7 @@ function clusterOf(more: Partial<ClusterStatus> = {}): ClusterStatus {
     clusterId: 'c'.repeat(32),
     realm: 'r'.repeat(64),
     self: peer(ONE!).node,
+    level: { cluster: 4, newest: 4, isHeld: false },
     listenAddress: '10.0.0.1:7400',
     incarnation: 'i'.repeat(32),
     bootNumber: 2,
@@ -80,29 +81,23 @@ t.test('nodes with different addresses do not look safe on one machine or in two
 
 t.test('the level is shown with what the operator can do next', (t) => {
   const own = { cluster: 1, newest: 2, isHeld: false };
-  const known = { level: 2, holdsLevel: false };
+  const known = { level: 2 };
   const told = (level: Partial<LevelStatus>, second = {}, third = {}) => {
     const peers = [peer(TWO!, { ...known, ...second }), peer(THREE!, { ...known, ...third })];
     return words(clusterOf({ level: { ...own, ...level }, peers }))[2];
   };
   t.equal(told({ cluster: 2 }), 'level 2');
+  t.equal(told({ risesAtMs: NOW_MS }), 'level 1, rises to 2 in a moment');
   t.equal(
-    told({ risesAtMs: NOW_MS }),
-    'level 1, rises to 2 by 1970-01-12T13:46:40.000Z, or now: rockpool upgrade finish',
+    told({ risesAtMs: NOW_MS }, {}, { connected: false }),
+    'level 1, rises to 2 by 1970-01-12T13:46:40.000Z, or once you start node 3',
   );
   t.equal(
     told({}, { level: 1 }, { level: undefined }),
     'level 1, rises to 2 only after you update node 2 and start node 3',
   );
-  t.equal(
-    told({}, {}, { holdsLevel: true }),
-    'level 1, rises to 2 only after you run rockpool upgrade finish on node 3, which holds it',
-  );
   t.match(told({}, {}, { connected: false }), /only after you start node 3$/);
-  t.match(told({ isHeld: true }), /on node 1, which holds it$/);
-  t.match(told({ isHeld: true }, {}, { holdsLevel: true }), /on nodes 1 and 3, which hold it$/);
   t.equal(told({}, { level: 3 }), 'level 1: node 2 runs a newer version; update this one');
-  t.match(words(clusterOf())[2], /^level 1: this node still runs an older version; restart it/);
   const peers = [peer(TWO!, { level: 1 }), peer(THREE!, known)];
   const lines = words(clusterOf({ level: own, peers })).join();
   t.match(lines, 'peer 2  10.0.0.2:7400  connected, older version');
@@ -135,7 +130,7 @@ t.test('the last line says what to do next', (t) => {
   t.match(next({ peers: [peer(TWO!, { isBehind: true })] }), /node 2 has lost data\. Replace/);
   t.match(next({ full: ['2'] }), /changes are refused.*Free some at node 2/s);
   t.match(next({ full: ['2'], majorityHasRoom: true }), /changes go on.*Free some at node 2/s);
-  t.match(next({ level: { cluster: 1, newest: 2, isHeld: false } }), /upgrade finish/);
+  t.match(next({ level: { cluster: 1, newest: 2, isHeld: false } }), /rockpool upgrade lists/);
   t.end();
 });
 

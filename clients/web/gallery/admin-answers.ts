@@ -42,7 +42,7 @@ const trouble: Overview = {
     {
       tone: 'fair',
       words: 'an upgrade is not finished',
-      remedy: 'Once every node runs the new version, run rockpool upgrade finish.',
+      remedy: 'Update the nodes that rockpool upgrade lists as older or away.',
     },
   ],
 };

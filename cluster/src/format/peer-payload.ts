@@ -1,4 +1,4 @@
-// Payloads of peer frames: [PEER-3] hello = level u16, plus 0x8000 if it is held | address length u8 | address; [PEER-4] raft =
+// Payloads of peer frames: [PEER-3] hello = level u16 | address length u8 | address; [PEER-4] raft =
 // messages without separators; [PEER-5] proposal = request u64 | group u32 | rule version u16 | table epoch
 // u32 | command; [PEER-6] its reply = request u64 | answer u8 (0 appended, 1 not leader, 2 busy); [PEER-7]
 // application = bytes that the cluster does not interpret; [PEER-8] refusal = code u8 (1 incarnation, 2
@@ -54,33 +54,25 @@ export type PeerRefusal = (typeof REFUSALS)[number];
 export interface Hello {
   /** The newest level that the sender knows. */
   readonly level: number;
-  /** The sender keeps the cluster's level from rising. */
-  readonly holdsLevel: boolean;
   /** host:port at which the sender can be reached now; newer than the address in the list of nodes. */
   readonly peerAddress: string;
 }
 
-/** Marks a level as held. Released nodes send 1 and ignore the level of others. */
-const HOLD = 0x8000;
+/** A node of 0.5.0 sets the highest bit after `rockpool upgrade hold`. */
+const LEVEL_BITS = 0x7fff;
 
-export function encodeHello({ level, holdsLevel, peerAddress }: Hello): Uint8Array {
+export function encodeHello({ level, peerAddress }: Hello): Uint8Array {
   const address = Buffer.from(peerAddress);
-  return new ByteWriter(3 + address.length)
-    .u16(holdsLevel ? level + HOLD : level)
-    .u8(address.length)
-    .bytes(address)
-    .finish();
+  return new ByteWriter(3 + address.length).u16(level).u8(address.length).bytes(address).finish();
 }
 
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   const reader = new ByteReader(bytes);
-  const first = reader.u16();
-  const holdsLevel = first >= HOLD;
-  const level = holdsLevel ? first - HOLD : first;
+  const level = reader.u16() & LEVEL_BITS;
   const address = Buffer.from(reader.bytes(reader.u8()));
   const peerAddress = address.toString();
   const isText = Buffer.from(peerAddress).equals(address);
-  return reader.complete && isText ? { level, holdsLevel, peerAddress } : undefined;
+  return reader.complete && isText ? { level, peerAddress } : undefined;
 }
 
 /** One payload per frame; almost always a single one. */

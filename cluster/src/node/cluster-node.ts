@@ -65,7 +65,7 @@ export interface ClusterNodeParts {
   readonly isBehind: (nodeId: string) => boolean;
   readonly listeners: NodeListeners;
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>;
-  readonly levels: Pick<LevelRise, 'status' | 'reportOf' | 'finish' | 'hold'>;
+  readonly levels: Pick<LevelRise, 'status' | 'levelOf' | 'raise'>;
   readonly keys: Pick<KeyRenewal, 'renew'>;
   readonly issueJoinSecret: () => Uint8Array;
   readonly isStopped: () => boolean;
@@ -181,11 +181,7 @@ export class ClusterNode implements Cluster {
   }
 
   raiseLevel(): Promise<void> {
-    return this.#parts.levels.finish();
-  }
-
-  holdLevel(): Promise<void> {
-    return this.#parts.levels.hold();
+    return this.#parts.levels.raise();
   }
 
   isLeader(group: number): boolean {
@@ -297,12 +293,13 @@ export class ClusterNode implements Cluster {
     if (node === undefined || member === undefined) return undefined;
     const bootNumber = bootOf(nodeId);
     const trouble = transport.troubleWith(nodeId);
+    const level = levels.levelOf(nodeId);
     return {
       node,
       connected: transport.isConnected(nodeId),
       ...(trouble && { trouble }),
       isBehind: isBehind(nodeId),
-      ...levels.reportOf(nodeId),
+      ...(level === undefined ? {} : { level }),
       ...(bootNumber > 0 && { incarnation: member.incarnation, bootNumber }),
     };
   }

@@ -1,165 +1,99 @@
-// Raises the cluster's level to the newest that this node knows, once all nodes have known it for a week. Until
-// then everything is written as before, so that an upgrade can be taken back. Every node does this: the first
-// one raises the level, and the commands of the others change nothing.
+// Decides when the cluster's level may rise to the newest that this node knows [STO-11]. The application asks for the
+// rise, because it writes a backup first. Every node does so: the first one raises the level, and the commands of the
+// others change nothing.
 
-import type { Cancel } from '@rockpool/storage';
 import type { Submissions } from '../driver/submissions.ts';
-import type { Hello } from '../format/peer-payload.ts';
 import type { Machine, Transport } from '../machine.ts';
 import type { MemberNode } from '../meta/meta-records.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
 import { NodeError } from '../node-error.ts';
 import { type LevelStatus, META } from '../ports.ts';
-import type { LevelHold } from './level-hold.ts';
-import type { LevelWait } from './level-wait.ts';
 
-export const LEVEL_RISES_AFTER_MS = 7 * 86_400_000;
-const CHECK_MS = 1_000;
+/** Longer than a restart takes, so that the rise does not stop an old node that is about to return. */
+export const LEVEL_AWAY_MS = 10 * 60_000;
 const COMMAND_MS = 5_000;
 /** Only the rule version of this command matters: a program that does not know it stops there. */
 const EMPTY_COMMAND = new Uint8Array(0);
-
-/** What a node says of itself. */
-export type LevelReport = Pick<Hello, 'level' | 'holdsLevel'>;
 
 export interface LevelRiseParts {
   readonly self: string;
   /** The newest level that this node knows. */
   readonly newest: number;
-  readonly risesAfterMs: number;
-  readonly hold: Pick<LevelHold, 'isSet' | 'set'>;
-  readonly wait: Pick<LevelWait, 'sinceMs' | 'note'>;
-  readonly bootNumber: number;
+  readonly awayMs: number;
   readonly meta: MetaState;
+  /** The voters of the meta group. */
+  voters(): readonly string[];
   readonly submissions: Submissions;
   readonly transport: Pick<Transport, 'isConnected'>;
-  readonly clock: Machine['clock'];
-  /** Tells the other nodes that this node's own report has changed. */
-  announce(): void;
+  readonly clock: Pick<Machine['clock'], 'nowMs' | 'monotonicMs'>;
 }
 
 export class LevelRise {
   readonly #parts: LevelRiseParts;
-  /** The newest report of each node that was connected since the start. */
-  readonly #reports = new Map<string, LevelReport>();
-  /** Since when all nodes have known the newest level, on the monotonic clock. */
-  #sinceMs: number | undefined;
-  #isRaising = false;
-  #cancel: Cancel | undefined;
+  readonly #startMs: number;
+  /** The newest level that each node knows, if it was connected since the start. */
+  readonly #levels = new Map<string, number>();
+  /** When each node last connected or went away, on the monotonic clock. */
+  readonly #changedMs = new Map<string, number>();
 
   constructor(parts: LevelRiseParts) {
     this.#parts = parts;
+    this.#startMs = parts.clock.monotonicMs();
   }
 
-  start(): void {
-    const { wait, newest, bootNumber, clock } = this.#parts;
-    const sinceMs = wait.sinceMs(newest, bootNumber);
-    if (sinceMs !== undefined) {
-      this.#setSince(clock.monotonicMs() - Math.max(0, clock.nowMs() - sinceMs));
-    }
-    this.#cancel = clock.every(CHECK_MS, () => this.#check());
+  heard(nodeId: string, level: number): void {
+    this.#levels.set(nodeId, level);
   }
 
-  stop(): void {
-    this.#cancel?.();
+  connectionChanged(nodeId: string): void {
+    this.#changedMs.set(nodeId, this.#parts.clock.monotonicMs());
   }
 
-  heard(nodeId: string, { level, holdsLevel }: LevelReport): void {
-    this.#reports.set(nodeId, { level, holdsLevel });
-  }
-
-  reportOf(nodeId: string): LevelReport | undefined {
-    return this.#reports.get(nodeId);
+  levelOf(nodeId: string): number | undefined {
+    return this.#levels.get(nodeId);
   }
 
   get status(): LevelStatus {
-    const { meta, newest, hold, clock, risesAfterMs } = this.#parts;
-    const status = { cluster: meta.level, newest, isHeld: hold.isSet };
-    if (this.#sinceMs === undefined) return status;
-    const leftMs = Math.max(0, this.#sinceMs + risesAfterMs - clock.monotonicMs());
+    const { meta, newest, clock } = this.#parts;
+    const status = { cluster: meta.level, newest, isHeld: false } as const;
+    const leftMs = meta.level < newest ? this.#leftMs() : Number.POSITIVE_INFINITY;
+    if (leftMs === Number.POSITIVE_INFINITY) return status;
     return { ...status, risesAtMs: clock.nowMs() + leftMs };
   }
 
-  async hold(): Promise<void> {
-    await this.#parts.hold.set(true);
-    this.#parts.announce();
-    this.#check();
-  }
-
-  /**
-   * Raises the level at once and ends this node's hold. Rejects with LEVEL_NOT_SHARED if another node does not
-   * allow it. The hold then stays, unless only holds prevent the rise: two nodes would block each other for ever.
-   */
-  async finish(): Promise<void> {
-    const { hold, meta, newest, announce } = this.#parts;
-    const others = meta.level < newest ? this.#others() : [];
-    const missing = others.flatMap((node) => this.#whyNotReady(node) ?? []);
-    const holding = others.filter(({ id }) => this.#reports.get(id)?.holdsLevel === true);
-    const refusals = [
-      ...missing,
-      ...holding.map(({ name }) => `Node ${name} holds the level back.`),
-    ];
-    if (refusals.length === 0 && meta.level < newest) await this.#raise();
-    if (missing.length === 0 && hold.isSet) {
-      await hold.set(false);
-      announce();
-      refusals.push(...(refusals.length === 0 ? [] : ['This node no longer does.']));
+  /** Rejects with LEVEL_NOT_SHARED, which names the nodes that prevent the rise. */
+  async raise(): Promise<void> {
+    const { meta, newest, submissions, transport } = this.#parts;
+    if (meta.level >= newest) return;
+    if (this.#leftMs() > 0) {
+      const reasons = this.#notReady().map(({ id, name }) => {
+        return `Node ${name} ${transport.isConnected(id) ? 'runs an older version' : 'is not connected'}.`;
+      });
+      throw new NodeError('LEVEL_NOT_SHARED', reasons.join(' '));
     }
-    if (refusals.length > 0) throw new NodeError('LEVEL_NOT_SHARED', refusals.join(' '));
-  }
-
-  #check(): void {
-    const { meta, newest, hold, transport, clock, risesAfterMs } = this.#parts;
-    // A level never falls, so there is nothing more to wake for.
-    if (meta.level >= newest) this.stop();
-    const others = this.#others();
-    const reports = others.map(({ id }) => this.#reports.get(id));
-    const prevents = (report: LevelReport | undefined) => {
-      return report !== undefined && (report.level < newest || report.holdsLevel);
-    };
-    if (meta.level >= newest || hold.isSet || reports.some(prevents)) {
-      this.#setSince(undefined);
-      return;
-    }
-    // A node that joins does not begin the wait anew.
-    if (reports.includes(undefined)) return;
-    const sinceMs = this.#sinceMs ?? clock.monotonicMs();
-    this.#setSince(sinceMs);
-    if (clock.monotonicMs() - sinceMs < risesAfterMs || this.#isRaising) return;
-    // The upgrade of a node that is away may be about to be taken back.
-    if (!others.every(({ id }) => transport.isConnected(id))) return;
-    this.#isRaising = true;
-    const ended = () => {
-      this.#isRaising = false;
-    };
-    // After a failure the next check tries again.
-    this.#raise().then(ended, ended);
-  }
-
-  #setSince(sinceMs: number | undefined): void {
-    if (sinceMs === this.#sinceMs) return;
-    this.#sinceMs = sinceMs;
-    const { wait, newest, bootNumber, clock } = this.#parts;
-    const agoMs = clock.monotonicMs() - (sinceMs ?? 0);
-    wait.note(newest, bootNumber, sinceMs === undefined ? undefined : clock.nowMs() - agoMs);
-  }
-
-  async #raise(): Promise<void> {
-    const { submissions, newest } = this.#parts;
     await submissions.submit(META_GROUP, META, EMPTY_COMMAND, COMMAND_MS, newest);
   }
 
-  #others(): readonly MemberNode[] {
-    const others = this.#parts.meta.nodes.filter(({ id }) => id !== this.#parts.self);
-    return others.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  /** Infinite if waiting alone does not help. */
+  #leftMs(): number {
+    const { transport, clock, awayMs } = this.#parts;
+    const notReady = this.#notReady().map(({ id }) => id);
+    if (notReady.length === 0) return 0;
+    const voters = this.#parts.voters();
+    const isMajorityReady = voters.filter((id) => notReady.includes(id)).length < voters.length / 2;
+    if (!isMajorityReady || notReady.some((id) => transport.isConnected(id))) {
+      return Number.POSITIVE_INFINITY;
+    }
+    const lastSeenMs = Math.max(...notReady.map((id) => this.#changedMs.get(id) ?? this.#startMs));
+    return Math.max(0, lastSeenMs + awayMs - clock.monotonicMs());
   }
 
-  #whyNotReady({ id, name }: MemberNode): string | undefined {
-    const report = this.#reports.get(id);
-    if (report === undefined || !this.#parts.transport.isConnected(id)) {
-      return `Node ${name} is not connected.`;
-    }
-    return report.level < this.#parts.newest ? `Node ${name} runs an older version.` : undefined;
+  /** The other nodes that are away or older. */
+  #notReady(): readonly MemberNode[] {
+    const { meta, self, newest, transport } = this.#parts;
+    const isReady = (id: string) => transport.isConnected(id) && (this.levelOf(id) ?? 0) >= newest;
+    const nodes = meta.nodes.filter(({ id }) => id !== self && !isReady(id));
+    return nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   }
 }

@@ -76,13 +76,6 @@ export class PeerGreetings {
     for (const { id } of this.known.all()) this.#introduceTo(id);
   }
 
-  /** Peers that are not connected get the hello at the start of their next connection. */
-  announce(): void {
-    const { meta, hello, transport } = this.#parts;
-    const payload = encodeHello(hello());
-    for (const { id } of meta.nodes) transport()?.send(id, FRAME_KIND.hello, payload);
-  }
-
   #introduceTo(nodeId: string): void {
     const { meta, places } = this.#parts;
     this.#send(nodeId, FRAME_KIND.introduction, () => {

@@ -16,6 +16,7 @@ import { JoinServer } from '../joining/join-server.ts';
 import { type Machine, THIS_MACHINE, type Transport } from '../machine.ts';
 import { FIRST_LEVEL, type MemberNode } from '../meta/meta-records.ts';
 import { MetaState } from '../meta/meta-state.ts';
+import { META_GROUP } from '../meta/slot-groups.ts';
 import { NodeError, type NodeErrorCode } from '../node-error.ts';
 import { type ClusterTiming, DEFAULT_TIMING, type StartOptions } from '../options.ts';
 import type { NodeKey } from '../peer/node-key.ts';
@@ -28,9 +29,7 @@ import { ClusterNode, NodeListeners } from './cluster-node.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import { groupLimits } from './group-limits.ts';
 import { KeyRenewal } from './key-renewal.ts';
-import { LevelHold } from './level-hold.ts';
-import { LEVEL_RISES_AFTER_MS, LevelRise } from './level-rise.ts';
-import { LevelWait } from './level-wait.ts';
+import { LEVEL_AWAY_MS, LevelRise } from './level-rise.ts';
 import { listenAddressOf } from './listen-address.ts';
 import { loadMembers } from './load-members.ts';
 import { type NodeFile, readNodeFiles } from './node-files.ts';
@@ -47,10 +46,8 @@ const DATA_LOSS_CODES: ReadonlySet<NodeErrorCode> = new Set(['PEER_INCARNATION',
 /** Starts the node of a data directory. Rejects with NodeError. */
 export async function startCluster(options: StartOptions): Promise<ClusterNode> {
   const { file, key } = await readNodeFiles(options.dataDir);
-  const hold = await LevelHold.read(options.dataDir);
   const onDisk = await openOnDisk(options);
-  const wait = new LevelWait(options.dataDir);
-  const parts = { options, file, key, hold, wait, ...onDisk, machine: THIS_MACHINE };
+  const parts = { options, file, key, ...onDisk, machine: THIS_MACHINE };
   const { cluster } = await startNode(parts);
   return cluster;
 }
@@ -64,8 +61,6 @@ export interface NodeParts {
   /** The file with the number of the newest batch, if any; closed together with the database. */
   readonly last?: LastBatch;
   readonly disk?: DiskWatch;
-  readonly hold: Pick<LevelHold, 'isSet' | 'set'>;
-  readonly wait: Pick<LevelWait, 'sinceMs' | 'note'>;
   readonly machine: Machine;
   readonly limits?: Partial<RaftLimits>;
   readonly snapshotChunkBytes?: number;
@@ -164,15 +159,12 @@ class NodeStart {
     const levels = new LevelRise({
       self: self.id,
       newest: this.#newestLevel,
-      risesAfterMs: this.#options.levelRisesAfterMs ?? LEVEL_RISES_AFTER_MS,
-      hold: this.#parts.hold,
-      wait: this.#parts.wait,
-      bootNumber: store.identity.bootNumber,
+      awayMs: this.#options.levelAwayMs ?? LEVEL_AWAY_MS,
+      voters: () => driver.member(META_GROUP)?.raft.status().configuration.voters ?? [],
       meta,
       submissions,
       transport,
       clock,
-      announce: () => greetings.announce(),
     });
     this.#levels = levels;
     const reports = new NodeReports({ submissions, logger, clock, isStopped });
@@ -192,7 +184,6 @@ class NodeStart {
     const host = address.host.includes(':') ? `[${address.host}]` : address.host;
     this.#follow(meta, greetings);
     driver.start(members);
-    levels.start();
     this.#clearLeftovers(store, groups);
     this.#keys.finishInBackground();
     void reports.announce(self, this.#options.peerAddress);
@@ -288,7 +279,6 @@ class NodeStart {
   /** Stops everything that was started before the start failed. */
   async abandon(): Promise<void> {
     this.#stopping ??= Promise.resolve();
-    this.#levels?.stop();
     await this.#driver?.stop();
     await this.#parts.disk?.stop();
     await this.#transport?.stop();
@@ -301,7 +291,6 @@ class NodeStart {
 
   async #stop(): Promise<void> {
     this.#movedPeers.stop();
-    this.#levels?.stop();
     await this.#driver?.stop();
     await this.#parts.disk?.stop();
     await this.#transport?.stop();
@@ -398,7 +387,7 @@ class NodeStart {
       }),
       admit: (nodeId, claim) => this.#peers.admit(nodeId, claim),
       onHello: (nodeId, hello) => {
-        this.#levels?.heard(nodeId, hello);
+        this.#levels?.heard(nodeId, hello.level);
         greetings.heardHello(nodeId, hello);
       },
       onFrame: (frame) => {
@@ -408,6 +397,7 @@ class NodeStart {
         else if (meta.node(sender) !== undefined) this.#listeners.message.emit(sender, payload);
       },
       onPeerChange: (nodeId) => {
+        this.#levels?.connectionChanged(nodeId);
         const connected = this.#transport?.isConnected(nodeId) ?? false;
         logger.info(
           { node: known.byId(nodeId)?.name, connected },
@@ -424,7 +414,7 @@ class NodeStart {
 
   #hello(self: MemberNode): Hello {
     const peerAddress = this.#options.peerAddress ?? self.peerAddress;
-    return { level: this.#newestLevel, holdsLevel: this.#parts.hold.isSet, peerAddress };
+    return { level: this.#newestLevel, peerAddress };
   }
 
   /** Events are emitted later, so that the submitting caller gets its reply first. */

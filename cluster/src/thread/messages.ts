@@ -40,7 +40,6 @@ export interface Calls {
   remove(nodeId: string, options: DepartureOptions | undefined): void;
   replace(former: string, node: NewNode, options: DepartureOptions | undefined): void;
   raiseLevel(): void;
-  holdLevel(): void;
   /** Returns the number that identifies the backup. */
   openBackup(extra: readonly [key: Bytes, value: Bytes] | undefined): number;
   /** undefined at the end of the backup. */

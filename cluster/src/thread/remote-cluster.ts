@@ -149,10 +149,6 @@ export class RemoteCluster implements Cluster {
     return this.#calls.call('raiseLevel');
   }
 
-  holdLevel(): Promise<void> {
-    return this.#calls.call('holdLevel');
-  }
-
   async backup(extra?: readonly [key: Bytes, value: Bytes]): Promise<AsyncGenerator<Bytes>> {
     const bytes = this.#readBackup(await this.#calls.call('openBackup', extra));
     await bytes.next();

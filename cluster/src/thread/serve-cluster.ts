@@ -112,7 +112,6 @@ function handlersOf(cluster: Cluster): Handlers {
     remove: (nodeId, options) => members.remove(nodeId, options),
     replace: (former, node, options) => members.replace(former, node, options),
     raiseLevel: () => cluster.raiseLevel(),
-    holdLevel: () => cluster.holdLevel(),
     openBackup: (extra) => backups.open(extra),
     readBackup: (backup) => backups.read(backup),
     closeBackup: (backup) => backups.close(backup),

@@ -3,6 +3,7 @@
 
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@rockpool/cluster';
 import { rename } from '@rockpool/system/files';
 import type { BackupContents } from './backup-contents.ts';
@@ -20,6 +21,7 @@ import { MIRROR_FAULT_FILE, mirrorFault, STILL_COPYING } from './mirror-names.ts
 
 const CHECK_EVERY_MS = 15_000;
 const WAIT_FOR_READY_MS = 5000;
+const READY_POLL_MS = 250;
 /** The pause after a check is this many times as long as the check, so that backups take 5 % of a busy node's time. */
 const PAUSE_FACTOR = 20;
 const PAUSE_MAX_MS = 3600 * 1000;
@@ -41,7 +43,7 @@ export interface BackupState {
 }
 
 export interface DailyBackupsOptions {
-  readonly cluster: Pick<Cluster, 'ready' | 'identity'> & {
+  readonly cluster: Pick<Cluster, 'ready' | 'identity' | 'level'> & {
     status(): { readonly groups: Progress } | Promise<{ readonly groups: Progress }>;
   };
   readonly backup: () => ReturnType<Cluster['backup']>;
@@ -69,6 +71,7 @@ export class DailyBackups {
   #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
+  #lasting: Promise<void> = Promise.resolve();
   #isStopped = false;
 
   constructor(options: DailyBackupsOptions) {
@@ -105,7 +108,7 @@ export class DailyBackups {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    await this.#running;
+    await Promise.all([this.#running, this.#lasting]);
   }
 
   /** Makes the backup of today if there is none, or if it lacks changes. */
@@ -137,6 +140,38 @@ export class DailyBackups {
         { err: error },
         `the daily backup failed and is tried again within an hour: ${this.#failure}`,
       );
+    }
+  }
+
+  /** Writes a backup that is never replaced or deleted, unless the cluster's level rises first. Logs its failure. */
+  writeBeforeRise(): Promise<void> {
+    this.#lasting = this.#lasting.then(() => this.#writeBeforeRise());
+    return this.#lasting;
+  }
+
+  async #writeBeforeRise(): Promise<void> {
+    const { cluster, backup, directory, key, nowMs, log } = this.#options;
+    const { level } = cluster;
+    const isWanted = () => !this.#isStopped && cluster.level === level;
+    try {
+      while (isWanted() && !((await cluster.ready()) && (await key.learn())))
+        await sleep(READY_POLL_MS);
+      if (!isWanted()) return;
+      const publicKey = key.current;
+      const name = dailyName(cluster.identity.realm, dayOf(nowMs()), publicKey !== undefined);
+      const path = join(directory, lastingName(name, nowMs()));
+      const bytes = await backup();
+      try {
+        if (!isWanted()) return;
+        await writeBackupFile(path, this.#untilStopped(bytes), { publicKey, mayReplace: true });
+        log.info({ path, clusterLevel: level }, 'wrote a backup from before the rise of the level');
+      } finally {
+        await bytes.return(undefined);
+      }
+    } catch (error) {
+      if (this.#isStopped) return;
+      const why = backupFailure(error, directory);
+      log.error({ err: error }, `the level rises without a backup from before: ${why}`);
     }
   }
 

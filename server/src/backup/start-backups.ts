@@ -14,6 +14,8 @@ interface BackupSettings {
 export interface RunningBackups {
   /** Undefined while this node makes none. */
   state(status: ClusterStatus): BackupState | undefined;
+  /** Undefined while this node makes no backups. */
+  writeBeforeRise(): Promise<void> | undefined;
   stop(): Promise<void>;
 }
 
@@ -51,6 +53,7 @@ export function startBackups(
       current?.notice(groups);
       return current?.state;
     },
+    writeBeforeRise: () => current?.writeBeforeRise(),
     stop: () => switchTo(undefined),
   };
 }

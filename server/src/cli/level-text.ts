@@ -4,17 +4,14 @@ import type { ClusterStatus, PeerState } from '@rockpool/cluster';
 import { joinWithAnd } from '../phrases.ts';
 
 /** The level of a peer as this node knows it: "level 2", "older version". */
-export function peerLevelText({ level, holdsLevel }: PeerState, newest: number): string {
+export function peerLevelText({ level }: PeerState, newest: number): string {
   if (level === undefined) return 'level not known yet';
-  const words = level < newest ? 'older version' : `level ${level}`;
-  return holdsLevel === true ? `${words}, holds the cluster's level` : words;
+  return level < newest ? 'older version' : `level ${level}`;
 }
 
 /** The cluster's level, and what the operator can do about it. */
-export function levelText({ level, peers, self }: ClusterStatus): string {
-  if (level === undefined)
-    return 'level 1: this node still runs an older version; restart it with the new one';
-  const { cluster, newest, isHeld, risesAtMs } = level;
+export function levelText({ level, peers }: ClusterStatus): string {
+  const { cluster, newest, risesAtMs } = level;
   const named = (is: (peer: PeerState) => boolean) => nodesOf(peers.filter(is));
   const newer = named((peer) => (peer.level ?? 0) > newest);
   if (newer !== undefined)
@@ -23,18 +20,14 @@ export function levelText({ level, peers, self }: ClusterStatus): string {
   const isOlder = ({ level }: PeerState) => level !== undefined && level < newest;
   const older = named(isOlder);
   const away = named((peer) => !isOlder(peer) && (!peer.connected || peer.level === undefined));
-  const holders = [...(isHeld ? [{ node: self }] : []), ...peers.filter((peer) => peer.holdsLevel)];
-  const holding = nodesOf(holders);
-  const which = holders.length === 1 ? 'which holds it' : 'which hold it';
   const steps = [
     ...(older === undefined ? [] : [`update ${older}`]),
     ...(away === undefined ? [] : [`start ${away}`]),
-    ...(holding === undefined ? [] : [`run rockpool upgrade finish on ${holding}, ${which}`]),
   ];
   const rises = `level ${cluster}, rises to ${newest}`;
-  if (steps.length > 0) return `${rises} only after you ${joinWithAnd(steps)}`;
-  const until = risesAtMs === undefined ? 'in 7 days' : `by ${new Date(risesAtMs).toISOString()}`;
-  return `${rises} ${until}, or now: rockpool upgrade finish`;
+  if (risesAtMs === undefined) return `${rises} only after you ${joinWithAnd(steps)}`;
+  if (steps.length === 0) return `${rises} in a moment`;
+  return `${rises} by ${new Date(risesAtMs).toISOString()}, or once you ${joinWithAnd(steps)}`;
 }
 
 type Named = Pick<PeerState, 'node'>;

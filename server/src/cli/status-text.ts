@@ -83,7 +83,7 @@ export function statusText(view: StatusView): string {
     }),
     ...peers.toSorted(byName).map((peer) => {
       const { name, peerAddress } = peer.node;
-      return `peer ${name}  ${peerAddress}${placeText(peer.node)}  ${peerText(peer, cluster.level?.newest)}`;
+      return `peer ${name}  ${peerAddress}${placeText(peer.node)}  ${peerText(peer, cluster.level.newest)}`;
     }),
   );
   if (peers.length > 0 && peers.every(({ connected }) => !connected)) lines.push(MOVED_HINT);
@@ -278,12 +278,12 @@ function diskLine({ syncs: { batches, p99Ms, maxMs, waitingMs } }: ClusterStatus
   return `disk writes ${batches}, 99 % within ${most} ms, slowest ${slowest} ms${waiting}`;
 }
 
-/** `newest`: the newest level that the asked node knows. Older nodes do not send it. */
-function peerText(peer: PeerState, newest: number | undefined): string {
+/** `newest`: the newest level that the asked node knows. */
+function peerText(peer: PeerState, newest: number): string {
   const { connected, isBehind, trouble } = peer;
   if (isBehind) return 'has no vote: its disk lost confirmed data (PEER_INCARNATION)';
   if (connected) {
-    return newest === undefined ? 'connected' : `connected, ${peerLevelText(peer, newest)}`;
+    return `connected, ${peerLevelText(peer, newest)}`;
   }
   return trouble === undefined
     ? 'away'

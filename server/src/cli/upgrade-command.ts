@@ -2,23 +2,21 @@
 
 import { command, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
-import { askPeers, askStatus, askUpgradeChange, ControlError } from '../control/control-client.ts';
+import { askFinishUpgrade, askPeers, askStatus, ControlError } from '../control/control-client.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
-const CHANGES = { finish: 'finish-upgrade', hold: 'hold-upgrade' } as const;
-
 export const upgradeCommand = command({
   name: 'upgrade',
-  summary: 'shows which nodes are updated, and finishes or holds the upgrade of the cluster',
-  forms: ['[finish|hold] [--json] [--data]'],
+  summary: 'shows which nodes are updated, and finishes the upgrade of the cluster',
+  forms: ['[finish] [--json] [--data]'],
   about: [
-    'The cluster uses what is new in a version 7 days after its last node was updated. Until then, nodes can go back to',
-    'the version before.',
+    'The cluster uses what is new in a version as soon as its last node is updated. It does not wait for a minority of',
+    'nodes that has been away for ten minutes.',
   ].join('\n'),
   terms: {
-    finish: 'uses it now; refused while a node is older or away',
-    hold: 'waits until you run finish on the same node',
+    finish:
+      'returns once the cluster uses it; refused while a node is older, or away and still waited for',
   },
   options: {
     data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
@@ -27,8 +25,8 @@ export const upgradeCommand = command({
   async run(context) {
     const { terminal, options: values, positionals } = context;
     const [word, ...more] = positionals;
-    if (more.length > 0 || (word !== undefined && !isChange(word))) {
-      throw new UsageError('rockpool upgrade takes finish, hold, or neither');
+    if (more.length > 0 || (word !== undefined && word !== 'finish')) {
+      throw new UsageError('rockpool upgrade takes finish, or nothing');
     }
     const data = await startedNodeDirectory(
       context,
@@ -36,16 +34,7 @@ export const upgradeCommand = command({
       word === 'finish' ? 'ready' : 'answering',
     );
     try {
-      if (word === 'hold') {
-        const { level } = (await askStatus(data)).cluster;
-        if (level !== undefined && level.cluster >= level.newest) {
-          terminal.error(
-            `Nothing is left to hold: the cluster already has level ${level.cluster}.`,
-          );
-          return 1;
-        }
-      }
-      if (word !== undefined) await askUpgradeChange(data, CHANGES[word]);
+      if (word === 'finish') await askFinishUpgrade(data);
       const peers = await askPeers(data);
       const { cluster, version } = await askStatus(data);
       const versions = new Map(peers.map(({ name, figures }) => [name, figures?.version]));
@@ -64,27 +53,23 @@ export const upgradeCommand = command({
   },
 });
 
-function isChange(word: string): word is keyof typeof CHANGES {
-  return Object.hasOwn(CHANGES, word);
-}
-
 /** By name. A node that is away or older tells none. */
 type Versions = ReadonlyMap<string, string | undefined>;
 
 function upgradeOf({ level, self, peers }: ClusterStatus, versions: Versions) {
-  const others = peers.map(({ node: { name }, connected, level, holdsLevel }) => {
-    return { name, connected, level, holdsLevel, version: versions.get(name) };
+  const others = peers.map(({ node: { name }, connected, level }) => {
+    return { name, connected, level, version: versions.get(name) };
   });
   return { level, version: versions.get(self.name), peers: others };
 }
 
 function textOf(cluster: ClusterStatus, versions: Versions): string {
   const { level, self, peers } = cluster;
-  const newest = level?.newest ?? 1;
+  const newest = level.newest;
   const versionOf = (name: string) => (versions.get(name) ? `version ${versions.get(name)}, ` : '');
   return [
     levelText(cluster),
-    `this node (${self.name})  ${versionOf(self.name)}level ${newest}${level?.isHeld === true ? ", holds the cluster's level" : ''}`,
+    `this node (${self.name})  ${versionOf(self.name)}level ${newest}`,
     ...peers.toSorted(byName).map((peer) => {
       const away = peer.connected ? '' : 'away, ';
       return `node ${peer.node.name}  ${away}${versionOf(peer.node.name)}${peerLevelText(peer, newest)}`;

@@ -73,7 +73,7 @@ function tooEarly(
 }
 
 function levelTooLow(level: number): ControlAnswer {
-  const detail = `the cluster still has level ${level}, so older nodes could not follow; run rockpool upgrade finish first`;
+  const detail = `the cluster still has level ${level}, and rises when the nodes that rockpool upgrade lists are updated`;
   return { ok: false, code: 'CHAIN_LEVEL', detail };
 }
 

@@ -124,12 +124,9 @@ export async function askBranchChoice(dataDir: string, tip: string): Promise<voi
   await ask(dataDir, { op: 'take-branch', tip });
 }
 
-/** Raises the cluster's level, or keeps it from rising. Rejects with ControlError. */
-export async function askUpgradeChange(
-  dataDir: string,
-  op: 'finish-upgrade' | 'hold-upgrade',
-): Promise<void> {
-  await ask(dataDir, { op });
+/** Raises the cluster's level. Rejects with ControlError. */
+export async function askFinishUpgrade(dataDir: string): Promise<void> {
+  await ask(dataDir, { op: 'finish-upgrade' });
 }
 
 /** Suspends or resumes the account with this id. Rejects with ControlError. */

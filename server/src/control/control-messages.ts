@@ -19,7 +19,7 @@ export type ControlRequest =
   | { readonly op: 'end-grace' | 'branches' }
   | { readonly op: 'dismiss-lost' }
   | { readonly op: 'begin-grace'; readonly lengthMs: string }
-  | { readonly op: 'finish-upgrade' | 'hold-upgrade' }
+  | { readonly op: 'finish-upgrade' }
   | { readonly op: 'accounts' | 'account-settings' }
   /** The account's id. */
   | { readonly op: AccountChange; readonly account: string }
@@ -69,7 +69,6 @@ const FIELDS = {
   'dismiss-lost': [],
   branches: [],
   'finish-upgrade': [],
-  'hold-upgrade': [],
   accounts: [],
   'account-settings': [],
   suspend: ['account'],

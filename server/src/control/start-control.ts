@@ -30,7 +30,7 @@ import { type ControlHandler, type ControlServer, startControlServer } from './c
 import { handleGraceRequest } from './grace-control.ts';
 import { changeMembers } from './member-changes.ts';
 import { reloadSettings } from './reload-control.ts';
-import { changeUpgrade } from './upgrade-control.ts';
+import { finishUpgrade } from './upgrade-control.ts';
 
 export interface ControlledNode {
   readonly settings: LiveSettings;
@@ -39,6 +39,7 @@ export interface ControlledNode {
   readonly log: FastifyBaseLogger;
   readonly pushSecret: { check(): Promise<void>; backup(): ReturnType<Cluster['backup']> };
   readonly lost: { dismiss(): void };
+  readonly upgrade: { finish(): Promise<void> };
   status(): Promise<NodeStatus>;
   peers(): Promise<readonly PeerFigures[]>;
 }
@@ -88,8 +89,7 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'take-branch':
         return handleGraceRequest(cluster, request);
       case 'finish-upgrade':
-      case 'hold-upgrade':
-        return changeUpgrade(cluster, request);
+        return finishUpgrade(node.upgrade);
       case 'token':
       case 'remove':
       case 'replace':

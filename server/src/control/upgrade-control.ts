@@ -1,15 +1,12 @@
-// Handles the operator's requests to finish an upgrade, or to hold it.
+// Handles the operator's request to finish an upgrade.
 
-import { type Cluster, ClusterError, NodeError } from '@rockpool/cluster';
-import type { ControlAnswer, ControlRequest } from './control-messages.ts';
+import { ClusterError, NodeError } from '@rockpool/cluster';
+import type { Upgrade } from '../upgrade.ts';
+import type { ControlAnswer } from './control-messages.ts';
 
-export async function changeUpgrade(
-  cluster: Cluster,
-  { op }: Extract<ControlRequest, { op: 'finish-upgrade' | 'hold-upgrade' }>,
-): Promise<ControlAnswer> {
+export async function finishUpgrade(upgrade: Pick<Upgrade, 'finish'>): Promise<ControlAnswer> {
   try {
-    if (op === 'finish-upgrade') await cluster.raiseLevel();
-    else await cluster.holdLevel();
+    await upgrade.finish();
     return { ok: true, value: {} };
   } catch (error) {
     if (!(error instanceof NodeError || error instanceof ClusterError)) throw error;

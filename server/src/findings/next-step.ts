@@ -122,8 +122,8 @@ export function undecided({ grace }: NodeStatus): Step | undefined {
 }
 
 function upgrade({ level }: ClusterStatus): Step | undefined {
-  if (level === undefined || level.cluster === level.newest) return undefined;
-  const remedy = 'Once every node runs the new version, run rockpool upgrade finish.';
+  if (level.cluster === level.newest) return undefined;
+  const remedy = 'Update the nodes that rockpool upgrade lists as older or away.';
   return { tone: 'fair', words: 'an upgrade is not finished', remedy };
 }
 

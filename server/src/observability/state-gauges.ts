@@ -98,8 +98,8 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
     loopLag.set(status.loopLagMs / 1000);
     for (const [code, count] of Object.entries(status.refusals)) refusals.set({ code }, count);
     full.set(status.full.length);
-    level.set({ of: 'cluster' }, status.level?.cluster ?? 1);
-    level.set({ of: 'node' }, status.level?.newest ?? 1);
+    level.set({ of: 'cluster' }, status.level.cluster);
+    level.set({ of: 'node' }, status.level.newest);
     // Otherwise the gauges of a node that has left would remain, and trigger alarms.
     peers.reset();
     behind.reset();

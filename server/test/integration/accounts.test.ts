@@ -133,7 +133,7 @@ t.test('an operator decides who may create an account and how much each may have
 t.test('a cluster of level 1 changes no account', async (t) => {
   const { cluster, accounts, id } = await clusterWithAnna(1, 1);
   t.teardown(() => cluster.discard());
-  const refused = { code: 1, errors: /rockpool upgrade finish/ };
+  const refused = { code: 1, errors: /rockpool upgrade lists/ };
   t.match(await accounts('suspend', id), refused);
   t.match(await accounts('settings', '--register', 'admin'), refused);
   t.match(await accounts(), { code: 0, errors: '1 account' });

@@ -156,7 +156,7 @@ t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
     { ROCKPOOL_BACKUP_DIR: t.testdir() },
     1,
   );
-  t.match(await accounts('promote', anna.id), { code: 1, errors: /upgrade finish/ });
+  t.match(await accounts('promote', anna.id), { code: 1, errors: /rockpool upgrade lists/ });
   t.match(await ask(anna.client, { op: 'settings', pools: 5 }), { code: 'CHAIN_LEVEL' });
   for (const node of ['3', '3']) await (await open(node)).auth(anna.person);
   const { nodes } = await overviewWhen(anna.client, ({ nodes, groups }) => {

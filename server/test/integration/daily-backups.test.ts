@@ -41,6 +41,7 @@ function backupsOf(
   const backups = new DailyBackups({
     cluster: {
       identity: identity as never,
+      level: 4,
       ready: () => true,
       status: () => ({ groups: [] }),
     },

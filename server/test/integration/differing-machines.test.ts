@@ -37,7 +37,7 @@ t.test('upgrade names the version of each node', async (t) => {
   await sees('1', 2);
   t.match(
     (await at('1', 'upgrade')).out,
-    `(1)  version ${VERSION}, level 3\nnode 2  version ${VERSION}, level 3`,
+    `(1)  version ${VERSION}, level 4\nnode 2  version ${VERSION}, level 4`,
   );
   t.match(JSON.parse((await at('1', 'upgrade', '--json')).out), {
     version: VERSION,

@@ -92,7 +92,7 @@ t.test('from level 3 on, a person has 500 pools', async (t) => {
   t.match(await create(owner), { code: 'CHAIN_QUOTA' });
   t.match(await operate('accounts', 'settings', '--pools', '65'), {
     code: 1,
-    errors: /upgrade finish/,
+    errors: /rockpool upgrade lists/,
   });
   await operate('upgrade', 'finish');
 

@@ -118,7 +118,7 @@ t.test('[GW-1] a node takes a socket that asks for any node, and says which it i
       origin: ORIGIN,
     });
     const [hello] = await once(socket, 'message');
-    t.match(decodeServerFrame(hello), { value: { type: 'hello', name: '1', level: 3 } });
+    t.match(decodeServerFrame(hello), { value: { type: 'hello', name: '1', level: 4 } });
     socket.close();
     const refused = await refusedUpgrade({ origin: 'https://evil.example' }, path);
     t.match(refused, { status: 403, body: { code: 'AUTH_ORIGIN' } });

@@ -1,46 +1,35 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { restoreCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { Upgrade } from '../../src/upgrade.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
-t.test('an operator holds and finishes the upgrade of a cluster of level 1', async (t) => {
+t.test('an operator finishes the upgrade of a cluster of level 1', async (t) => {
   const cluster = await TestCluster.start(1, {}, 1);
   t.teardown(() => cluster.discard());
   const upgrade = (...args: string[]) => run('upgrade', ...args, '--data', cluster.dataDir('1'));
   const helloOf = async (query: string) => (await cluster.client('1', ORIGIN, query)).hello;
   t.equal((await helloOf('?level=2')).level, 1);
 
-  const restart = async () => {
-    await cluster.stopNode('1');
-    await cluster.startNode('1');
-    await cluster.ready();
-  };
-  const risesAtMs = async () => JSON.parse((await upgrade('--json')).out).level.risesAtMs;
-  await until(async () => (await risesAtMs()) !== undefined);
-  const before = await risesAtMs();
-  await restart();
-  t.ok(Math.abs((await risesAtMs()) - before) < 10, 'a restart does not begin the wait anew');
-  t.match(await upgrade('hold'), { code: 0, out: /^level 1, .* on node 1, which holds it\n/ });
-  await restart();
   const { out } = await upgrade('--json');
-  t.match(JSON.parse(out), { level: { cluster: 1, newest: LEVEL, isHeld: true }, peers: [] });
+  t.match(JSON.parse(out), { level: { cluster: 1, newest: LEVEL, isHeld: false }, peers: [] });
 
   const renewKey = () => run('renew-key', '--data', cluster.dataDir('1'));
-  t.match(await renewKey(), { code: 1, errors: /KEY_LEVEL.*run rockpool upgrade finish/ });
+  t.match(await renewKey(), { code: 1, errors: /KEY_LEVEL.*Update all nodes/ });
 
   const open = await cluster.client('1', ORIGIN, '?level=2');
   t.match(await upgrade('finish'), { code: 0, out: `level ${LEVEL}\n` });
   t.same((await open.push('drain')).to, ['1'], '[GW-19] clients connect anew to learn the level');
   t.match(await upgrade('finish'), { code: 0 }, 'a second time there is nothing to do');
-  t.match(await upgrade('hold'), { code: 1, errors: /^Nothing is left to hold/ });
   t.equal((await helloOf('?level=2')).level, LEVEL);
-  t.notOk('level' in (await helloOf('')), 'released clients refuse unknown fields');
   const { metricsPort } = cluster.running.get('1')!;
   const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
   t.match(metrics, `rockpool_level{of="cluster"} ${LEVEL}`);
@@ -48,7 +37,72 @@ t.test('an operator holds and finishes the upgrade of a cluster of level 1', asy
   t.match(lines[0], { msg: 'Rockpool starts', newestLevel: LEVEL });
   t.match(await renewKey(), { code: 0, out: /^Node 1 has a new key/ });
   t.match(await run('audit', '--data', cluster.dir), { out: /renew-key.*KEY_LEVEL.*renew-key/s });
-  t.match(await upgrade('later'), { code: 2, errors: /finish, hold, or neither/ });
+  t.match(await upgrade('hold'), { code: 2, errors: /finish, or nothing/ });
+});
+
+/** Starts the nodes of a cluster anew, as after an update of all of them. */
+async function updated(t: Test, count: 1 | 3, level: number, backups: string) {
+  const cluster = await TestCluster.start(count, {}, level);
+  t.teardown(() => cluster.discard());
+  const names = cluster.nodes.map(({ name }) => name);
+  await Promise.all(names.map((name) => cluster.stopNode(name)));
+  // The files in which releases up to 0.5.0 stored `rockpool upgrade hold` and the week of waiting.
+  await writeFile(join(cluster.dataDir('1'), 'hold-level'), '');
+  await writeFile(join(cluster.dataDir('1'), 'level-wait'), `3 1 ${Date.now()}\n`);
+  cluster.keepsLevel = false;
+  await Promise.all(
+    names.map((name) =>
+      cluster.startNode(name, name === '1' ? { ROCKPOOL_BACKUP_DIR: backups } : {}),
+    ),
+  );
+  await until('the level has risen', async () => {
+    return (await cluster.running.get('1')!.status()).cluster.level.cluster === LEVEL;
+  });
+  return cluster;
+}
+
+for (const [count, level] of [
+  [1, 1],
+  [1, 2],
+  [3, 3],
+] as const) {
+  t.test(
+    `[STO-11] ${count} updated nodes leave level ${level} after a lasting backup`,
+    async (t) => {
+      const backups = t.testdir();
+      const cluster = await updated(t, count, level, backups);
+      await until(() => cluster.logged.some((line) => line.includes('from before the rise')));
+      const lasting = (await readdir(backups)).filter((name) => /-\d{6}\.backup$/.test(name));
+      t.equal(lasting.length, 1);
+      const { nodes } = await restoreCluster({
+        file: () => createReadStream(join(backups, lasting[0]!)),
+        dataDirs: [join(backups, 'restored')],
+        nodes: [{ name: '1', peerAddress: '127.0.0.1:1' }],
+        ruleVersion: level,
+      });
+      t.equal(nodes.length, 1, 'a program of the former level restores it');
+    },
+  );
+}
+
+t.test('a backup that fails does not keep the level from rising', async (t) => {
+  const cluster = await updated(t, 1, 3, join(t.testdir({ file: '' }), 'file', 'backups'));
+  t.match(cluster.logged.join(), 'the level rises without a backup');
+});
+
+t.test('a backup that hangs does not keep the level from rising', async (t) => {
+  const cluster = await TestCluster.start(1, {}, 3);
+  t.teardown(() => cluster.discard());
+  const { cluster: status } = await cluster.running.get('1')!.status();
+  const calls: string[] = [];
+  const writeBeforeRise = () => new Promise<void>(() => void calls.push('backup'));
+  await new Upgrade({
+    cluster: { status: () => status, raiseLevel: async () => void calls.push('rise') },
+    backups: { writeBeforeRise },
+    log: { warn: (_, message) => t.fail(message) },
+    backupWaitMs: 1,
+  }).finish();
+  t.same(calls, ['backup', 'rise']);
 });
 
 /** Has this status, and knows no other request. Resolves to its data directory. */
@@ -69,19 +123,10 @@ async function fakeNode(t: Test, cluster: unknown): Promise<string> {
 }
 
 t.test('a node that is away is shown as such', async (t) => {
-  const peers = [{ node: { name: '3' }, connected: false, level: 2, holdsLevel: false }];
+  const peers = [{ node: { name: '3' }, connected: false, level: 2 }];
   const level = { cluster: 1, newest: 2, isHeld: false };
   const dataDir = await fakeNode(t, { level, peers, self: { name: '1' } });
   const { out } = await run('upgrade', '--data', dataDir);
   t.match(out, 'only after you start node 3\n');
   t.match(out, '\nnode 3  away, level 2');
-});
-
-t.test('a command that an older node does not know says what to do', async (t) => {
-  const dataDir = await fakeNode(t, { peers: [], self: { name: '1' } });
-  for (const word of ['hold', 'finish']) {
-    const told = await run('upgrade', word, '--data', dataDir);
-    t.match(told, { code: 1, errors: /older version.* Restart it with the new one/ });
-  }
-  t.match(await run('upgrade', '--data', dataDir), { code: 0, out: /restart it with the new one/ });
 });

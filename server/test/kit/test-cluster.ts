@@ -22,6 +22,9 @@ export class TestCluster {
   /** Log lines of all nodes. */
   readonly logged: string[] = [];
 
+  /** False lets the level of nodes that start from now on rise by itself. */
+  keepsLevel = true;
+
   readonly #settings: Environment;
 
   private constructor(dir: string, nodes: readonly LocalNode[], settings: Environment) {
@@ -58,7 +61,8 @@ export class TestCluster {
   /** `more`: settings of this node alone. */
   async startNode(name: string, more: Environment = {}): Promise<void> {
     const logSink = (line: string) => void this.logged.push(line);
-    this.running.set(name, await startNode({ config: this.config(name, more), logSink }));
+    const options = { config: this.config(name, more), logSink, keepsLevel: this.keepsLevel };
+    this.running.set(name, await startNode(options));
   }
 
   async stopNode(name: string): Promise<void> {

@@ -28,6 +28,7 @@ import type { StackSwarm } from './stack-swarm.ts';
 
 const silent = (): void => {};
 const LOGGER: ClusterLogger = { debug: silent, info: silent, warn: silent, error: silent };
+const LEVEL_CHECK_MS = 1_000;
 const RESTART_MS = 1_000;
 
 /** What a machine needs from the simulated world, and the events that it reports. */
@@ -300,7 +301,7 @@ export class SimMachine {
           peerAddress: this.address,
           place: this.place,
           ruleVersion: this.newestLevel,
-          levelRisesAfterMs: this.#ports.swarm.levelRisesAfterMs,
+          levelAwayMs: this.#ports.swarm.levelAwayMs,
           onFatal: (error) => this.#stopped(loop, error),
         },
         file: { version: 1, clusterId, nodeId, name },
@@ -308,8 +309,6 @@ export class SimMachine {
         database: store,
         last,
         disk,
-        hold: { isSet: false, set: async () => {} },
-        wait: { sinceMs: () => undefined, note: () => {} },
         snapshotChunkBytes: this.#ports.swarm.snapshotChunkBytes,
         machine: {
           clock: loop,
@@ -330,10 +329,19 @@ export class SimMachine {
       running.cluster = started.cluster;
       running.driver = started.driver;
       running.meta = started.meta;
+      loop.every(LEVEL_CHECK_MS, () => this.#raiseLevelIfDue(loop, started.cluster));
       this.#ports.started(this);
     } catch (error) {
       if (loop.isAlive) this.#stopped(loop, error);
     }
+  }
+
+  /** Does what the application does. */
+  #raiseLevelIfDue(loop: ProcessLoop, cluster: ClusterNode): void {
+    if (cluster.level >= this.newestLevel) return;
+    const { risesAtMs } = cluster.status().level;
+    // After a failure the next check tries again.
+    if (risesAtMs !== undefined && risesAtMs <= loop.nowMs()) cluster.raiseLevel().catch(() => {});
   }
 
   /** The process has ended by itself. It is restarted, unless its data is damaged. */

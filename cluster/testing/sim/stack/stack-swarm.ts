@@ -89,7 +89,7 @@ export interface StackSwarm {
   readonly damageComesLast: boolean;
   /** The newest level that the installed version of all machines knows at first. Most clusters have level 1. */
   readonly newestLevel: number;
-  readonly levelRisesAfterMs: number;
+  readonly levelAwayMs: number;
 }
 
 /** For each kind: the mean interval and duration in milliseconds. */
@@ -206,7 +206,7 @@ export function drawStackSwarm(
     healsMinority: random.chance(0.7),
     damageComesLast: !beyond && random.chance(0.35),
     newestLevel: random.chance(0.6) || isFive ? STACK_LEVEL : FIRST_LEVEL,
-    levelRisesAfterMs: random.rate(0, 10_000),
+    levelAwayMs: random.rate(0, 10_000),
   };
 }
 

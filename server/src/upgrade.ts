@@ -1,0 +1,78 @@
+// Raises the cluster's level as soon as the cluster allows it, after a backup that the previous release can restore.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster } from '@rockpool/cluster';
+import type { RunningBackups } from './backup/start-backups.ts';
+
+const CHECK_MS = 1_000;
+/** After this time the level rises without waiting for the backup any longer. */
+const BACKUP_WAIT_MS = 30_000;
+/** A node without a backup folder leaves this much time to the nodes that have one. */
+const OTHERS_WAIT_MS = 3 * CHECK_MS;
+
+export interface UpgradeParts {
+  readonly cluster: Pick<Cluster, 'status' | 'raiseLevel'>;
+  readonly backups: Pick<RunningBackups, 'writeBeforeRise'>;
+  readonly log: { warn(fields: object, message: string): void };
+  readonly backupWaitMs?: number;
+}
+
+export class Upgrade {
+  readonly #parts: UpgradeParts;
+  #timer: NodeJS.Timeout | undefined;
+  #backup: Promise<unknown> | undefined;
+  #isStopped = false;
+
+  constructor(parts: UpgradeParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#check().catch((err) => {
+      if (this.#isStopped) return;
+      this.#parts.log.warn({ err }, 'the level could not be raised; this is tried again');
+      this.#checkLater();
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  /** Rejects as `Cluster.raiseLevel` does. */
+  async finish(): Promise<void> {
+    const { cluster } = this.#parts;
+    const { level, peers } = await cluster.status();
+    if (isDue(level.risesAtMs)) {
+      this.#backup ??= this.#backUp(peers.length > 0);
+      await this.#backup;
+    }
+    await cluster.raiseLevel();
+  }
+
+  async #check(): Promise<void> {
+    const { level } = await this.#parts.cluster.status();
+    if (level.cluster >= level.newest) return;
+    if (isDue(level.risesAtMs)) await this.finish();
+    // A backup from before the pause would lack the changes made during it.
+    else this.#backup = undefined;
+    this.#checkLater();
+  }
+
+  #checkLater(): void {
+    if (!this.#isStopped) this.#timer = setTimeout(() => this.start(), CHECK_MS);
+  }
+
+  async #backUp(hasPeers: boolean): Promise<void> {
+    const { backups, backupWaitMs = BACKUP_WAIT_MS } = this.#parts;
+    const wait = (ms: number) => sleep(ms, undefined, { ref: false });
+    const writing = backups.writeBeforeRise();
+    if (writing !== undefined) await Promise.race([writing, wait(backupWaitMs)]);
+    else if (hasPeers) await wait(OTHERS_WAIT_MS);
+  }
+}
+
+function isDue(risesAtMs: number | undefined): boolean {
+  return risesAtMs !== undefined && risesAtMs <= Date.now();
+}
