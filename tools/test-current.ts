@@ -7,5 +7,4 @@ export function setCurrent(test: Test): void {
   current = test;
 }
 
-/** @public */
 export { current as default };

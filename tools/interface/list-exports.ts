@@ -31,14 +31,8 @@ const PRIMITIVES = [
   [TypeFlags.Null, 'null'],
 ] as const;
 
-/**
- * `entries`: the file of each module, by the name under which programs import it. Exports with the tag `internal` are
- * left out, and `onUnmarked` hears of those that have neither that tag nor `public`.
- */
-export function listExports(
-  entries: ReadonlyMap<string, string>,
-  onUnmarked?: (name: string) => void,
-): Listing {
+/** `entries`: the file of each module, by the name under which programs import it. */
+export function listExports(entries: ReadonlyMap<string, string>): Listing {
   const directory = mkdtempSync(join(tmpdir(), 'rockpool-interface-'));
   const path = join(directory, 'tsconfig.json');
   const compilerOptions = { types: ['node'], typeRoots: [join(CLONE, 'node_modules', '@types')] };
@@ -57,8 +51,7 @@ export function listExports(
       const source = program.getSourceFile(file);
       const module = source && checker.getSymbolAtLocation(source);
       if (module === undefined) throw new Error(`${file} is no module`);
-      for (const symbol of checker.getExportsOfModule(module))
-        lister.add(entry, symbol, onUnmarked);
+      for (const symbol of checker.getExportsOfModule(module)) lister.add(entry, symbol);
     }
     return lister.listing;
   } finally {
@@ -77,12 +70,9 @@ class Lister {
     this.#checker = checker;
   }
 
-  add(entry: string, exported: TypeSymbol, onUnmarked?: (name: string) => void): void {
+  add(entry: string, exported: TypeSymbol): void {
     const [checker, { name, flags }] = [this.#checker, exported];
     const symbol = flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-    const tags = symbol.getJsDocTags(checker).map((tag) => tag.name);
-    if (tags.includes('internal')) return;
-    if (!tags.includes('public')) onUnmarked?.(`${entry}:${name}`);
     if (symbol.flags & SymbolFlags.Value) {
       this.listing.set(`${entry}:${name}`, this.#shape(checker.getTypeOfSymbol(symbol), name, 0));
     }

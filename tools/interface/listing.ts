@@ -1,7 +1,7 @@
 // The listing of what a commit offers to programs, and its text. Each line has a name and a shape:
 //
-//   @rockpool/storage:open { (1) string (2)? Options => { <1> Store } }
-//   Options { sync? boolean mode [ 'read' 'write' ] }
+//   rockpool:connect { (1)? Options => { <1> Device } }
+//   Options { start? boolean mode [ 'read' 'write' ] }
 //
 // Names with a colon are offered; the others are types that those use, and may be renamed.
 

@@ -270,7 +270,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: [],
     node: true,
   },
-  { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },
+  {
+    path: 'tools/interface',
+    files: ['tools/interface', 'bin/command-groups.ts'],
+    packages: ['typescript'],
+    node: true,
+  },
   { path: 'tools/rules/jsx-text.ts', files: ['tools'], packages: ['rolldown'], node: false },
   // Generators import the tables that they document.
   {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import t from 'tap';
+import { documented } from '../interface/documented.ts';
 import { findBreaks } from '../interface/find-breaks.ts';
 import { listExports } from '../interface/list-exports.ts';
 import { listCommands } from '../interface/list-interface.ts';
@@ -74,17 +75,22 @@ t.test('changes of exports are told apart', async (t) => {
   }
 });
 
-t.test('internal exports are left out, and unmarked ones are reported', async (t) => {
-  const directory = t.testdir({
-    'inner.mts':
-      '/** @internal */\nexport const a = 1;\n/** @public */\nexport const b = 1;\nexport type C = 1;',
-    'index.mts': "export { a, b, type C } from './inner.mts';",
-  });
-  const unmarked: string[] = [];
-  const listing = listExports(new Map([['m', join(directory, 'index.mts')]]), (it) =>
-    unmarked.push(it),
-  );
-  t.same([[...listing.keys()].sort(), unmarked], [['m:b', 'm:type:C'], ['m:C']]);
+t.test('what the user docs do not show is left out, at any depth', async (t) => {
+  const all = parseListing(`
+    rockpool:connect { (1)? Options => { say { => any } inner { => Hidden } } }
+    rockpool:secret { => any }
+    Options { data? string undocumented? Hidden }
+    Hidden { data string }
+    command:pools [ show --json --debug ]
+    variable:ROCKPOOL_DATA string
+    variable:ROCKPOOL_DATA_TEST string`);
+  const docs = '`connect({ data })`, `say`, `rockpool pools show --json` and `ROCKPOOL_DATA`';
+  t.same(formatListing(documented(all, docs)).trim().split('\n'), [
+    'Options { data? string }',
+    'command:pools [ show --json ]',
+    'rockpool:connect { (1)? Options => { say { => any } } }',
+    'variable:ROCKPOOL_DATA string',
+  ]);
 });
 
 t.test('a command, word, flag or variable may come but not go', async (t) => {
