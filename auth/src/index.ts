@@ -12,8 +12,6 @@ export {
   type AdmissionRequest,
   type Admitted,
   checkAdmission,
-  /** @deprecated The former name of checkAdmission. */
-  checkAdmission as judgeAdmission,
   type FirstAdmin,
   firstAdminTokenHash,
 } from './registration/check-admission.ts';

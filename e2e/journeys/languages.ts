@@ -16,7 +16,6 @@ const DIALOGS_MIN = 20;
 const VARIANTS = [
   ['hidden-no-relay', 'Settings'],
   ['browser-locked-by-removed-passkey', 'Settings', 'Account'],
-  ['before-upgrade', 'Settings', 'Account'],
   ['admin-trouble', 'Settings', 'Administration'],
   ['unreachable&report=good', 'Settings', 'Connection check'],
   ['unreachable&report=strict', 'Settings', 'Connection check'],

@@ -107,12 +107,6 @@ const DIALOGS: readonly DialogCase[] = [
     ...inSettings('Account'),
   },
   {
-    name: 'devices-before-upgrade',
-    title: 'Account',
-    scene: 'before-upgrade',
-    ...inSettings('Account'),
-  },
-  {
     name: 'add-own',
     title: 'Add a device',
     scene: 'my-devices',

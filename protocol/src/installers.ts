@@ -4,13 +4,11 @@
 import { decodeKnownFields } from './encoding/cbor.ts';
 import { array, map, textThat, uint } from './encoding/shape.ts';
 
-/** @internal */
 export const INSTALLERS_PATH = '/installers';
 
-/** macOS has no installer, and gets the npm package. @internal */
+/** macOS has no installer, and gets the npm package. */
 export const INSTALLER_SYSTEMS = ['windows', 'linux', 'macos'] as const;
 
-/** @internal */
 export interface Installer {
   readonly system: (typeof INSTALLER_SYSTEMS)[number];
   readonly version: string;
@@ -18,7 +16,7 @@ export interface Installer {
   readonly size?: number;
 }
 
-/** How a client asks for the list. @internal */
+/** How a client asks for the list. */
 export const INSTALLERS_REQUEST = {
   path: INSTALLERS_PATH,
   timeoutMs: 10_000,
@@ -40,7 +38,7 @@ const listShape = map({
   ),
 });
 
-/** The name that a release gives the file. @internal */
+/** The name that a release gives the file. */
 export function installerName({ system, version }: Installer): string {
   return {
     windows: `rockpool-${version}-setup.exe`,
@@ -49,7 +47,7 @@ export function installerName({ system, version }: Installer): string {
   }[system];
 }
 
-/** Undefined if no release has a file of that name. @internal */
+/** Undefined if no release has a file of that name. */
 export function installerNamed(name: string): Installer | undefined {
   const version = name.split(/[-_]|\.tgz/)[1] ?? '';
   if (!VERSION.test(version)) return undefined;
@@ -57,7 +55,6 @@ export function installerNamed(name: string): Installer | undefined {
   return all.find((it) => installerName(it) === name);
 }
 
-/** @internal */
 export function isNewerVersion(version: string, than: string): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) > 0;
 }
@@ -65,7 +62,6 @@ export function isNewerVersion(version: string, than: string): boolean {
 /**
  * At most one for each system that this release knows. Undefined if the answer is no such list. A node of an earlier release
  * answers 404, and has none.
- * @internal
  */
 export function readInstallers(
   answer: { readonly status: number; readonly body: Uint8Array } | undefined,

@@ -27,10 +27,7 @@ export const USER_DEVICES_MAX = 32;
 export const USER_PASSKEYS_MAX = 8;
 /** Pools and private chats of a user. */
 export const USER_POOLS_MAX = 500;
-/**
- * The same in a cluster below level 3. Clients below that level are shown this many.
- * @internal
- */
+/** The same in a cluster below level 3. Clients below that level are shown this many. */
 export const LEVEL_2_POOLS_MAX = 64;
 export const POOL_MEMBERS_MAX = 500;
 export const POOL_INVITES_OPEN_MAX = 500;
@@ -75,11 +72,8 @@ export const ADMIN_ACCOUNTS_PER_PAGE_MAX = 20;
 /** Problems that the administrators' page shows at once. */
 export const ADMIN_FINDINGS_MAX = 32;
 export const ADMIN_FINDING_BYTES_MAX = 600;
-/** @internal */
 export const OPERATOR_CONTACT_BYTES_MAX = 200;
-/** @internal */
 export const PRIVACY_NOTICE_BYTES_MAX = 16 * 1024;
-/** @internal */
 export const ACCOUNT_LABEL_BYTES_MAX = 100;
 
 /** How long, after a restore, clients may return lost links while chains accept no new ones. */
@@ -105,10 +99,7 @@ export const VISIT_BODY_BYTES_MAX = 8 * 1024;
 export const VISIT_READ_BYTES_MAX = 1024 * 1024;
 export const CHAIN_PAGE_LINKS_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
-/**
- * Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX.
- * @internal
- */
+/** Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX. */
 export const CHAINS_PER_REQUEST_MAX = 1500;
 /** All pools of a user, and the user's own pool. */
 export const WATCHED_POOLS_MAX = USER_POOLS_MAX + 1;
@@ -147,10 +138,7 @@ export const HAND_OVER_CODE_DIGITS = 6;
 export const HANDED_TEXT_BYTES_MAX = 7_000;
 /** Devices in a call. Each sends a copy to every other one. */
 export const CALL_DEVICES_MAX = 6;
-/**
- * The duration that the line of a call shows at most.
- * @internal
- */
+/** The duration that the line of a call shows at most. */
 export const CALL_SECONDS_MAX = 7 * 24 * 3600;
 /** Devices to which one device sends a broadcast. */
 export const BROADCAST_COPIES_MAX = 3;
@@ -185,15 +173,9 @@ export const FULL_NAME_BYTES_MAX = 1024;
 export const REACTION_BYTES_MAX = 64;
 /** Logs that one `seen` record names. */
 export const SEEN_LOGS_MAX = 256;
-/**
- * The abilities that a device names.
- * @internal
- */
+/** The abilities that a device names. */
 export const ABILITIES_MAX = 64;
-/**
- * The version of a device's program, and the name of each ability.
- * @internal
- */
+/** The version of a device's program, and the name of each ability. */
 export const PROGRAM_WORD_BYTES_MAX = 32;
 export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
@@ -220,10 +202,7 @@ export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
 
 /** A person's devices share values in named sections. The read marks of each pool, also of a former one, take one section. */
 export const SHARED_SECTIONS_MAX = 1200;
-/**
- * The same on devices up to version 0.3.0.
- * @internal
- */
+/** The same on devices up to version 0.3.0. */
 export const RELEASED_SECTIONS_MAX = 512;
 export const SHARED_SECTION_NAME_BYTES_MAX = 32;
 /** Values in one section. Above this, those with the lowest versions are dropped. */
@@ -240,15 +219,9 @@ export const NOTIFY_ALL_MEMBERS_MAX = 8;
 /** A request to /notify. */
 export const NOTIFY_REQUEST_BYTES_MAX = 160 * 1024;
 export const PUSHES_PER_REQUEST_MAX = 32;
-/**
- * How long a node holds a push, which its sender may replace or cancel meanwhile.
- * @internal
- */
+/** How long a node holds a push, which its sender may replace or cancel meanwhile. */
 export const PUSH_HOLD_MAX_MS = 30_000;
-/**
- * How long a node holds a push that waits for somebody to join.
- * @internal
- */
+/** How long a node holds a push that waits for somebody to join. */
 export const JOIN_HOLD_MAX_MS = 7 * 24 * 3600 * 1000;
 /** What a browser decrypts. Every push is padded to this length. */
 export const PUSH_PAYLOAD_BYTES = 2048;
@@ -293,40 +266,19 @@ export const MAILBOX_RANGES_MAX = 256;
 export const MAILBOX_PARTS_MAX = 256;
 /** How long the mailbox holds a `wait`. Proxies end idle requests after 30 seconds or more. */
 export const MAILBOX_WAIT_MAX_MS = 25_000;
-/**
- * How long a deletion in a backup can be undone.
- * @internal
- */
+/** How long a deletion in a backup can be undone. */
 export const BACKUP_UNDO_MS = 7 * 24 * 3600 * 1000;
-/**
- * Users in one request `people`.
- * @internal
- */
+/** Users in one request `people`. */
 export const BACKUP_PEOPLE_MAX = 500;
-/**
- * The newest `person` streams of a user from which `people` answers.
- * @internal
- */
+/** The newest `person` streams of a user from which `people` answers. */
 export const BACKUP_PERSON_STREAMS_MAX = 4;
-/**
- * An item that `people` gives out.
- * @internal
- */
+/** An item that `people` gives out. */
 export const BACKUP_PERSON_BYTES_MAX = 1024;
-/**
- * The files in the backup of one pool. No listing of a backup has more streams.
- * @internal
- */
+/** The files in the backup of one pool. No listing of a backup has more streams. */
 export const BACKUP_STREAMS_MAX = 250_000;
-/**
- * The items in the backup of one pool. As blocks of files, they are a terabyte.
- * @internal
- */
+/** The items in the backup of one pool. As blocks of files, they are a terabyte. */
 export const BACKUP_ITEMS_MAX = 4_000_000;
-/**
- * A page of a backup's listing takes no further stream once it has this many ranges. A stream that has gone counts as one.
- * @internal
- */
+/** A page of a backup's listing takes no further stream once it has this many ranges. A stream that has gone counts as one. */
 export const BACKUP_PAGE_RANGES = 4096;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
@@ -337,9 +289,9 @@ export const LEAVES_PER_FRAME_MAX = 1024;
 export const FILE_BYTES_MAX = 2 ** 40;
 export const FILE_NAME_BYTES_MAX = 255;
 export const MEDIA_TYPE_BYTES_MAX = 127;
-/** The batches of a shared folder that one parcel carries. @internal */
+/** The batches of a shared folder that one parcel carries. */
 export const PARCEL_BATCHES_MAX = 1024;
-/** The computers to which one parcel is addressed. @internal */
+/** The computers to which one parcel is addressed. */
 export const PARCEL_RECIPIENTS_MAX = 256;
 /** Payload of one block frame. Five frames hold a block, and each stays below 64 KiB with its header. */
 export const BLOCK_FRAME_PAYLOAD_BYTES = 60 * 1024;

@@ -4,11 +4,7 @@ export { PushServiceStub } from './push-service-stub.ts';
 export { replayPool } from './replay-pool.ts';
 export {
   type SignatureVerifier,
-  /** @deprecated Use SignatureVerifier. */
-  type SignatureVerifier as SignatureShell,
   signatureVerifierSuite,
-  /** @deprecated Use signatureVerifierSuite. */
-  signatureVerifierSuite as signatureShellSuite,
 } from './signature-verifier-suite.ts';
 export { createTestDevice, createTestKey, type TestDevice, type TestKey } from './test-device.ts';
 export {

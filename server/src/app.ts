@@ -19,7 +19,6 @@ import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
 import { noteUse } from './commands/note-use.ts';
-import { completeConfig, type GivenConfig } from './complete-config.ts';
 import { type Config, pageOrigins } from './config.ts';
 import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
@@ -60,7 +59,7 @@ import { createRoute } from './ws/router.ts';
 import { websocketRoute } from './ws/websocket-route.ts';
 
 export interface NodeOptions {
-  readonly config: GivenConfig;
+  readonly config: Config;
   /** What `config` was loaded from; a reload and the checks of other services need it. */
   readonly env?: Environment;
   readonly timing?: Partial<ClusterTiming>;
@@ -108,7 +107,7 @@ interface Parts {
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const config = completeConfig(options.config);
+  const { config } = options;
   const app = createApp(config, options.logSink);
   app.log.info({ version: VERSION, newestLevel: LEVEL }, 'Rockpool starts');
   const settings = new LiveSettings(config, options.env ?? {}, app.log);

@@ -21,7 +21,7 @@ export interface FormingConfig {
   readonly size: number;
 }
 
-export const NO_FORMING: FormingConfig = { secret: undefined, nodes: [], size: 3 };
+const NO_FORMING: FormingConfig = { secret: undefined, nodes: [], size: 3 };
 
 type Read = <T>(name: VariableName, parse: (text: string) => T | Problem) => T | undefined;
 

@@ -5,11 +5,7 @@
 export { batchKey, readLastBatch } from './batch-numbers.ts';
 export type { Operation, Urgency } from './batch-writer.ts';
 export { BatchWriter } from './batch-writer.ts';
-export {
-  pooledBytes,
-  /** @deprecated Use pooledBytes. */
-  pooledBytes as pieceOf,
-} from './byte-pool.ts';
+export { pooledBytes } from './byte-pool.ts';
 export { fileFailure } from './file-failure.ts';
 export type {
   Cursor,
@@ -19,11 +15,7 @@ export type {
   WriteOperation,
 } from './key-value-store.ts';
 export { LastBatch } from './last-batch.ts';
-export type {
-  LastBatchFile,
-  /** @deprecated Use LastBatchFile. */
-  LastBatchFile as BatchPlaces,
-} from './last-batch-file.ts';
+export type { LastBatchFile } from './last-batch-file.ts';
 export { type LevelStore, openLevelStore } from './level-store.ts';
 export { shortageOf } from './shortage.ts';
 export type { FailWith, StoreFailureCode } from './store-failure.ts';

@@ -57,11 +57,6 @@ export class LastBatch {
     throw failWith('STORE_BEHIND', behindDetail(this.known, batch));
   }
 
-  /** @deprecated Use requireNotBehind. */
-  requireReached(batch: number, failWith: FailWith): void {
-    this.requireNotBehind(batch, failWith);
-  }
-
   /** Resolves when the number survives the end of this process. */
   async note(batch: number): Promise<void> {
     if (this.#isCondemned) return;

@@ -103,7 +103,6 @@ async function start<S extends UdpSocket>(
     const limit = { ...STUN_LIMITS, ...options.limits };
     const shared = {
       natDiscovery,
-      discovers: natDiscovery,
       limit,
       limiterMemory: limiterMemory(limit),
       logger,

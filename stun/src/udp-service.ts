@@ -38,8 +38,6 @@ export interface UdpServiceOptions extends AnswerOptions {
    * nat-discovery.ts expects.
    */
   readonly natDiscovery: boolean;
-  /** @deprecated Use natDiscovery. */
-  readonly discovers: boolean;
 }
 
 export const SOCKET_ERROR_WARNING = 'a STUN socket reported an error';

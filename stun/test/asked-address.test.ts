@@ -51,7 +51,6 @@ t.test(
     const logger = { warn: (fields: object) => t.comment(fields) };
     const options = {
       natDiscovery: false,
-      discovers: false,
       limit,
       limiterMemory: limiterMemory(limit),
       logger,

@@ -184,7 +184,6 @@ export { screenInSummary } from './pool/sleep/summary.ts';
 export { isUnread } from './pool/unread/is-unread.ts';
 export type { SendOptions } from './pool/write-message.ts';
 export { isStoreBefore040 } from './records/logs/record-index.ts';
-export type * from './released-types.ts';
 export type { Rockpool } from './rockpool.ts';
 export {
   CLIENT_ERRORS,

@@ -14,7 +14,6 @@ import {
   findFormerMember,
   findMember,
   isDeviceActive,
-  LEVEL,
   type NodeState,
   type OnlineDevice,
   type PoolState,
@@ -46,6 +45,8 @@ export interface StoredChain<State> {
 }
 
 export interface FakeNode {
+  /** The version in its hello, if that is not this program's. */
+  version?: number;
   readonly id: Bytes;
   readonly name: string;
   up: boolean;
@@ -55,7 +56,6 @@ export interface FakeNode {
 export interface ClusterSocket {
   readonly node: FakeNode;
   readonly owner: object;
-  readonly level: number;
   readonly user: Ref | undefined;
   readonly device: Bytes | undefined;
   readonly watched: readonly Ref[];
@@ -83,8 +83,6 @@ export class FakeCluster {
   unauthenticatedLifeMs = 180_000;
   /** Name of the node that cannot reach the others. */
   cutOff: string | undefined;
-  /** Newest protocol level that the nodes support; released nodes have level 1. */
-  level = LEVEL;
   readonly users = new Map<string, StoredChain<UserState>>();
   readonly pools = new Map<string, StoredChain<PoolState>>();
   /** The operator's limit of pools for each account. */
@@ -185,7 +183,7 @@ export class FakeCluster {
   lateOffer({ chain: name, ref, links }: OfferFrame): ErrorCode | undefined {
     const held = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
     const lost = links.filter((link) => !held.some((it) => equalBytes(it.envelope, link.envelope)));
-    if (lost.length === 0 || this.level < 2) return 'CHAIN_LATE';
+    if (lost.length === 0) return 'CHAIN_LATE';
     for (const { envelope } of lost) {
       const peeked = name === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
       if (!peeked.ok || revokedBy(peeked.value.statement).length === 0) return 'CHAIN_UNKNOWN';
@@ -262,7 +260,7 @@ export class FakeCluster {
   }
 
   isMember(pool: Ref, user: Ref): boolean {
-    if (equalRefs(pool, user)) return this.level >= 2;
+    if (equalRefs(pool, user)) return true;
     const chain = this.pools.get(toHex(pool[1]));
     return chain !== undefined && this.#has(chain, user);
   }
@@ -336,7 +334,7 @@ export class FakeCluster {
     const full = { ...changed, link, ...(evidence.length > 0 ? { evidence: [...evidence] } : {}) };
     if (name === 'user') this.#endShutOut(link.time);
     for (const socket of this.sockets) {
-      if (socket.user !== undefined) socket.push(socket.level >= 2 ? full : changed);
+      if (socket.user !== undefined) socket.push(full);
     }
     return { ok: true, value: { head, time: link.time } };
   }

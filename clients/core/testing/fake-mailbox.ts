@@ -40,8 +40,7 @@ export class FakeMailbox {
   state: 'none' | 'up' | 'down' | 'full' | 'silent' = 'none';
   fileBytesMax = 1e9;
   roundTripMs = 0;
-  /** A released mailbox has none. */
-  lists: BoxLists | undefined = new BoxLists();
+  lists = new BoxLists();
   /** Changes or withholds an item that is read. */
   lie: (item: StoredItem) => readonly StoredItem[] = (item) => [item];
   /** Each request that has arrived, with its device (hex). */
@@ -219,9 +218,9 @@ export class FakeMailbox {
       cursor,
       ticket: this.#validTicket(ticket),
     }));
-    const waited = list && named[0]?.ticket ? this.lists?.resolve(named[0].ticket, list) : named;
+    const waited = list && named[0]?.ticket ? this.lists.resolve(named[0].ticket, list) : named;
     if (waited === undefined) {
-      answer(this.lists ? { changed: [], listed: 0 } : { changed: [0] });
+      answer({ changed: [], listed: 0 });
       return () => {};
     }
     const hasChanged = ({ ticket, cursor }: (typeof named)[number]) =>

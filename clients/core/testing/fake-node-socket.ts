@@ -47,7 +47,6 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   readonly bufferedBytes = 0;
   readonly node: FakeNode;
   readonly owner: object;
-  readonly level: number;
   readonly nonce: Bytes;
   readonly #cluster: FakeCluster;
   readonly #events: SocketEvents;
@@ -56,18 +55,12 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   watched: readonly Ref[] = [];
   #enrolled: Ref | undefined;
   readonly #proved: Ref[] = [];
-  /** For protocol level 2: the online devices that were sent to this socket, by pool. */
+  /** The online devices that were sent to this socket, by pool. */
   #sent = new Map<string, readonly OnlineDevice[]>();
   #open = true;
 
-  constructor(
-    cluster: FakeCluster,
-    node: FakeNode,
-    events: SocketEvents,
-    { owner, level }: { readonly owner: object; readonly level: number },
-  ) {
+  constructor(cluster: FakeCluster, node: FakeNode, events: SocketEvents, owner: object) {
     this.owner = owner;
-    this.level = level;
     this.#cluster = cluster;
     this.nonce = cluster.crypto.bytes(32);
     this.node = node;
@@ -83,7 +76,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const { realm, id, time, claimed, recovery: grace } = this.#cluster;
     this.push({
       type: 'hello',
-      version: WIRE_VERSION,
+      version: this.node.version ?? WIRE_VERSION,
       realm,
       cluster: id,
       node: this.node.id,
@@ -95,7 +88,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       rpId: FAKE_RP_ID,
       unclaimed: claimed ? 0 : 1,
       ...(grace === undefined ? {} : { grace: grace.untilMs }),
-      ...(this.level < 2 ? {} : { level: this.#cluster.level, ...this.#cluster.accountSettings }),
+      ...this.#cluster.accountSettings,
     });
   }
 
@@ -127,7 +120,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return;
       }
       const answer = this.#handle(decoded.value);
-      if (this.level >= 2 && decoded.value.type === 'signal' && answer.type === 'ok') return;
+      if (decoded.value.type === 'signal' && answer.type === 'ok') return;
       this.push({ ...answer, re: decoded.value.re } as ServerFrame);
     };
     if (roundTripMs > 0) time.after(roundTripMs, arrive);
@@ -154,15 +147,13 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     for (const pool of this.watched) {
       const devices = this.#cluster.watchersOf(pool);
       if (
-        this.level >= 3 &&
         devices.length === 1 &&
         !this.#sent.has(toHex(pool[1])) &&
         devices[0]?.device === this.device
       ) {
         this.#sent.set(toHex(pool[1]), devices);
         lonely.push(pool);
-      } else if (this.level >= 2) this.#sendOnlineChanges(pool, devices);
-      else this.push({ type: 'presence', pool, devices });
+      } else this.#sendOnlineChanges(pool, devices);
     }
     const [pool, ...also] = lonely;
     if (pool && this.user && this.device)

@@ -13,14 +13,13 @@ export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
       return time.track(notify.answer(body));
     },
     open(path, events) {
-      const { pathname, searchParams } = new URL(path, FAKE_ORIGIN);
+      const { pathname } = new URL(path, FAKE_ORIGIN);
       const name = pathname.match(/^\/n\/([^/]+)\/ws$/)?.[1];
-      const level = Math.min(cluster.level, Number(searchParams.get('level') ?? 1));
       const fits = (each: { readonly up: boolean; readonly name: string }) =>
         each.up && (name === undefined || each.name === name);
       const node = cluster.isKeptOut(owner) ? undefined : cluster.nodes.find(fits);
       const nowhere = { id: new Uint8Array(16), name: '', up: false };
-      const socket = new FakeNodeSocket(cluster, node ?? nowhere, events, { owner, level });
+      const socket = new FakeNodeSocket(cluster, node ?? nowhere, events, owner);
       if (node === undefined) cluster.time.defer(() => events.onClose(1006));
       else {
         cluster.sockets.add(socket);

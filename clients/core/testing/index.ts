@@ -19,8 +19,6 @@ export {
   fileOf,
   TestClient,
   TestDevice,
-  /** @deprecated The former name of TestDevice. */
-  TestDevice as TestDevicePlace,
   TestWorld,
   twoInAPool,
 } from './test-client.ts';

@@ -48,10 +48,7 @@ export function* writtenConversation(models: readonly Bytes[], messages: number)
   );
 }
 
-/**
- * The same for the time of `spanMs` before these headers.
- * @internal
- */
+/** The same for the time of `spanMs` before these headers. */
 export function* writtenPeriod(
   headers: readonly RecordHeader[],
   messages: number,

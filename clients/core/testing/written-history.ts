@@ -17,7 +17,6 @@ const ROW_BYTES_MAX = 64 * 1024;
 export const EMPTY_SIGNATURE = new Uint8Array(64);
 const SEQ_DIGITS = 10;
 
-/** @internal */
 export function recordIn(row: Bytes) {
   const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
   const signed = wire.ok ? decodeRecord(wire.value.record) : wire;

@@ -134,7 +134,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       return Promise.resolve(report === undefined ? refused : { ok: true, value: report });
     },
     administer: async (request) => {
-      const value = adminAnswer(request, view().server.level !== 1);
+      const value = adminAnswer(request, !view().server.mayLackMajority);
       return value === undefined ? refused : { ok: true, value };
     },
     ...ignoredActions,

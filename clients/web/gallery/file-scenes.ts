@@ -2,7 +2,6 @@
 
 import {
   type ClientView,
-  type FileActions,
   type FileEntry,
   type FileLinkView,
   type FolderMember,
@@ -113,5 +112,5 @@ export function fileAnswers(refuse: Rockpool['openFile']) {
       return { ok: true, value };
     },
     fileLinks: async () => ({ ok: true, value: [...links] }),
-  } satisfies Partial<FileActions & Pick<Rockpool, 'openFile' | 'fileSettings'>>;
+  } satisfies Partial<Rockpool>;
 }

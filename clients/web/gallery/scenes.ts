@@ -27,7 +27,6 @@ const blank: ClientView = {
     status: 'online',
     node: '1',
     nodes: ['1', '2', '3'].map((name) => ({ name, up: true, justBack: false })),
-    level: 2,
     unclaimed: false,
   },
   pools: [],
@@ -285,7 +284,6 @@ const screens: Readonly<Record<string, ClientView>> = {
     },
     notices: [{ id: 1, tone: 'info', text: 'Node 2 stopped; no action needed' }],
   },
-  'before-upgrade': { ...home, server: { ...home.server, level: 1 } },
   unreachable: {
     ...home,
     pools: [{ ...pool, members: [...members.slice(0, 1), unreachable] }],
@@ -326,7 +324,7 @@ const screens: Readonly<Record<string, ClientView>> = {
   'servers-behind': { ...home, server: { ...home.server, isBehind: true } },
   suspended: { ...home, server: { ...home.server, status: 'offline', isSuspended: true } },
   admin: { ...home, server: { ...home.server, isAdmin: true } },
-  'admin-trouble': { ...home, server: { ...home.server, isAdmin: true, level: 1 } },
+  'admin-trouble': { ...home, server: { ...home.server, isAdmin: true, mayLackMajority: true } },
   'open-to-everybody': { ...blank, server: { ...blank.server, register: 'everybody' } },
   'invited-in-vain': {
     ...blank,

@@ -1,8 +1,9 @@
-import type { BoardActions, BoardEvents, BoardUpdate } from '@rockpool/client-core';
+import type { BoardEvents, BoardUpdate } from '@rockpool/client-core';
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import fc from 'fast-check';
 import t from 'tap';
 import * as Y from 'yjs';
+import type { BoardActions } from '../src/features/board/board-link.ts';
 import { BoardLink } from '../src/features/board/board-link.ts';
 import { draftOf, Editor, SHAPES_MAX } from '../src/features/board/edit/editor.ts';
 import { BoardModel } from '../src/features/board/model/board-model.ts';

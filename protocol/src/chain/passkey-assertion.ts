@@ -59,10 +59,7 @@ export function validateAssertion(
   return accept({ kind: 'cose', key: credential.key, message, signature });
 }
 
-/**
- * For links of a chain: a related origin counts like a listed one, so that passkeys outlive a host name (ADR 0030).
- * @internal
- */
+/** For links of a chain: a related origin counts like a listed one, so that passkeys outlive a host name (ADR 0030). */
 export function validateChainAssertion(
   credential: Credential,
   challenge: Bytes,

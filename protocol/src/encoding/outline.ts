@@ -4,7 +4,6 @@
 /** The major types of CBOR that this protocol uses. */
 export const MAJOR = { integer: 0, bytes: 2, text: 3, array: 4, map: 5 } as const;
 
-/** @internal */
 export interface Outline {
   /** A bit for each major type. */
   readonly majors: number;

@@ -17,10 +17,7 @@ export interface Shape<T> {
    * an enumeration, a further field, or a longer tuple. Shapes that cannot grow omit it.
    */
   readonly isNewer?: (value: unknown) => boolean;
-  /**
-   * Limits what a decoder builds. Without it, only the size of a message does.
-   * @internal
-   */
+  /** Limits what a decoder builds. Without it, only the size of a message does. */
   readonly outline?: Outline;
 }
 
@@ -39,10 +36,7 @@ function outlineOfAny(shapes: readonly Shape<unknown>[]): Outline {
   return shapes.reduce((all, { outline = ANYTHING }) => either(all, outline), NOTHING);
 }
 
-/**
- * A text with a rule of its own.
- * @internal
- */
+/** A text with a rule of its own. */
 export function textThat(isValid: (text: string) => boolean, problem: string): Shape<string> {
   return scalar('text', (value) =>
     typeof value === 'string' && isValid(value) ? undefined : problem,

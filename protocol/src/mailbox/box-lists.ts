@@ -9,7 +9,6 @@ type List = NonNullable<MailboxRequest<'wait'>['list']>;
 /** Of all lists together. A device whose list was dropped sends it again. */
 const BOXES_MAX = 200_000;
 
-/** @internal */
 export class BoxLists {
   /** By device (hex), the oldest first. */
   readonly #lists = new Map<string, { ticket: MailboxTicket; boxes: NonNullable<List['boxes']> }>();

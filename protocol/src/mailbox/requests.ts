@@ -128,7 +128,6 @@ export type MailboxRequestName = keyof Requests;
 export type MailboxRequest<Name extends MailboxRequestName> = ShapeType<Requests[Name]['request']>;
 export type MailboxAnswer<Name extends MailboxRequestName> = ShapeType<Requests[Name]['answer']>;
 
-/** @internal */
 export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
 
 /** [BKP-6] `person` and `values` exist only in the backup of a user's own pool. */
@@ -144,10 +143,7 @@ const paged = { paged: oneOf(1) };
 /** In the answer to a paged `look`, a stream without ranges has gone. */
 const backupListed = { ...listed, ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX) };
 
-/**
- * The requests of docs/internals/protocol/backup.md, by the last part of their path.
- * @internal
- */
+/** The requests of docs/internals/protocol/backup.md, by the last part of their path. */
 export const BACKUP_REQUESTS = {
   look: {
     request: map({ v, kinds: array(backupKind, 5, 1) }, { cursor, ...paged }),
@@ -204,11 +200,7 @@ export const BACKUP_REQUESTS = {
 } as const;
 
 type Backup = typeof BACKUP_REQUESTS;
-/** @internal */
 export type BackupRequestName = keyof Backup;
-/** @internal */
 export type BackupRequest<Name extends BackupRequestName> = ShapeType<Backup[Name]['request']>;
-/** @internal */
 export type BackupAnswer<Name extends BackupRequestName> = ShapeType<Backup[Name]['answer']>;
-/** @internal */
 export type BackupItem = BackupRequest<'put'>['items'][number];

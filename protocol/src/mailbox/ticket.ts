@@ -26,7 +26,6 @@ const ticketShape = map(
 );
 export type MailboxTicket = ShapeType<typeof ticketShape>;
 
-/** @internal */
 export function hashOfPools(ids: readonly Bytes[]): Bytes {
   return taggedHash('mailboxlist', ...ids);
 }

@@ -79,7 +79,6 @@ export type DeliveredLog = ShapeType<typeof deliveredLogShape>;
 
 const section = text(SHARED_SECTION_NAME_BYTES_MAX);
 /** [key, version, value] */
-/** @internal */
 export const sharedValueShape = tuple(
   text(SHARED_KEY_BYTES_MAX),
   uint(),

@@ -17,10 +17,7 @@ const subjectShape = map({
   is: oneOf('photos', 'videos', 'voice', 'join', 'test', 'deleted', 'added'),
   count: uint(ALBUM_FILES_MAX),
 });
-/**
- * [PUSH-14] What the recipient's browser names in its own language.
- * @internal
- */
+/** [PUSH-14] What the recipient's browser names in its own language. */
 export type PushSubject = ShapeType<typeof subjectShape>;
 
 const { text, ...fields } = payloadFields;

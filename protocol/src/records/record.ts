@@ -43,7 +43,7 @@ const SECOND_HEADER_START = 0x8d;
 
 /** Bit of `flags`: a reader that does not know the kind tells the person that something is missing. */
 export const FLAG_SHOWN = 1;
-/** @internal On a retraction: it only ends something that has done its work, so the mailbox may keep that until it expires. */
+/** On a retraction: it only ends something that has done its work, so the mailbox may keep that until it expires. */
 export const FLAG_ROUTINE = 2;
 
 interface HeaderFields {

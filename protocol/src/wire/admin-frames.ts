@@ -20,21 +20,14 @@ const settings = {
   pools: uint(USER_POOLS_MAX),
 };
 
-/**
- * What everybody may read about whoever runs the servers. An empty text stands for none.
- * @internal
- */
+/** What everybody may read about whoever runs the servers. An empty text stands for none. */
 export const operatorFields = {
   contact: text(OPERATOR_CONTACT_BYTES_MAX),
   notice: lines(PRIVACY_NOTICE_BYTES_MAX),
 };
 
-/**
- * Why no relay has helped two devices: there is none, the device got no address from it, or both got one and nothing passed.
- * @internal
- */
+/** Why no relay has helped two devices: there is none, the device got no address from it, or both got one and nothing passed. */
 export const relayFaultShape = oneOf('none', 'unreached', 'closed');
-/** @internal */
 export type RelayFault = ShapeType<typeof relayFaultShape>;
 
 export const adminRequestShape = union('op', {

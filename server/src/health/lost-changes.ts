@@ -10,7 +10,6 @@ const CHAINS_MAX = 1_000;
 /** A node that was away learns of a chain when a device shows it again after this time. */
 const REPEAT_PAUSE_MS = 60_000;
 
-/** @internal */
 export interface LostStatus {
   /** Accounts and pools. */
   readonly chains: number;

@@ -124,7 +124,7 @@ export function accountPaperKey(
   };
 }
 
-/** Borrowed computers and devices of level 1 are not in the person's own pool. */
+/** Borrowed computers are not in the person's own pool. */
 function isOnlineAnywhere(engine: EngineContext, deviceId: string): boolean {
   for (const pool of engine.pools.keys()) {
     if (engine.mesh.path(pool, deviceId).path !== 'offline') return true;

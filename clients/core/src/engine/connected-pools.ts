@@ -40,9 +40,9 @@ export class ConnectedPools {
 
   /** Whether this device is online in the pool. It is so in sleeping pools too. */
   has({ isOwn, isMember, values }: KnownPool): boolean {
-    const { platform, session } = this.#engine;
+    const { platform } = this.#engine;
     if (platform.onlySends) return false;
-    if (isOwn) return session.view().level !== 1;
+    if (isOwn) return true;
     return isMember && (platform.deviceKind !== 'anchor' || values.isKept);
   }
 

@@ -42,8 +42,7 @@ export function createMesh(
   function onUnconnected(relay: RelayFault): void {
     const { session } = engine;
     const nowMs = platform.clock.nowMs();
-    if (!session.online || (session.hello?.level ?? 1) < 3 || nowMs < reportedMs + REPORT_PAUSE_MS)
-      return;
+    if (!session.online || nowMs < reportedMs + REPORT_PAUSE_MS) return;
     reportedMs = nowMs;
     background(session.sendOnce({ type: 'unconnected', relay }));
   }

@@ -151,7 +151,6 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       store: platform.store,
       writer: this.writer,
       ask: (request) => this.session.request(request),
-      level: () => this.session.hello?.level,
       self: () => this.#account?.user,
       onChanged: (name, ref) => this.#onChainChanged(name, ref),
     });
@@ -534,8 +533,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     const isOpen = 'pool' in frame && this.connectedPool(frame.pool) !== undefined;
     const isSelf = (device: Bytes) => this.#account && equalBytes(device, this.#account.device);
     const online = ([user, device]: readonly [Ref, Bytes]) => ({ user, device });
-    if (frame.type === 'presence' && isOpen) mesh.onOnlineList(frame.pool, frame.devices);
-    else if (frame.type === 'online' && isOpen)
+    if (frame.type === 'online' && isOpen)
       mesh.onOnlineList(frame.pool, frame.devices.map(online), frame.more === 1);
     else if (frame.type === 'onlineChanged' && isOpen)
       mesh.onOnlineChanged(frame.pool, frame.up.map(online), frame.down);

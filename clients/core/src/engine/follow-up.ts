@@ -109,8 +109,7 @@ export class RemovalFollowUp {
 }
 
 function mayFollowUp(engine: EngineContext): boolean {
-  const { online, hello } = engine.session;
-  return online && (hello?.level ?? 1) >= 2 && !isTemporaryDevice(engine);
+  return engine.session.online && !isTemporaryDevice(engine);
 }
 
 /** Whether this device has something to write into the pool's chain, now or after a wait. */

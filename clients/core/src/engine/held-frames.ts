@@ -2,7 +2,7 @@
 
 import type { ServerFrame } from '@rockpool/protocol';
 
-const OF_PEERS: readonly ServerFrame['type'][] = ['presence', 'online', 'onlineChanged', 'signal'];
+const OF_PEERS: readonly ServerFrame['type'][] = ['online', 'onlineChanged', 'signal'];
 /** With this many, the wait ends. */
 const HELD_FRAMES_MAX = 5_000;
 

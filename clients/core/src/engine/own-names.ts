@@ -128,8 +128,7 @@ export class OwnNames {
   }
 
   /**
-   * The pools to which names are written. Those with the newest names come first: devices of level 1 do not write to
-   * the person's own pool, and an always-on device
+   * The pools to which names are written. Those with the newest names come first, because an always-on device
    * learns nothing in pools that it does not keep.
    */
   writtenRooms(): readonly PoolRoom[] {

@@ -16,7 +16,6 @@ const TRAILING_MARKS_MAX = 2;
 /**
  * Returns each possible reading of a fragment, `kind=secret` or a secret alone. The caller takes the first
  * one that it can decode.
- * @internal
  */
 export function possibleSecrets(fragment: string): readonly string[] {
   const [text = ''] = percentDecoded(fragment.slice(0, CHARS_MAX))

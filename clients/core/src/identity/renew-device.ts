@@ -1,5 +1,5 @@
 // Gives this device new keys before the old ones expire: the old device adds the new one to the account, and this device
-// goes on as the new one. Devices and nodes of level 1 know that kind of link too.
+// goes on as the new one.
 
 import {
   type Bytes,
@@ -15,8 +15,6 @@ import {
   signInput,
   text,
   toHex,
-  USER_DEVICES_MAX,
-  type UserState,
 } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { Account } from './account.ts';
@@ -48,8 +46,6 @@ export async function renewDevice(
   const added = { ...points, kind: platform.deviceKind };
   const device = deviceId(points.sign);
   const submitted = await submitUserLink(context, async (state) => {
-    const refusal = refuseIfFull(context, state);
-    if (refusal !== undefined) return refusal;
     const link = encodeDeviceAdd(state, added, context.session.nowMs());
     const message = signInput('stmt', link);
     const own = await platform.keys.sign(keys, message);
@@ -73,16 +69,6 @@ export async function renewDevice(
 /** Whether the link was refused for certain. If not, it may be in the chain: accepted now, or earlier with the answer lost. */
 function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: true } | 'offline'> {
   return submitted !== 'offline' && !submitted.ok && submitted.code !== 'CHAIN_USED';
-}
-
-/**
- * Clusters of level 1 count expired devices for ever, so renewals stop at half of the limit. The rest is left for new devices.
- */
-function refuseIfFull({ session }: AccountContext, state: UserState) {
-  const isCounted = (session.hello?.level ?? 1) < 2;
-  return isCounted && state.devices.length >= USER_DEVICES_MAX / 2
-    ? refuse('CHAIN_LEVEL', 'this cluster still counts expired devices')
-    : undefined;
 }
 
 /**

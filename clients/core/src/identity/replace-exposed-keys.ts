@@ -30,9 +30,7 @@ const ROW_BYTES_MAX = 256;
 /** What cannot be done now, because the device is offline, is done at the next call. */
 export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   const { platform, session, writer } = host;
-  // Clusters of level 1 cannot end keys.
-  const canEnd = session.online && (session.hello?.level ?? 1) >= 2;
-  if (!canEnd || isTemporaryDevice(host)) return;
+  if (!session.online || isTemporaryDevice(host)) return;
   await endFormerKeys(host);
   const account = host.account();
   if (account === undefined) return;

@@ -20,6 +20,8 @@ import { newestState, type PoolChain } from './chains/held-chain.ts';
 import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;
+/** CHAIN_LEVEL passes by itself, because the level rises once the last node of an upgrade is back. */
+const RETRIED: readonly Refusal['code'][] = ['CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_LEVEL'];
 
 export type Submitted = Result<undefined> | 'offline';
 
@@ -80,7 +82,7 @@ async function submit(
       if (time !== undefined) await context.chains.addAcceptedLink(chain, ref, { envelope, time });
       return { ok: true, value: undefined };
     }
-    if (answer.code !== 'CHAIN_CONFLICT' && answer.code !== 'CHAIN_STALE') return answer;
+    if (!RETRIED.includes(answer.code)) return answer;
     last = answer;
     await refresh();
     await context.session.backOff(tries);
@@ -116,15 +118,11 @@ export type PoolChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
  * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each try, and
  * returns undefined once the change is no longer needed.
  */
-export async function changePool(
+export function changePool(
   context: AccountContext,
   pool: Ref,
   wanted: PoolChange | (() => PoolChange | undefined),
 ): Promise<Submitted> {
-  const { hello } = context.session;
-  // A node of level 1 would say that it does not know the kind of statement.
-  if (hello !== undefined && (hello.level ?? 1) < 2)
-    return refuse('CHAIN_LEVEL', 'clusters of level 1 take nothing back');
   return submitPoolLink(context, pool, async (chain) => {
     const change = typeof wanted === 'function' ? wanted() : wanted;
     if (change === undefined) return refuse('CHAIN_USED', 'another device has made the change');

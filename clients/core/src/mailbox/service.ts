@@ -118,8 +118,6 @@ export class MailboxService {
   /** By pool (hex), the cursors with which this round waits. Undefined if another round must begin. */
   #waitedFor: Map<string, Bytes> | undefined;
   #list: BoxList | undefined;
-  /** The mailbox is a released one. */
-  #lacksLists = false;
   #unanswered = 0;
   #hasReadPools = false;
 
@@ -177,7 +175,6 @@ export class MailboxService {
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
     this.#dropTickets();
-    this.#lacksLists = false;
     this.#unanswered = 0;
     this.watchAgain();
   }
@@ -284,8 +281,7 @@ export class MailboxService {
     const startMs = platform.clock.nowMs();
     this.#waitedFor = new Map();
     const all = this.#members();
-    const hasList =
-      all.size > FEW_POOLS_MAX && !this.#lacksLists && (session.hello?.level ?? 1) >= 3;
+    const hasList = all.size > FEW_POOLS_MAX;
     // "My devices" is about to look at its backup, and its ticket comes with the same request.
     const isOwn = ({ ref }: Watched) =>
       this.hasBackup && this.engine.rooms.get(toHex(ref[1]))?.isOwn;
@@ -301,9 +297,8 @@ export class MailboxService {
 
   /** The first looks after a connection should not wait for the mailbox's description, and then for their tickets. */
   #askForTicketsEarly(): void {
-    const { session, rooms } = this.engine;
-    // Nodes of earlier levels may not know tickets.
-    if (this.#infoMs > -Infinity || !this.mayExist || (session.hello?.level ?? 1) < 3) return;
+    const { rooms } = this.engine;
+    if (this.#infoMs > -Infinity || !this.mayExist) return;
     const all = [...this.#members()];
     const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || rooms.has(id));
     // Whoever needs a ticket asks again. Servers without a mailbox refuse.
@@ -351,7 +346,6 @@ export class MailboxService {
       list.ids.flatMap((id) => all.get(id) ?? []),
     );
     if (answer === undefined) return [];
-    this.#lacksLists = answer.listed === undefined;
     list.isRemembered = answer.listed === 1;
     return list.ids.filter((_, at) => list.isRemembered && answer.changed.includes(at));
   }
@@ -483,9 +477,7 @@ export class MailboxService {
   #failed(status: number | undefined): NotNow {
     const reason = REFUSALS[status ?? 0] ?? 'down';
     if (status === 401 || status === 403) this.#dropTickets();
-    // It may be restarting with a newer release.
     const mayRestart = status === undefined || status >= 500;
-    if (mayRestart) this.#lacksLists = false;
     // The mailbox may have been taken away, or come back with other limits.
     if (status === 404 || status === 413 || (mayRestart && reason === 'down' && !this.hasBackup))
       this.#infoMs = Number.NEGATIVE_INFINITY;

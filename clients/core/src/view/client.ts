@@ -44,8 +44,6 @@ export interface ServerView {
   readonly nodes: readonly NodeView[];
   /** So many nodes have stopped that changes of accounts and pools may be refused. */
   readonly mayLackMajority?: true;
-  /** The cluster's level, once a node has answered. Below 2, its upgrade from the first release is not finished. */
-  readonly level?: number;
   /** The cluster has no administrator yet. */
   readonly unclaimed: boolean;
   /**

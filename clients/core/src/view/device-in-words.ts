@@ -43,10 +43,7 @@ export function deviceInWords(device: MemberDevice | undefined): string {
   return device.isMine ? `your ${name}` : `${device.person.name} (${name})`;
 }
 
-/**
- * What an update would let these devices do. One that names its version lacks `chats` only by its person's choice.
- * @internal
- */
+/** What an update would let these devices do. One that names its version lacks `chats` only by its person's choice. */
 export function gainedByUpdate(devices: readonly DeviceView[]): readonly Ability[] {
   const gained = devices.flatMap(({ lacks = [], version }) =>
     lacks.filter((it) => it !== 'chats' || version === undefined),

@@ -33,10 +33,8 @@ export interface PathTrouble extends Worded<'reason' | 'help'> {
  * - `keepers`: it deletes no file that other devices rely on without a question.
  * - `notifications`: it reads pushes that name their subject, such as ten photos.
  * - `chats`: it joins a private chat by itself, and fetches its first messages there.
- * @internal
  */
 export const ABILITIES = ['mailbox', 'removals', 'keepers', 'notifications', 'chats'] as const;
-/** @internal */
 export type Ability = (typeof ABILITIES)[number];
 
 export interface DeviceView {
@@ -217,7 +215,7 @@ export interface PoolView extends Worded<'name'> {
   readonly mailbox?: PoolMailbox;
   /** Omitted until an owner has turned it on for the first time, or has turned the mailbox off. */
   readonly backup?: PoolBackup;
-  /** @internal While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
+  /** While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
   readonly mailEndedMs?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;

@@ -24,15 +24,11 @@ export function nameWithId({ userId, name }: Person): string {
   return `${name} (${userId.slice(0, ID_CHARACTERS)})`;
 }
 
-/**
- * Four characters of a person's id, for screens.
- * @internal
- */
+/** Four characters of a person's id, for screens. */
 export function fingerprint({ userId }: Pick<Person, 'userId'>): string {
   return userId.slice(0, 4).toUpperCase();
 }
 
-/** @internal */
 export function withFingerprint(person: Person): string {
   return `${person.name} ${fingerprint(person)}`;
 }

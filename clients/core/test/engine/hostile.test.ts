@@ -275,10 +275,10 @@ t.test('a server cannot cause connections by listing a pool of strangers', async
   };
   const again = placeA.open();
   await world.time.until('read', () => shown.length >= 2 && again.connectedDevices === 1);
-  const devices = [{ user: stranger.ref, device: stranger.device.id, node: '1' }];
+  const devices = [[stranger.ref, stranger.device.id] as const];
   const connections = world.peers.connections.size;
   for (const socket of world.cluster.sockets) {
-    socket.push({ type: 'presence', pool: theirs.ref, devices });
+    socket.push({ type: 'online', pool: theirs.ref, devices, more: 0 });
   }
   await world.time.pass(5_000);
   t.equal(world.peers.connections.size, connections);

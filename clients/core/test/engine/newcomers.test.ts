@@ -3,38 +3,33 @@ import { createRockpool } from '../../src/index.ts';
 import { TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
 import { addDeviceTo, withAccount } from '../../testing/two-devices.ts';
 
-for (const level of [1, 2]) {
-  t.test(`[WS-7] a client finds its peers through nodes of level ${level}`, async (t) => {
-    const world = new TestWorld();
-    world.cluster.level = level;
-    const types = new Set<string>();
-    const { a, b } = await twoInAPool(world);
-    const pages: object[] = [];
-    world.cluster.tamper = (frame, to) => {
-      types.add(frame.type);
-      if (frame.type === 'chain') pages.push(to.owner);
-      return frame;
-    };
-    const members = [...world.cluster.sockets].map(({ owner }) => owner);
-    const c = world.device().open(await a.inviteFragment());
-    await c.succeeds(c.rockpool.createAccount());
-    await world.time.until('all are connected', () =>
-      [a, b, c].every(({ connectedDevices }) => connectedDevices === 2),
-    );
-    const asked = pages.filter((owner) => members.includes(owner)).length;
-    if (level === 1) t.ok(asked > 0, 'members read the chains of who is new');
-    else t.equal(asked, 0, '[HUB-7] members were sent the links of who is new');
-    t.equal(types.has('presence'), level === 1);
-    t.equal(types.has('onlineChanged'), level === 2);
-    await c.stop();
-    await world.time.until('c is gone', () =>
-      [a, b].every(({ pool }) => pool.members.filter(({ online }) => online).length === 2),
-    );
-    await a.sendText('still here');
-    await world.time.until('heard', () => b.texts.includes('still here'));
-    for (const client of [a, b]) await client.stop();
-  });
-}
+t.test('[HUB-7] members find a newcomer without asking for their chain', async (t) => {
+  const world = new TestWorld();
+  const types = new Set<string>();
+  const { a, b } = await twoInAPool(world);
+  const pages: object[] = [];
+  world.cluster.tamper = (frame, to) => {
+    types.add(frame.type);
+    if (frame.type === 'chain') pages.push(to.owner);
+    return frame;
+  };
+  const members = [...world.cluster.sockets].map(({ owner }) => owner);
+  const c = world.device().open(await a.inviteFragment());
+  await c.succeeds(c.rockpool.createAccount());
+  await world.time.until('all are connected', () =>
+    [a, b, c].every(({ connectedDevices }) => connectedDevices === 2),
+  );
+  const asked = pages.filter((owner) => members.includes(owner)).length;
+  t.equal(asked, 0, 'members were sent the links of who is new');
+  t.ok(types.has('onlineChanged'));
+  await c.stop();
+  await world.time.until('c is gone', () =>
+    [a, b].every(({ pool }) => pool.members.filter(({ online }) => online).length === 2),
+  );
+  await a.sendText('still here');
+  await world.time.until('heard', () => b.texts.includes('still here'));
+  for (const client of [a, b]) await client.stop();
+});
 
 t.test('a chain that grows while a pool is being opened is read', async (t) => {
   const { world, a } = await withAccount();

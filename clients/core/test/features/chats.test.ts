@@ -493,10 +493,7 @@ for (const partner of ['has only an expired device', 'comes with a new phone']) 
 
 t.test("[CHAT-9] others cannot use up a person's limit of pools", async (t) => {
   const { a, b, c } = await named();
-  const { session } = c.engine;
-  const atLevel2 = { ...session.view(), level: 2 };
-  while (c.view.pools.length < 47) await c.createPool('');
-  pretend(session, 'view', () => atLevel2);
+  while (c.view.pools.length < 374) await c.createPool('');
   for (const other of [a, b]) await begin(other, userOf(c), 'Hello');
   t.equal(chatOf(c).name, 'Ada');
   t.match(poolAt(c, groupOf(b).id).chatRequests, [{ invite: { author: { name: 'Ben' } } }]);

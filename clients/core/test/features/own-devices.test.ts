@@ -75,20 +75,6 @@ t.test('[OWN-1] a borrowed computer takes no part', async (t) => {
   await stopAll(a, borrowed);
 });
 
-t.test('devices of a cluster of level 1 still meet in their pools', async (t) => {
-  const world = new TestWorld();
-  world.cluster.level = 1;
-  const { a, b, placeA } = await twoInAPool(world);
-  const { client: second } = await furtherDevice(placeA);
-  await second.until('connected', () => second.connectedDevices === 2);
-  t.same(
-    [...world.cluster.sockets].map(({ watched }) => watched.length),
-    [1, 1, 1],
-  );
-  t.equal(second.view.me?.firstSync, undefined);
-  await stopAll(a, b, second);
-});
-
 t.test('an account from before the own pool has its name there', async (t) => {
   const { a, b, placeA } = await twoInAPool();
   await a.succeeds(a.rockpool.renameMe('Ada', 10));

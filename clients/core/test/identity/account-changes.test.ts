@@ -2,7 +2,7 @@
 
 import { peekPoolStatement } from '@rockpool/protocol';
 import t from 'tap';
-import { type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { type TestClient, twoInAPool } from '../../testing/index.ts';
 import { withAccount } from '../../testing/two-devices.ts';
 
 const HOUR_MS = 3_600_000;
@@ -22,23 +22,16 @@ async function withSecondDevice() {
   return { ...two, laptop, second };
 }
 
-t.test('a device uses what the servers know as soon as their upgrade is finished', async (t) => {
-  const world = new TestWorld();
-  const { cluster } = world;
-  cluster.level = 1;
-  const { a, n } = await withAccount(world);
-  const { id } = a.pool;
-  const self = a.view.me?.userId ?? '';
-  const invite = await a.succeeds(a.rockpool.invite(id));
-  t.equal(a.view.server.level, 1);
-  t.equal(await a.failureOf(a.rockpool.createPasskey()), 'CHAIN_LEVEL');
-  t.equal(await a.failureOf(a.rockpool.withdrawInvite(id, invite.id)), 'CHAIN_LEVEL');
-  t.equal(await a.failureOf(a.rockpool.endMembership(id, self)), 'CHAIN_LEVEL');
-  t.equal(await a.failureOf(a.rockpool.setRole(id, self, 'member')), 'CHAIN_LEVEL');
-  cluster.level = 2;
-  for (const socket of [...cluster.sockets]) socket.push({ type: 'drain', to: [socket.node.name] });
-  await a.until('it has connected anew', () => a.view.server.level === 2);
-  await a.succeeds(a.rockpool.withdrawInvite(id, invite.id));
+t.test("a change that comes just before the cluster's level rises is tried again", async (t) => {
+  const { world, a, n } = await withAccount();
+  const { cluster, time } = world;
+  const invite = await a.succeeds(a.rockpool.invite(a.pool.id));
+  const riseMs = time.nowMs() + 4_000;
+  cluster.refuses = ({ type }) =>
+    type === 'statement' && time.nowMs() < riseMs ? { code: 'CHAIN_LEVEL' } : undefined;
+  await a.succeeds(a.rockpool.withdrawInvite(a.pool.id, invite.id));
+  cluster.refuses = ({ type }) => (type === 'statement' ? { code: 'CHAIN_LEVEL' } : undefined);
+  t.equal(await a.failureOf(a.rockpool.invite(a.pool.id)), 'CHAIN_LEVEL');
   for (const client of [a, n]) await client.stop();
 });
 

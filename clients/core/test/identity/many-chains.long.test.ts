@@ -52,17 +52,6 @@ t.test(
   },
 );
 
-t.test('with released nodes, each chain is fetched by itself', async (t) => {
-  const { world, friends, visit } = await withFriends(20);
-  world.cluster.level = 2;
-  await visit();
-  const friend = friends[19]!;
-  world.cluster.appendUser(friend.deviceAdd({ nowMs: world.time.nowMs() }).envelope);
-  const { chains, requests } = await visit();
-  t.equal(chains.user(friend.ref)?.links.length, 2);
-  t.equal(requests.filter((type) => type === 'fetch').length, 1 + 20 + 20);
-});
-
 t.test('signing up and joining 200 members takes at most 14 round trips', async (t) => {
   const world = new TestWorld();
   const { cluster, time } = world;

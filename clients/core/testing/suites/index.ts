@@ -4,15 +4,11 @@
 export {
   blobSuite,
   type TestBlobs,
-  /** @deprecated The former name of TestBlobs. */
-  type TestBlobs as BlobPlace,
 } from './blob-suite.ts';
 export { type SideSignal, TestSide as Side } from './connected-peers.ts';
 export {
   storeSuite,
   type TestStore,
-  /** @deprecated The former name of TestStore. */
-  type TestStore as StorePlace,
 } from './store-suite.ts';
 export { type SuiteTest, withTimeout as soon } from './suite-test.ts';
 export { type Transport, transportSuite } from './transport-suite.ts';

@@ -92,10 +92,7 @@ export function poolPrefixes(pool: Bytes, keepsWhispers: boolean): readonly stri
   return names.map((name) => `${name}/${toHex(pool)}`);
 }
 
-/**
- * The prefix of the summaries of sleeping pools, which is followed by a pool's id.
- * @internal
- */
+/** The prefix of the summaries of sleeping pools, which is followed by a pool's id. */
 export const SUMMARY_ROWS = 'asleep/';
 
 export const rowKeys = {

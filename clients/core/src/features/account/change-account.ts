@@ -44,7 +44,7 @@ export async function createPasskey(engine: FeatureContext): Promise<ActionResul
   const state = ownState(engine);
   const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
-  const made = refuseOldCluster(engine) ?? (await registerPasskey(engine, rpId, state));
+  const made = await registerPasskey(engine, rpId, state);
   // The new passkey is at hand now, and may be in a drawer once the other one has confirmed it.
   const isSaving = engine.view().me?.restore?.isOn;
   const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
@@ -105,8 +105,8 @@ export async function changeAccount(
   changeOf: (state: UserState) => AccountChange,
   paperKey?: string,
 ): Promise<ActionResult> {
-  const refusal = refuseOldCluster(engine);
-  if (refusal !== undefined) return refusal;
+  // The person is not asked for a passkey in vain.
+  if (engine.session.hello === undefined) return failed('OFFLINE');
   let failure: ActionResult | undefined;
   const submitted = await submitUserLink(engine, async (state) => {
     const { ref: user, seq, head: prev } = state;
@@ -178,12 +178,4 @@ export function ownChain(engine: FeatureContext): UserChain | undefined {
 export function ownState(engine: FeatureContext): UserState | undefined {
   const chain = ownChain(engine);
   return chain && newestState(chain);
-}
-
-/** Checks first, so that the person is not asked for a passkey in vain. */
-export function refuseOldCluster({
-  session,
-}: FeatureContext): ReturnType<typeof failed> | undefined {
-  if (session.hello === undefined) return failed('OFFLINE');
-  return (session.hello.level ?? 1) < 2 ? failed('CHAIN_LEVEL') : undefined;
 }

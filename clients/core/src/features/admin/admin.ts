@@ -49,11 +49,6 @@ async function administer(
 ): Promise<ActionResult<AdminAnswer>> {
   const connection = await session.connection('auth');
   if (connection === undefined) return failed('OFFLINE');
-  // A node of level 1 would close the socket.
-  if (connection.hello?.level === undefined) return failed('CHAIN_LEVEL');
-  // So would one of level 2 at these.
-  if (['delete', 'operator'].includes(request.op) && connection.hello.level < 3)
-    return failed('CHAIN_LEVEL');
   const answer = await connection.request({ type: 'admin', request });
   if (answer === 'closed') return failed('OFFLINE');
   if (!answer.ok) return failedBy(answer);

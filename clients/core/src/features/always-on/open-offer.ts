@@ -35,8 +35,8 @@ export class OpenOffer {
   /** An offer lasts as long as its socket. A refused one may be accepted later. */
   async offer(): Promise<void> {
     const { session } = this.#engine;
-    // A node of level 1 would close the socket. New keys bring a new socket.
-    if ((session.hello?.level ?? 1) < 2 || hasOtherKind(this.#engine)) return;
+    // New keys bring a new socket.
+    if (hasOtherKind(this.#engine)) return;
     const refused = await session.sendOnce({ type: 'anchorOffer' });
     const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');
     if (answer === this.#answer) return;

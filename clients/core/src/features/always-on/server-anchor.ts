@@ -17,8 +17,7 @@ export function anchorInviteInfo(to: Bytes): Bytes {
 
 export async function findServerAnchor(engine: FeatureContext) {
   const connection = await engine.session.connection('auth');
-  // A node of level 1 would close the socket, and a cluster of level 1 cannot withdraw an invite.
-  if (connection === undefined || (connection.hello?.level ?? 1) < 2) return undefined;
+  if (connection === undefined) return undefined;
   const answer = await connection.request({ type: 'anchor' });
   if (answer === 'closed' || !answer.ok || answer.value.type !== 'anchor') return undefined;
   const { offer } = answer.value;

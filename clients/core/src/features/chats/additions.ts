@@ -53,7 +53,7 @@ export function askToJoin(
       const some = ways.splice(0, INVITE_USES_MAX);
       const made = await createInvite(engine, room, some.length);
       if (!made.ok) return made;
-      const text = inviteText('request', made.value.namedLink ?? made.value.link);
+      const text = inviteText('request', made.value.namedLink);
       for (const { userId, sharedId } of some) {
         const shared = await engine.sleep.use(sharedId);
         const write = shared && (await prepareMessage(shared, { whisperTo: userId }));

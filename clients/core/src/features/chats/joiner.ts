@@ -1,6 +1,6 @@
 // [CHAT-9] [CHAT-13] Which invites this device follows without asking its person.
 
-import { LEVEL_2_POOLS_MAX, USER_POOLS_MAX } from '@rockpool/protocol/limits';
+import { USER_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
@@ -48,10 +48,9 @@ export class Joiner {
   }
 
   get #hasRoom(): boolean {
-    const { pools, session } = this.#engine;
-    const limit = (session.view().level ?? 3) < 3 ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX;
+    const { pools } = this.#engine;
     const count = [...pools.values()].filter((it) => it.isMember && !it.isOwn).length;
-    return 100 * count < UNASKED_POOLS_PERCENT * limit;
+    return 100 * count < UNASKED_POOLS_PERCENT * USER_POOLS_MAX;
   }
 
   async follow(invite: Invite): Promise<ActionResult<unknown>> {

@@ -83,7 +83,7 @@ export async function whisperInvite(
     ? createInvite(engine, room, 1)
     : signInvite(engine, room, 1, 'owner'));
   if (!made.ok) return made;
-  const { link, namedLink = link } = made.value;
+  const { link, namedLink } = made.value;
   return write.value({ text: inviteText(kind, kind === 'pool' ? namedLink : link) });
 }
 

@@ -150,24 +150,23 @@ export const files = {
              * new one.
              */
             readonly once?: boolean;
-            /** @internal Like `once`, also for replies and whispers, but only offers from this time on count. */
+            /** Like `once`, also for replies and whispers, but only offers from this time on count. */
             readonly onceSinceMs?: number;
-            /** @internal No push is sent for it. */
+            /** No push is sent for it. */
             readonly isUnpushed?: boolean;
             readonly preview?: FilePreview;
             readonly album?: AlbumPlace;
           },
         ) => Acted<FileOffer>
       >(),
-    /** @internal Stores a client's note about a file that it has yet to offer. The key has no slash. */
+    /** Stores a client's note about a file that it has yet to offer. The key has no slash. */
     keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(),
-    /** @internal Stores the content of that file, or removes it. */
+    /** Stores the content of that file, or removes it. */
     keepOutgoingContent: onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(),
-    /** @internal The notes of all pools, in the order of their keys. */
+    /** The notes of all pools, in the order of their keys. */
     listOutgoing: onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(),
-    /** @internal */
     readOutgoingContent: onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(),
-    /** @internal Erases note and content. */
+    /** Erases note and content. */
     forgetOutgoing: onDevice<(poolId: Id, key: string) => Acted>(),
     /**
      * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read

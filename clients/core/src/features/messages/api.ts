@@ -48,10 +48,7 @@ type UnreadRuns = NonNullable<PoolView['unreadRuns']>;
 
 export const failed = failuresOf(ERRORS);
 
-/**
- * How long `keepAwake` lasts. Browsers may run the timers of a hidden page only once a minute.
- * @internal
- */
+/** How long `keepAwake` lasts. Browsers may run the timers of a hidden page only once a minute. */
 export const KEPT_AWAKE_MS = 90_000;
 
 export const messages = {

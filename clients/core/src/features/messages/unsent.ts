@@ -16,10 +16,7 @@ interface Unsent {
   readonly hasDeletions: boolean;
 }
 
-/**
- * The deletions that nobody would get without this device, or without all of the person's devices.
- * @internal
- */
+/** The deletions that nobody would get without this device, or without all of the person's devices. */
 export function unsentDeletionsIn(
   { id, members, mailbox, unsentDeletions = [] }: PoolView,
   without: 'device' | 'person' = 'device',
@@ -33,10 +30,7 @@ export function unsentDeletionsIn(
   });
 }
 
-/**
- * What this person has sent, and would be lost without this device, or without all of their devices.
- * @internal
- */
+/** What this person has sent, and would be lost without this device, or without all of their devices. */
 export function unsentIn(
   pools: readonly PoolView[],
   without: 'device' | 'person' = 'device',
@@ -58,10 +52,7 @@ export function unsentMessages(pool: PoolView, without: 'device' | 'person'): re
   });
 }
 
-/**
- * Leaving ends a person's logs where this device has them, so what it lacks counts only after an owner's ruling.
- * @internal
- */
+/** Leaving ends a person's logs where this device has them, so what it lacks counts only after an owner's ruling. */
 export function mayLackOwnMessages(pool: PoolView): boolean {
   const { members, files, mailbox, missing, unheard = [] } = pool;
   if (members.every(({ isMe }) => isMe)) return false;

@@ -26,7 +26,6 @@ interface Block {
   readonly bodyAt: number;
 }
 
-/** @internal */
 export interface ReadChat {
   /** The orders in which the dates can be read, the likeliest first. */
   readonly orders: readonly [DateOrder, ...DateOrder[]];

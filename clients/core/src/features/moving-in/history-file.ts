@@ -6,7 +6,6 @@ import type { Id } from '../../view/entries.ts';
 import { IMPORTED_FILES_MAX, IMPORTED_HISTORY_BYTES_MAX, IMPORTED_MESSAGES_MAX } from './limits.ts';
 import { linesOf } from './lines.ts';
 
-/** @internal */
 export interface ImportedMessage {
   /** `YYYY-MM-DDTHH:MM:SS` on the exporter's clock, whose zone an export does not name. */
   readonly time: string;
@@ -22,7 +21,6 @@ export interface ImportedMessage {
   readonly isEdited?: true;
 }
 
-/** @internal */
 export interface ImportedHistory {
   /** The entries that have the attachments. */
   readonly folders: readonly Id[];
@@ -47,7 +45,7 @@ export function historyFile(title: string, { folders, messages }: ImportedHistor
   };
 }
 
-/** @internal [FILE-24] Undefined if the file breaks the format. Rejects if `file` does. */
+/** [FILE-24] Undefined if the file breaks the format. Rejects if `file` does. */
 export async function readHistory(
   file: Pick<FileSource, 'size' | 'read'>,
 ): Promise<ImportedHistory | undefined> {

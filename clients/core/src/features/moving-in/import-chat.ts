@@ -16,7 +16,7 @@ import { type ChatExport, ExportReader, ImportRefused, sizeOf } from './read-exp
 
 const TITLE_BYTES_MAX = 200;
 
-/** @internal Throws `ImportRefused`. A time limit would count from the day of the import, and so keep what it should delete. */
+/** Throws `ImportRefused`. A time limit would count from the day of the import, and so keep what it should delete. */
 export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: number }): void {
   if (pool.role !== 'owner') throw new ImportRefused('notOwner');
   if (pool.keptDays > 0) throw new ImportRefused('timeLimit');
@@ -36,7 +36,7 @@ interface ImportTask {
 
 type Folder = (readonly [name: string, file: ArchivedFile])[];
 
-/** @internal Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
+/** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
 export async function importChat(chat: ChatExport, task: ImportTask): Promise<FileOffer> {
   const folders = inFolders(chat, task);
   const title = truncate(chat.title, TITLE_BYTES_MAX);

@@ -10,5 +10,5 @@ export const IMPORTED_FILES_MAX = 100_000;
 export const IMPORTED_FOLDER_BYTES_MAX = 500_000_000;
 /** The file in which a pool keeps an imported chat. */
 export const IMPORTED_HISTORY_BYTES_MAX = 120_000_000;
-/** @internal The name of a person in an imported chat. */
+/** The name of a person in an imported chat. */
 export const IMPORTED_NAME_CHARACTERS_MAX = 100;

@@ -8,7 +8,7 @@ import { IMPORTED_FILES_MAX, IMPORTED_MEDIA_BYTES_MAX, IMPORTED_TEXT_BYTES_MAX }
 import { linesOf, SLICE_BYTES } from './lines.ts';
 import { fileName } from './message-content.ts';
 
-/** @internal Each client has its own words for these. */
+/** Each client has its own words for these. */
 export class ImportRefused extends Error {
   readonly reason: 'foreign' | 'damaged' | 'tooLarge' | 'timeLimit' | 'notOwner';
 
@@ -18,7 +18,6 @@ export class ImportRefused extends Error {
   }
 }
 
-/** @internal */
 export interface ChatExport extends ReadChat {
   readonly title: string;
   /** All other files, by their names. */
@@ -32,7 +31,7 @@ const CANDIDATES_MAX = 200;
 const nameOf = ({ path }: ArchivedFile) => fileName(path.split(/[/\\]/).at(-1) ?? '');
 
 /**
- * @internal `chosen` is a ZIP file, which `unzip` lists, or the text alone. The readers from `unzip` must reject at the end of a
+ * `chosen` is a ZIP file, which `unzip` lists, or the text alone. The readers from `unzip` must reject at the end of a
  * file whose checksum is wrong. Rejects with `ImportRefused`.
  */
 export async function readExport(
@@ -155,7 +154,7 @@ export class ExportReader {
 
 const TELEPHONE_NUMBER = /\+\d[\d ()\u2011-]{5,22}\d/g;
 
-/** @internal What the person sees before the import. */
+/** What the person sees before the import. */
 export function previewOf({ media }: ChatExport, messages: readonly ImportedMessage[]) {
   const people = new Map<string, number>();
   for (const { author, text } of messages) {

@@ -1,6 +1,5 @@
 // The date and time before each message of an export. WhatsApp writes them in the form of the exporting phone's language.
 
-/** @internal */
 export type DateOrder = 'DMY' | 'MDY' | 'YMD';
 
 export interface Stamp {

@@ -38,10 +38,7 @@ export function levelOf(pool: PoolView): NotifyLevel {
   return pool.notifyLevel ?? defaultNotifyLevel();
 }
 
-/**
- * [PUSH-1] Whether a person who wants only mentions is told of a message.
- * @internal
- */
+/** [PUSH-1] Whether a person who wants only mentions is told of a message. */
 export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): boolean {
   return isMentioned(entry, reader) || entry.replyTo?.author?.userId === reader.userId;
 }
@@ -49,7 +46,6 @@ export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): bo
 /**
  * [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows.
  * An invite that answers another one has no such message.
- * @internal
  */
 export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entry[]): boolean {
   if (entry.kind === 'text') return !entry.isChatInvite || entry.resumesChat !== undefined;
@@ -70,10 +66,7 @@ export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entr
   return entry.mine || !isAwaited || !!entry.preview || entry.timeMs - timeMs > ALBUM_PAUSE_MAX_MS;
 }
 
-/**
- * [PUSH-17] The fixed sentence that a notification says in place of an invite.
- * @internal
- */
+/** [PUSH-17] The fixed sentence that a notification says in place of an invite. */
 export function sayingOf(entry: TextEntry | FileEntry): 'chat' | 'anew' | undefined {
   return entry.resumesChat ? 'chat' : entry.addsTo?.isRequest ? 'anew' : undefined;
 }
@@ -81,7 +74,6 @@ export function sayingOf(entry: TextEntry | FileEntry): 'chat' | 'anew' | undefi
 /**
  * [PUSH-14] What a notification says of a message. An album with a caption has the id and the text of that, so that it replaces the
  * caption's notification without a second sound.
- * @internal
  */
 export function summaryOf(
   entry: TextEntry | FileEntry,

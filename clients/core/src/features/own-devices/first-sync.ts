@@ -100,8 +100,7 @@ export class FirstSyncState {
       (platform.deviceKind !== 'anchor' || values.isKept);
     const poolIds = [...pools.values()].filter(isLacking).map(({ id }) => id);
     const deviceIds = waitsForDevice ? others.map(({ deviceId }) => deviceId) : [];
-    const canMeet = others.length > 0 && this.#host.session.view().level !== 1;
-    if (canMeet && (deviceIds.length + poolIds.length > 0 || !this.#knowsPools)) {
+    if (others.length > 0 && (deviceIds.length + poolIds.length > 0 || !this.#knowsPools)) {
       return { deviceIds, poolIds };
     }
     this.end();

@@ -11,8 +11,8 @@ export interface InviteView {
   /** The id under which the pool's open invites list it. */
   readonly id: Id;
   readonly link: string;
-  /** The same invite with the names of the pool and of the person. Programs of level 1 cannot read this link. */
-  readonly namedLink?: string;
+  /** The same invite with the names of the pool and of the person. */
+  readonly namedLink: string;
   readonly expiryMs: number;
 }
 

@@ -103,12 +103,10 @@ export async function signInvite(
   const secret = { realm: account.realm, pool: room.ref, priv, pub };
   const urlOf = (link: InviteLink) =>
     `${engine.platform.sockets.origin}/#${encodeInviteLink(link)}`;
-  // While the cluster is at level 1, a node may still serve a page that cannot read names.
-  const hasNames = engine.session.view().level !== 1;
   return succeeded({
     id,
     link: urlOf({ v: 1, ...secret }),
-    ...(hasNames && { namedLink: urlOf({ v: 2, ...secret, ...namesIn(room) }) }),
+    namedLink: urlOf({ v: 2, ...secret, ...namesIn(room) }),
     expiryMs: expiry,
   });
 }

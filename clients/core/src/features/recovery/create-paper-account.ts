@@ -70,7 +70,6 @@ async function create(
 ): Promise<ActionResult> {
   const { hello } = connection;
   if (hello === undefined) return failed('OFFLINE');
-  if ((hello.level ?? 1) < 2) return failed('CHAIN_LEVEL');
   const party = { rpId: hello.rpId, origin: engine.platform.sockets.origin };
   const before = tried.get(engine);
   const isSame = before !== undefined && equalBytes(before.paperPoint, paper.point);

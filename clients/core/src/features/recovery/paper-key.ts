@@ -11,19 +11,19 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
-import { type AccountChange, changeAccount, refuseOldCluster } from '../account/change-account.ts';
+import { type AccountChange, changeAccount } from '../account/change-account.ts';
 import { refuseInvite } from '../sign-in/sign-in.ts';
 import { resumeAccount } from '../sign-in/unfinished-account.ts';
 
 /** Returns the text for a new paper, which is stored nowhere. Nobody is asked to write it down for an invite that has ended. */
 export async function createPaperKey(engine: FeatureContext): Promise<ActionResult<string>> {
   const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
-  const refusal = refuseOldCluster(engine);
-  if (refusal !== undefined || engine.account() !== undefined) return refusal ?? succeeded(text);
+  if (engine.session.hello === undefined) return failed('OFFLINE');
+  if (engine.account() !== undefined) return succeeded(text);
   // A paper that the person has confirmed comes first. If this signs in, the caller has no use for the text.
   const resumed = await resumeAccount(engine);
   if (!resumed.ok) return resumed;

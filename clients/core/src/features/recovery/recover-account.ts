@@ -14,7 +14,6 @@ import {
   type Refusal,
   type Result,
   readPaperText,
-  refuse,
   SOCKET_PROOF_LIFE_MAX_MS,
   signInput,
   toHex,
@@ -195,7 +194,6 @@ async function findAccount(
   { point, sign }: PaperKey,
 ): Promise<Result<UserState> | 'offline'> {
   if (hello === undefined) return 'offline';
-  if ((hello.level ?? 1) < 2) return refuse('CHAIN_LEVEL', 'the cluster knows no paper keys');
   const { realm, node, nonce, time } = hello;
   const expiry = time + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { origin } = engine.platform.sockets;

@@ -51,10 +51,7 @@ export interface RestoreView {
   readonly isRestored?: true;
 }
 
-/**
- * A row of the list that the person's devices have saved, while this device has yet to open or fill its pool.
- * @internal
- */
+/** A row of the list that the person's devices have saved, while this device has yet to open or fill its pool. */
 export interface AwaitedPool {
   readonly id: Id;
   /** Of a private chat, these two are the partner's. */
@@ -68,7 +65,7 @@ export interface AwaitedPool {
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** @internal Only with `Platform.poolsSleep`. Showing such a pool opens it before the others. */
+    /** Only with `Platform.poolsSleep`. Showing such a pool opens it before the others. */
     readonly awaitedPools?: readonly AwaitedPool[];
     /** Omitted while it is off and these servers keep no backups, and on a borrowed computer. */
     readonly restore?: RestoreView;

@@ -6,7 +6,6 @@ import { type Acted, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 import type { IfTaken } from './folder-index/guest-changes.ts';
 
-/** @internal */
 export interface GuestFolderView {
   readonly id: Id;
   readonly name: string;
@@ -27,7 +26,6 @@ export interface GuestFolderView {
   readonly revision: string;
 }
 
-/** @internal */
 export interface GuestListing {
   /** The directory. With `words`, the whole folder is searched instead. */
   readonly path?: string;
@@ -36,7 +34,6 @@ export interface GuestListing {
   readonly count: number;
 }
 
-/** @internal */
 export interface GuestRow {
   readonly path: string;
   readonly kind: 'folder' | 'file' | 'link';
@@ -50,7 +47,6 @@ export interface GuestRow {
   readonly isAway?: true;
 }
 
-/** @internal */
 export interface GuestPage {
   readonly rows: readonly GuestRow[];
   readonly total: number;
@@ -67,7 +63,7 @@ export interface GuestPage {
   readonly notBackedUp?: number;
 }
 
-/** @internal A file, or a directory that went as a whole. */
+/** A file, or a directory that went as a whole. */
 export interface GuestDeletion extends GuestRow {
   /** 0 if it is not known. */
   readonly deletedMs: number;
@@ -77,7 +73,7 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** The names of the pool's shared folders; omitted if there is none, and on a device that can join them. */
     readonly sharedFolders?: readonly string[];
-    /** @internal The same folders. */
+    /** The same folders. */
     readonly guestFolders?: readonly GuestFolderView[];
   }
 }
@@ -133,20 +129,20 @@ export const sharedFolders = {
   name: 'shared-folders',
   errors: ERRORS,
   actions: {
-    /** @internal The names of the folders that only this computer keeps, and no backup. */
+    /** The names of the folders that only this computer keeps, and no backup. */
     foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => Acted<readonly string[]>>({
       isLocal: true,
     }),
-    /** @internal Makes a folder that the pool's backup keeps, and in which all members write. */
+    /** Makes a folder that the pool's backup keeps, and in which all members write. */
     startFolder: inPool<(poolId: Id, name: string) => Acted<Id>>(),
-    /** @internal Off, a folder without a computer ends. */
+    /** Off, a folder without a computer ends. */
     setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
-    /** @internal Answers at once with what this device knows, and follows the folder from then on. */
+    /** Answers at once with what this device knows, and follows the folder from then on. */
     listFolder: inPool<(poolId: Id, folder: Id, listing: GuestListing) => Acted<GuestPage>>({
       isLocal: true,
     }),
     /**
-     * @internal Its `read` fetches the parts that it needs, and rejects if no computer sends them. `isEarlier` is for a file whose
+     * Its `read` fetches the parts that it needs, and rejects if no computer sends them. `isEarlier` is for a file whose
      * newest content has not reached the backup, and opens the last version that has.
      */
     openFolderFile: inPool<
@@ -155,7 +151,7 @@ export const sharedFolders = {
       isLocal: true,
     }),
     /**
-     * @internal Resolves once the file is durable on this device, or with `isThere` if it is listed already. If another file has
+     * Resolves once the file is durable on this device, or with `isThere` if it is listed already. If another file has
      * its name, it gets a number, unless `ifTaken` says otherwise.
      */
     addToFolder:
@@ -169,17 +165,15 @@ export const sharedFolders = {
           ifTaken?: IfTaken,
         ) => Acted<'isThere' | undefined>
       >(),
-    /** @internal */
     makeSubfolder: inPool<(poolId: Id, folder: Id, directory: string, name: string) => Acted>(),
-    /** @internal This and the next one also take a directory. */
+    /** This and the next one also take a directory. */
     renameInFolder: inPool<(poolId: Id, folder: Id, path: string, name: string) => Acted>(),
-    /** @internal */
     deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
-    /** @internal The newest deletions that can be undone now or, with `path`, only that one. */
+    /** The newest deletions that can be undone now or, with `path`, only that one. */
     listDeletedInFolder: inPool<
       (poolId: Id, folder: Id, path?: string) => Acted<readonly GuestDeletion[]>
     >({ isLocal: true }),
-    /** @internal Resolves with the number of files that stay deleted, because nobody has their content. */
+    /** Resolves with the number of files that stay deleted, because nobody has their content. */
     restoreInFolder:
       inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),
   },

@@ -41,8 +41,7 @@ export async function storeChain(
 /** Explains CHAIN_QUOTA for a new device of this user, whose chain has just been read. */
 export function limitFailure(engine: FeatureContext, user: Ref): Failure {
   const chain = engine.chains.user(user);
-  // A cluster of level 1 removes no device.
-  if (chain === undefined || (engine.session.hello?.level ?? 1) < 2) return failed('CHAIN_QUOTA');
+  if (chain === undefined) return failed('CHAIN_QUOTA');
   if (isFull(newestState(chain))) {
     const texts = { message: say('accountFull.message'), remedy: say('accountFull.remedy') };
     return reworded(failed('CHAIN_QUOTA'), texts);

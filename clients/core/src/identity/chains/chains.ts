@@ -50,8 +50,6 @@ export interface ChainsHost {
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly ask: Ask;
-  /** The cluster's level. */
-  level?(): number | undefined;
   /** The user whose device this is. */
   self(): Ref | undefined;
   /** A chain grew or forked. */
@@ -148,11 +146,10 @@ export class Chains {
   }
 
   /** Asks about many chains at once, if the nodes can answer that. The pages are for `refreshUser` and `refreshPool`. */
-  async firstPages(
+  firstPages(
     users: readonly Ref[],
     pools: readonly Ref[] = [],
   ): Promise<FirstPages | Refusal | 'offline'> {
-    if ((this.#host.level?.() ?? 1) < 3) return new Map();
     const of = (name: ChainName, refs: readonly Ref[]) =>
       refs.map((ref) => [name, ref, this[name](ref)?.states.slice(-1).map(headOf) ?? []] as const);
     return fetchFirstPages(this.#host.ask, [...of('pool', pools), ...of('user', users)]);

@@ -7,10 +7,9 @@ export function helloView(
   nowMs: number,
 ): Omit<ServerView, 'status' | 'nodes'> {
   if (hello === undefined) return { unclaimed: false };
-  const { grace, register, moved, phone, contact, noticeAt, level = 1 } = hello;
+  const { grace, register, moved, phone, contact, noticeAt } = hello;
   return {
     unclaimed: hello.unclaimed === 1,
-    level,
     ...(grace !== undefined && grace > nowMs ? { graceEndsMs: grace } : {}),
     ...(register === undefined ? {} : { register }),
     ...(contact && { contact }),

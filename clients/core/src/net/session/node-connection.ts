@@ -139,7 +139,7 @@ export class NodeConnection {
     this.#end(1000);
   }
 
-  /** Nodes of level 2 answer a signal only to refuse it (HUB-14). Any other frame shows that the node is there. */
+  /** Nodes answer a signal only to refuse it (HUB-14). Any other frame shows that the node is there. */
   #signal(frame: NodeRequest): Promise<RequestOutcome> {
     if (this.#signals.size >= SIGNALS_PENDING_MAX)
       return Promise.resolve(refuse('LIMIT_RATE', 'too many signals were sent at once'));

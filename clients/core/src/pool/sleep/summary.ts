@@ -118,10 +118,7 @@ export function decodeSummary(row: Bytes): Summary | undefined {
   }
 }
 
-/**
- * What `screenOf` has said, from the row of a summary.
- * @internal
- */
+/** What `screenOf` has said, from the row of a summary. */
 export function screenInSummary(row: Bytes, nowMs: number): string | undefined {
   const screen = decodeSummary(row)?.screen;
   return screen && nowMs < screen.untilMs ? screen.data : undefined;

@@ -44,10 +44,7 @@ export function markOf({ header, wire }: HeldRecord): Mark | undefined {
   return mark ?? (isState && 'state');
 }
 
-/**
- * Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each.
- * @internal
- */
+/** Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each. */
 export async function isStoreBefore040(store: StorePort): Promise<boolean> {
   const isNewer = (await store.list('indexed2/')).some(([, row]) => {
     const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);

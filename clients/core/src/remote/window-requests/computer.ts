@@ -72,7 +72,6 @@ export interface NearbyRequests {
   nearbyCancel(input: object): void;
 }
 
-/** @internal */
 export interface InstallerRequests {
   /** What the servers offer. Null if they give no answer that can be read. */
   installers(input: object): readonly Installer[] | null;

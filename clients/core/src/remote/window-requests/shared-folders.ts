@@ -2,7 +2,7 @@
 
 /** The most rows of a list that a window gets. A person finds further ones by their name. */
 export const FOLDER_ROWS_MAX = 1_000;
-/** @internal The longest list of ignore rules that a window can save. */
+/** The longest list of ignore rules that a window can save. */
 export const IGNORE_RULES_CHARACTERS_MAX = 20_000;
 
 /** docs/using/shared-folders.md explains them. */
@@ -148,7 +148,6 @@ export interface FolderLists {
   readonly folderProblems: { readonly path: string; readonly reason: string };
 }
 
-/** @internal */
 export interface FolderSize {
   readonly files: number;
   readonly bytes: number;

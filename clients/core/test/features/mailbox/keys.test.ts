@@ -64,7 +64,7 @@ async function withDeafDevice() {
   await world.time.pass(5_000);
   const ids = { lost: phone.room.deviceId, userC: userOf(c), deviceC: c.room.deviceId };
   await stopAll(a, c, phone);
-  const pushes = ['changed', 'signal', 'presence', 'online', 'onlineChanged'];
+  const pushes = ['changed', 'signal', 'online', 'onlineChanged'];
   world.cluster.tamper = (frame) => (pushes.includes(frame.type) ? undefined : frame);
   const owner = await reopen(placeA);
   await world.time.pass(60_000);

@@ -10,7 +10,7 @@ import { twoInAPool } from '../../../testing/index.ts';
 withoutDefaults(t);
 
 /** A service with 500 pools that only note their looks. The engine's own one has found no mailbox, and rests. */
-async function withBoxes(t: Test, isReleased = false) {
+async function withBoxes(t: Test) {
   const {
     world: { cluster, time },
     a,
@@ -19,7 +19,6 @@ async function withBoxes(t: Test, isReleased = false) {
   await b.stop();
   const { mailbox } = cluster;
   mailbox.state = 'up';
-  if (isReleased) mailbox.lists = undefined;
   cluster.isMember = () => true;
   cluster.seen.length = 0;
   const scope = new OwnScope(a.engine.platform);
@@ -85,14 +84,4 @@ t.test('a pool is replaced without a request, and its successor gets the news', 
     [pools[3], successors[3]].map((pool) => pool?.cursor !== undefined),
     [false, true],
   );
-});
-
-t.test('[BOX-21] with a released mailbox, news in any box is found within a round', async (t) => {
-  const { time, looked, write } = await withBoxes(t, true);
-  await write(499);
-  await time.pass(26_000);
-  t.same(looked, [499]);
-  await write(3);
-  await time.pass(1_000);
-  t.same(looked, [499, 3]);
 });

@@ -25,7 +25,7 @@ export const POOLS = requestTable({
     map({ pool: anyId, uses: uint(INVITE_USES_MAX) }),
     async ({ pool, uses }, { rockpool }) => {
       const { namedLink, ...invite } = unwrap(await rockpool.invite(pool, uses));
-      return { ...invite, link: namedLink ?? invite.link };
+      return { ...invite, link: namedLink };
     },
   ),
   withdraw: passOn('withdrawInvite', ['pool', anyId], ['invite', anyId]),

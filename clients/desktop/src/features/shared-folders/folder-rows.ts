@@ -15,19 +15,16 @@ export type FolderState =
   | 'failed';
 
 /**
- * @public
  * `sending`, `unsent` and `notBackedUp` take the place of `upToDate`, `waiting` and `alone` while there are unsent changes.
  * `unchecked`: the backup cannot be reached, and may have changes that this device lacks.
  */
 export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp' | 'unchecked';
 
 /**
- * @public
  * `noRoom`, `tooLarge` and `unreachable` are about the mailbox or the backup. `needsComputer`: another computer must be on.
  */
 export type UnsentReason = 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
 
-/** @public */
 export interface UnsentChanges {
   /** The files and directories that were added, changed or deleted. */
   readonly changes: number;
@@ -37,7 +34,6 @@ export interface UnsentChanges {
   readonly isForBackup?: true;
 }
 
-/** @public */
 export interface BackupFit {
   /** The size of the folder's files. */
   readonly bytes: number;

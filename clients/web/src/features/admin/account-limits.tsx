@@ -1,5 +1,4 @@
 import { type Overview, USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
-import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -19,18 +18,16 @@ const COUNTS = ['devices', 'pools'] as const;
 
 export function AccountLimits({
   settings,
-  level,
   onSaved,
 }: {
   readonly settings: Settings;
-  readonly level: number;
   readonly onSaved: () => Promise<void>;
 }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [edits, setEdits] = useState<Edits>();
   const [isSaved, setSaved] = useState(false);
-  const max = { devices: USER_DEVICES_MAX, pools: level < 3 ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX };
+  const max = { devices: USER_DEVICES_MAX, pools: USER_POOLS_MAX };
   const save = async (event: FormEvent) => {
     event.preventDefault();
     if (busy || edits === undefined) return;

@@ -46,7 +46,7 @@ export function AdminPage() {
           )}
           <Nodes overview={overview} />
           <MailboxState className="admin-finding" isForAdmin />
-          <AccountLimits level={overview.level} settings={overview.settings} onSaved={refresh} />
+          <AccountLimits settings={overview.settings} onSaved={refresh} />
           {overview.operator && <OperatorForm operator={overview.operator} onSaved={refresh} />}
           <AccountList />
         </>

@@ -3,13 +3,13 @@
 
 import type {
   ActionError,
-  BoardActions,
   BoardActivity,
   BoardEvents,
   BoardUpdate,
   BoardViewer,
   Id,
   OpenBoard,
+  Rockpool,
 } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
 import { ownError } from '../../ui/own-error.ts';
@@ -40,6 +40,8 @@ export interface LinkState {
 interface Activity extends Pick<BoardActivity, 'pointer'> {
   readonly patch?: Patch | undefined;
 }
+
+export type BoardActions = Pick<Rockpool, 'openBoard' | 'changeBoard'>;
 
 export class BoardLink {
   state: LinkState = { isRead: false, isCut: false };

@@ -22,7 +22,7 @@ export function OwnPoolDetails(props: {
   readonly onShow: (entryId: Id) => void;
 }) {
   const { rockpool } = useServices();
-  const { me, server } = useView();
+  const { me } = useView();
   const { links, refresh } = useFileLinks();
   const devices = (me?.devices ?? []).filter(({ isTemporary }) => !isTemporary);
   return (
@@ -55,7 +55,6 @@ export function OwnPoolDetails(props: {
             );
           })}
         </ul>
-        {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
       <Advanced>
         <KeptField

@@ -162,7 +162,7 @@ const KEYS_CHECK_MS = 1_000;
 /** Shows in the list of devices whether this browser is locked. Renders nothing if the browser cannot be locked. */
 export function LockSection({ onChange }: { readonly onChange: () => void }) {
   const { lock } = useServices();
-  const { me, server } = useView();
+  const { me } = useView();
   const [isPossible, setIsPossible] = useState(lock !== undefined);
   const [hasExposedKeys, setHasExposedKeys] = useState(false);
 
@@ -180,8 +180,6 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
 
   // Only a passkey can lock.
   if (!isPossible || (lock === undefined && me?.passkeys.length === 0)) return null;
-  // A page of the first release would not find the locked data, and begin anew.
-  const isTooEarly = lock === undefined && (server.level ?? 1) < 2;
   const locking = lock && toHex(lock.record.credential);
   const isPasskeyRemoved =
     locking !== undefined && me?.passkeys.every(({ passkeyId }) => passkeyId !== locking) === true;
@@ -194,13 +192,7 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
       {lock !== undefined && lock.openFiles > 0 && (
         <Caution>{t('openFiles', { count: lock.openFiles })}</Caution>
       )}
-      {isTooEarly ? (
-        <p className="soft small">
-          {t(server.level === undefined ? 'whenOnline' : 'whenUpgraded')}
-        </p>
-      ) : (
-        <Button onClick={onChange}>{lock === undefined ? t('turnOn') : t('turnOff')}</Button>
-      )}
+      <Button onClick={onChange}>{lock === undefined ? t('turnOn') : t('turnOff')}</Button>
     </section>
   );
 }

@@ -29,16 +29,10 @@ const t = texts('invite', english);
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
 
-/**
- * After a link for several people, the first release can neither follow nor join the pool. So the dialog makes one unasked only on
- * servers with a mailbox, and while no member's device may have that release.
- */
-function useDefaultUses({ members, mailbox }: PoolView): number {
-  const { me, server } = useView();
-  const hasMailbox = me?.mailbox !== undefined || mailbox?.isOn;
-  const devices = members.flatMap((it) => it.devices);
-  const mayBeOld = devices.some(({ isOlder, lacks }) => isOlder || lacks?.includes('mailbox'));
-  return hasMailbox && server.level !== 1 && !mayBeOld ? Math.max(...GROUPS) : 1;
+/** The dialog makes a link for several people unasked only on servers with a mailbox. */
+function useDefaultUses({ mailbox }: PoolView): number {
+  const { me } = useView();
+  return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...GROUPS) : 1;
 }
 
 /** Shows the last link while it works. Otherwise it creates one when it opens. */
@@ -136,7 +130,7 @@ export function ShownLink(props: {
 }) {
   const { namedLink, usesLeft, expiryMs } = props.invite;
   const [hasNames, setHasNames] = useState(true);
-  const link = (hasNames && namedLink) || props.invite.link;
+  const link = hasNames ? namedLink : props.invite.link;
   const [copied, setCopied] = useState<boolean>();
   const copy = () => copyText(link).then(setCopied);
   const hasSheet = canShare({ url: link });
@@ -174,21 +168,19 @@ export function ShownLink(props: {
       >
         {copied === true ? t('copied') : t('copy')}
       </Button>
-      {namedLink !== undefined && (
-        <div>
-          <Switch
-            label={t('withNames')}
-            isOn={hasNames}
-            busy={false}
-            onChange={(isOn) => {
-              setHasNames(isOn);
-              setCopied(undefined);
-            }}
-          >
-            {t('withNamesHint')}
-          </Switch>
-        </div>
-      )}
+      <div>
+        <Switch
+          label={t('withNames')}
+          isOn={hasNames}
+          busy={false}
+          onChange={(isOn) => {
+            setHasNames(isOn);
+            setCopied(undefined);
+          }}
+        >
+          {t('withNamesHint')}
+        </Switch>
+      </div>
     </>
   );
 }
