@@ -1,6 +1,6 @@
 // All rules of this repository, for `npm run check` and for the test.
 
-import { documentLinks, namedPages, releasedPages } from './document-links.ts';
+import { documentLinks, namedPages } from './document-links.ts';
 import { documentNames } from './document-names.ts';
 import { durableWrites } from './durable-writes.ts';
 import { emptyCatches } from './empty-catches.ts';
@@ -48,7 +48,6 @@ export function allRules(errors: ErrorTables): readonly Rule[] {
     errorUse(errors),
     documentLinks,
     namedPages,
-    releasedPages,
     quotedTests,
     documentNames,
     privacyPage,

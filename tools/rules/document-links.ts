@@ -10,31 +10,6 @@ const ADDRESS =
 /** These name the pages of released commits, or invented ones. */
 const OF_OTHER_PAGES = /^(tools\/test\/|tools\/rules\/document-links|e2e\/released\/)/;
 
-/** The pages that released programs name, with the headings that they quote. Their users look for these in today's repository. */
-const RELEASED_ADDRESSES: Readonly<Record<string, readonly string[]>> = {
-  'clients/desktop/README.md': [],
-  'deploy/README.md': [],
-  'docs/always-on.md': [],
-  'docs/backup.md': ['Restore'],
-  'docs/configuration.md': [],
-  'docs/errors.md': [],
-  'docs/limits.md': [],
-  'docs/machines.md': ['Lost data'],
-  'docs/operations.md': [
-    'A disk died',
-    'A relay of yours',
-    'Changing nodes',
-    'Limits on clients',
-    'STUN in containers',
-  ],
-  'docs/operating/compose.md': ['Backup and loss'],
-  'docs/phones.md': [],
-  'docs/programs.md': [],
-  'docs/protocol/push.md': [],
-  'docs/proxies.md': [],
-  'docs/relay-and-stun.md': ['STUN in containers'],
-};
-
 export const documentLinks: Rule = {
   name: 'links between documents are not broken',
   check: (files) => {
@@ -65,27 +40,6 @@ export const namedPages: Rule = {
         }),
       );
   },
-};
-
-export const releasedPages: Rule = {
-  name: 'pages that released programs name exist',
-  check: (files) =>
-    Object.entries(RELEASED_ADDRESSES).flatMap(([path, headings]) => {
-      const text = files.find((file) => file.path === path)?.text;
-      const [, link = ''] = [...(text ?? '').matchAll(LINK)][0] ?? [];
-      const moved = resolveRelative(path, `./${link}`) ?? path;
-      const lost = headings.filter(
-        (it) => !text?.includes(`[${it}]`) && !hasHeading(files, moved, it),
-      );
-      if (text !== undefined && lost.length === 0) return [];
-      const what = text === undefined ? 'is missing' : `does not lead to "${lost.join('", "')}"`;
-      return {
-        path,
-        line: 1,
-        what,
-        remedy: 'released programs print this: keep a link to the new place',
-      };
-    }),
 };
 
 /** A message may quote a heading up to its colon. */

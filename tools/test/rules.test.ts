@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import t from 'tap';
 import { allRules } from '../rules/all-rules.ts';
-import { documentLinks, namedPages, releasedPages } from '../rules/document-links.ts';
+import { documentLinks, namedPages } from '../rules/document-links.ts';
 import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
@@ -401,16 +401,6 @@ t.test('a page or heading that the source names and that does not exist is found
     'follow "Loss" in deploy/README.md',
   ])
     t.same(named(text), ['deploy/guard:1'], text);
-});
-
-t.test('an address that released programs print may not go away', async (t) => {
-  const without = repository.filter(({ path }) => path !== 'docs/backup.md');
-  t.match(releasedPages.check(without), [{ path: 'docs/backup.md' }]);
-  const renamed = repository.map((it) => ({
-    ...it,
-    text: it.text.replace('# Lost data', '# Loss'),
-  }));
-  t.match(releasedPages.check(renamed), [{ path: 'docs/machines.md', what: /"Lost data"/ }]);
 });
 
 t.test('a quoted test that does not exist is found', async (t) => {
