@@ -237,8 +237,8 @@ async function whileClosed(
     const { body } = await stub.next();
     assert.match(Buffer.from(browser.subscription?.decrypt(body) ?? []).toString(), /the desk/);
   });
-  await test.step('a push of the first form is shown, and one that is none is not', async () => {
-    const firstForm = JSON.stringify(decodePush(pushed)?.message);
+  await test.step('a stored push of version 1 is shown, and a malformed one is not', async () => {
+    const firstForm = JSON.stringify({ v: 1, ...decodePush(pushed)?.message });
     await browser.deliver(firstForm);
     await browser.shows('Harbour | Ada: @Ben the tide is turning');
     await browser.deliver(firstForm.replace('"entry":"', '"entry":"?dialog=leave'));

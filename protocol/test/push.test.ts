@@ -1,13 +1,12 @@
 import fc from 'fast-check';
 import t from 'tap';
-import { encodeCbor } from '../src/index.ts';
+import { encodeCbor, utf8 } from '../src/index.ts';
 import {
   decodePush,
   decodePushPart,
-  decodePushPayload,
   defaultNotifyLevel,
+  encodePush,
   encodePushPart,
-  encodePushPayload,
   encodePushWithRecords,
   isQuiet,
   isWanted,
@@ -17,8 +16,8 @@ import {
   pushRulesShape,
 } from '../src/push/index.ts';
 
-t.test('[PUSH-1] the default is all at every size', async (t) => {
-  t.same([2, 8, 9].map(defaultNotifyLevel), ['all', 'all', 'all']);
+t.test('[PUSH-1] the default is all', async (t) => {
+  t.equal(defaultNotifyLevel(), 'all');
   const levels = ['all', 'mentions', 'none'] as const;
   t.same(
     levels.map((level) => [isWanted(level, false), isWanted(level, true)]),
@@ -58,9 +57,16 @@ t.test(
   },
 );
 
+const WRONG_FIELDS = [
+  { entry: '1?dialog=leave' },
+  { pool: '../..' },
+  { author: 'Ada\u202e' },
+  { count: -1 },
+  { text: 'x'.repeat(513) },
+];
+
 t.test('[PUSH-5] the longest payload fits, and anything else is refused', async (t) => {
   const payload = {
-    v: 1,
     pool: 'a'.repeat(64),
     entry: `${'b'.repeat(64)}-${'c'.repeat(32)}-${Number.MAX_SAFE_INTEGER}`,
     count: Number.MAX_SAFE_INTEGER,
@@ -69,20 +75,30 @@ t.test('[PUSH-5] the longest payload fits, and anything else is refused', async 
     author: '"'.repeat(64),
     text: '\n'.repeat(512),
   } as const;
-  t.ok(encodePushPayload(payload).length < PUSH_PAYLOAD_BYTES);
-  t.strictSame(decodePushPayload(encodePushPayload(payload)), payload);
-  for (const wrong of [
-    { entry: '1?dialog=leave' },
-    { pool: '../..' },
-    { author: 'Ada\u202e' },
-    { count: -1 },
-    { text: 'x'.repeat(513) },
-    { url: 'https://other.example' },
-  ]) {
-    t.equal(decodePushPayload(encodePushPayload({ ...payload, ...wrong })), undefined);
-  }
+  const longest = {
+    message: payload,
+    call: { state: 'answered', until: Number.MAX_SAFE_INTEGER },
+    subject: { is: 'deleted', count: 1 },
+    says: 's'.repeat(32),
+  } as const;
+  t.ok(encodePush(longest).length < PUSH_PAYLOAD_BYTES);
+  t.same(decodePush(encodePush(longest)), { ...longest, records: [] });
+  for (const wrong of WRONG_FIELDS)
+    t.equal(decodePush(encodePush({ message: { ...payload, ...wrong } })), undefined);
   const json = fc.json().map((text) => new TextEncoder().encode(text));
-  fc.assert(fc.property(fc.oneof(fc.uint8Array(), json), (bytes) => !decodePushPayload(bytes)));
+  fc.assert(fc.property(fc.oneof(fc.uint8Array(), json), (bytes) => !decodePush(bytes)));
+});
+
+t.test('[PUSH-5] a push that release 0.5.0 has prepared as JSON is read', async (t) => {
+  const [pool, entry] = ['a'.repeat(64), `${'0'.repeat(64)}-${'0'.repeat(32)}-0`];
+  const stored = `{"v":1,"pool":"${pool}","entry":"${entry}","kind":"text","poolName":"Bay","author":"Ada","count":1,"text":"New message"}`;
+  const names = { poolName: 'Bay', author: 'Ada' };
+  t.strictSame(decodePush(utf8(stored)), {
+    message: { pool, entry, kind: 'text', ...names, count: 1, text: 'New message' },
+    records: [],
+  });
+  for (const wrong of [...WRONG_FIELDS, { v: 2 }, { url: 'https://other.example' }])
+    t.equal(decodePush(utf8(JSON.stringify({ ...JSON.parse(stored), ...wrong }))), undefined);
 });
 
 t.test(
@@ -103,7 +119,7 @@ t.test(
     const read = (push: Parameters<typeof encodePushWithRecords>[0]) =>
       decodePush(encodePushWithRecords(push) ?? new Uint8Array());
     const records = saying('hi');
-    t.same(read({ message, records }), { message: { ...message, v: 1, text: 'hi' }, records });
+    t.same(read({ message, records }), { message: { ...message, text: 'hi' }, records });
     t.equal(read({ message: { ...message, text: 'long…' }, records })?.message.text, 'long…');
     t.equal(read({ message, records: [] }), undefined);
     t.equal(read({ message: { ...message, entry: '?dialog=leave' }, records }), undefined);

@@ -12,7 +12,6 @@ import {
   NO_RECORD,
   type PoolState,
   recordContent,
-  recordLink,
   recordSignInput,
   SALT_BYTES,
   sha256Bytes,
@@ -65,7 +64,7 @@ async function timesWith(members: number) {
 
   const ofOwner = service.subscribe(vapid);
   const { endpoint, key, auth } = ofOwner;
-  succeed(await rockpool.setPushSubscription({ endpoint, key, auth, zone, keepsRecords: true }));
+  succeed(await rockpool.setPushSubscription({ endpoint, key, auth, zone }));
   const browsers = [ofOwner];
   for (const person of others) {
     const browser = service.subscribe(vapid);
@@ -116,7 +115,7 @@ function lastAnswerMs(leftMs: number): number {
   return Math.max(...pushes, ...puts);
 }
 
-/** What a member's browser writes when it subscribes (PUSH-2, PUSH-10). An engine for each would verify the whole pool. */
+/** What a member's browser writes when it subscribes (PUSH-2). An engine for each would verify the whole pool. */
 async function subscriptionRecords(
   { crypto }: Platform,
   { state, seal }: { state: PoolState; seal: Bytes },
@@ -126,31 +125,26 @@ async function subscriptionRecords(
   const pool = state.ref[1];
   const log = { pool, device: device.id, incarnation: new Uint8Array(randomBytes(16)), flags: 0 };
   const time = { ms: Date.now(), poolSeq: state.seq, poolHead: state.head };
-  const record = (kind: string, seq: number, previous: Bytes, fields: object) => {
-    const [salt, body] = [new Uint8Array(SALT_BYTES), encodeCbor({ v: 1, ...fields })];
-    const content = recordContent(salt, body);
-    const header = encodeRecordHeader({
-      ...log,
-      ...time,
-      counter: seq,
-      kind,
-      seq,
-      previous,
-      content,
-    });
-    const signed = joinRecord(header, device.sign(recordSignInput(header)));
-    return { id: recordLink(header), wire: { record: signed, salt, body } };
-  };
   const sealed = (id: Bytes, ...[part, value]: Parameters<typeof encodePushPart>) =>
     crypto.seal(seal, encodePushPart(part, value), pushSealInfo(part, pool, id));
-  const push = record('push', 0, NO_RECORD, {
+  const body = encodeCbor({
+    v: 1,
     service: sha256Bytes(seal).slice(0, 8),
     version: 0,
-    level: 'all',
     rules: await sealed(ref[1], 'rules', { ignored: [] }),
     target: { address: await sealed(device.id, 'address', { endpoint, zone }), key, auth },
   });
-  return [push.wire, record('pushRecords', 1, push.id, { push: push.id }).wire];
+  const salt = new Uint8Array(SALT_BYTES);
+  const header = encodeRecordHeader({
+    ...log,
+    ...time,
+    counter: 0,
+    kind: 'push',
+    seq: 0,
+    previous: NO_RECORD,
+    content: recordContent(salt, body),
+  });
+  return [{ record: joinRecord(header, device.sign(recordSignInput(header))), salt, body }];
 }
 
 // For this part alone.

@@ -22,8 +22,6 @@ export class FakeNotify {
   /** Endpoints that their push service has ended. */
   readonly gone = new Set<string>();
   state: 'on' | 'off' | 'failing' = 'on';
-  /** False for a released node, which refuses what it does not know. */
-  holds = true;
   /** Pushes take this long to reach a node. */
   roundTripMs = 0;
   /** Name of the key in use. */
@@ -50,20 +48,13 @@ export class FakeNotify {
     if (body !== undefined) return encodeCbor({ v: 1, gone: await this.#forward(body) });
     if (this.state === 'off') return encodeCbor({ v: 1 });
     const keys = (await this.keys.load(this.keyName)) ?? (await this.keys.create(this.keyName));
-    return encodeCbor({
-      v: 1,
-      vapid: keys.sign,
-      seal: keys.ecdh,
-      ...(this.holds && { holder: '1' }),
-    });
+    return encodeCbor({ v: 1, vapid: keys.sign, seal: keys.ecdh, holder: '1' });
   }
 
   async #forward(bytes: Bytes): Promise<readonly number[]> {
     const request = decodeCbor(bytes, notifyRequestShape, NOTIFY_REQUEST_BYTES_MAX);
     if (!request.ok) throw new Error(request.detail);
     const { pool, device, pushes, cancels } = request.value;
-    if (!this.holds && (cancels || pushes.some((it) => it.holdMs !== undefined)))
-      throw new Error('a released node was asked to hold a push');
     const keyOf = (to: Bytes) => [pool[1], device, to].map(toHex).join();
     for (const to of cancels ?? []) this.#held.get(keyOf(to))?.();
     const gone: number[] = [];

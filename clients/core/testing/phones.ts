@@ -9,9 +9,7 @@ import type { TestClient, TestDevice } from './test-client.ts';
 export async function subscribe(client: TestClient) {
   const browser = createTestSubscription(`https://push.example/send/${client.view.me?.deviceId}`);
   const { endpoint, key, auth } = browser;
-  await client.succeeds(
-    client.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC', keepsRecords: true }),
-  );
+  await client.succeeds(client.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC' }));
   return () =>
     client.world.cluster.notify.pushes
       .filter((it) => it.endpoint === endpoint)

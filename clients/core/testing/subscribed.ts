@@ -1,4 +1,4 @@
-import { decodePushPayload } from '@rockpool/protocol/push';
+import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import { PUSH_PAUSE_MS } from '../src/features/notifications/limits.ts';
 import { twoInAPool } from './index.ts';
@@ -7,10 +7,9 @@ export const ZONE = 'Europe/Berlin';
 export const MOMENT_MS = 2_000;
 
 /** Ada and Ben, whose browser has subscribed. */
-export async function subscribed({ holds = true } = {}) {
+export async function subscribed() {
   const place = await twoInAPool();
   const { world, a, b } = place;
-  world.cluster.notify.holds = holds;
   const browser = createTestSubscription('https://push.example/send/ben');
   const { endpoint, key, auth } = browser;
   const subscription = { endpoint, key, auth, zone: ZONE };
@@ -20,7 +19,8 @@ export async function subscribed({ holds = true } = {}) {
   const settle = (ms = MOMENT_MS) => world.time.pass(ms);
   await settle();
   const { notify } = world.cluster;
-  const payloads = () => notify.pushes.map(({ body }) => decodePushPayload(browser.decrypt(body))!);
+  const payloads = () =>
+    notify.pushes.map(({ body }) => decodePush(browser.decrypt(body))!.message);
   const benLeaves = async () => {
     await settle();
     await b.stop();

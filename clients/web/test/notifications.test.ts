@@ -396,7 +396,7 @@ t.test('[PUSH-13] a device is reminded daily in its last two weeks', async (t) =
 });
 
 t.test('[PUSH-17] a click on a push that tells of no message opens only its pool', async (t) => {
-  const push = { v: 1, pool: 'p', count: 0, kind: 'text', author: 'Ada', text: '' } as const;
+  const push = { pool: 'p', count: 0, kind: 'text', author: 'Ada', text: '' } as const;
   const state = { chats: { a1: 'chat' } } as unknown as State;
   const target = (entry: string, poolName: string) => targetOf({ ...push, entry, poolName }, state);
   for (const title of ['Ada', 'Harbour']) t.strictSame(target('000-00-0', title), { poolId: 'p' });

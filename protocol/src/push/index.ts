@@ -22,7 +22,7 @@ export {
   notifySignInput,
   type Push,
 } from './notify.ts';
-export { decodePushPayload, encodePushPayload, type PushPayload } from './payload.ts';
+export type { PushPayload } from './payload.ts';
 export {
   decodePushPart,
   encodePushPart,
@@ -43,6 +43,7 @@ export {
 } from './wishes.ts';
 export {
   decodePush,
+  encodePush,
   encodePushWithRecords,
   type PushedCall,
   type PushSubject,

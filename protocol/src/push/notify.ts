@@ -31,8 +31,8 @@ const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
 const encrypted = bytes(86 + PUSH_PAYLOAD_BYTES + 16);
 
 /**
- * The answer to GET. Browsers subscribe with `vapid`; devices seal to `seal`. A cluster that sends no pushes has neither.
- * `holder` is the name of the answering node. Released nodes give none, and refuse `holdMs`, `until` and `cancels`.
+ * The answer to GET. Browsers subscribe with `vapid`; devices seal to `seal`; `holder` is the name of the answering node. A
+ * cluster that sends no pushes gives none of them.
  */
 export const notifyKeysShape = map({ v }, { vapid: point, seal: point, holder: text(16) });
 

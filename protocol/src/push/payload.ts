@@ -1,6 +1,6 @@
-// What a browser reads once it has decrypted a push. It is JSON, because browsers' developer tools deliver only text.
+// What a push says of a message.
 
-import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import {
   lines,
   map,
@@ -33,19 +33,22 @@ export const payloadFields = {
   author: text(DISPLAY_NAME_BYTES_MAX),
   text: lines(PUSH_TEXT_BYTES_MAX),
 };
-const payloadShape = map({ v: oneOf(1), ...payloadFields });
+const payloadShape = map(payloadFields);
 export type PushPayload = ShapeType<typeof payloadShape>;
 
-export function encodePushPayload(payload: PushPayload): Bytes {
-  return utf8(JSON.stringify(payload));
-}
+const storedShape = map({ v: oneOf(1), ...payloadFields });
 
-/** Any member can send any bytes. Never throws. */
-export function decodePushPayload(bytes: Bytes): PushPayload | undefined {
+/**
+ * Reads the JSON of version 1, which release 0.5.0 stored in prepared pushes [PER-14]. Any member can send any bytes. Never
+ * throws.
+ */
+export function decodeStoredJsonPush(bytes: Bytes): PushPayload | undefined {
   if (bytes.length > PUSH_PAYLOAD_BYTES) return undefined;
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-    return payloadShape(value) === undefined ? (value as PushPayload) : undefined;
+    if (storedShape(value) !== undefined) return undefined;
+    const { v: _, ...payload } = value as ShapeType<typeof storedShape>;
+    return payload;
   } catch {
     return undefined;
   }

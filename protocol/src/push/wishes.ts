@@ -10,8 +10,8 @@ const minute = uint(24 * 60 - 1);
 export const quietHoursShape = map({ from: minute, to: minute });
 export type QuietHours = ShapeType<typeof quietHoursShape>;
 
-/** For a person who has chosen no level. Up to release 0.3.0 it depended on the number of members. */
-export function defaultNotifyLevel(_members?: number): 'all' | 'mentions' {
+/** For a person who has chosen no level. */
+export function defaultNotifyLevel(): 'all' | 'mentions' {
   return 'all';
 }
 

@@ -1,4 +1,4 @@
-// [PUSH-10] The form of a push that carries signed records. It is CBOR, because as text a quarter less would fit.
+// [PUSH-5] [PUSH-10] The form of a push, which may carry signed records. It is CBOR, because as text a quarter less would fit.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
@@ -7,7 +7,7 @@ import { ALBUM_FILES_MAX, PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits
 import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
 import { decodeRecordBody } from '../records/bodies.ts';
 import { MESSAGES_KINDS } from '../records/kinds/messages.ts';
-import { decodePushPayload, type PushPayload, payloadFields } from './payload.ts';
+import { decodeStoredJsonPush, type PushPayload, payloadFields } from './payload.ts';
 
 /** [RING-4] What a call is for the recipient, and until when it rings by the servers' clock. */
 const callShape = map({ state: oneOf('ringing', 'missed', 'answered'), until: uint() });
@@ -31,12 +31,11 @@ const shape = map(
 
 export interface PushWithRecords {
   /** Without `text`, the first record has it: the message, or its newest edit. */
-  readonly message: Omit<PushPayload, 'v' | 'text'> & { readonly text?: string };
+  readonly message: Omit<PushPayload, 'text'> & { readonly text?: string };
   readonly records: readonly WireRecord[];
   readonly call?: PushedCall | undefined;
-  /** Released service workers cannot read a push that has one. */
   readonly subject?: PushSubject | undefined;
-  /** [PUSH-17] Names the sentence that `text` has in English. A service worker that does not know the name shows `text`. */
+  /** [PUSH-17] Names the sentence that `text` has in English. A service worker that has no translation shows `text`. */
   readonly says?: string | undefined;
 }
 
@@ -44,15 +43,20 @@ interface ReadPush extends PushWithRecords {
   readonly message: PushPayload;
 }
 
+/** A push without records, which always fits. */
+export function encodePush(push: Omit<ReadPush, 'records'>): Bytes {
+  return encode({ ...push, records: [] });
+}
+
 /** Undefined if it does not fit into a push, whose padding takes at least one byte. */
-export function encodePushWithRecords({
-  message,
-  records,
-  call,
-  subject,
-  says,
-}: PushWithRecords): Bytes | undefined {
-  const bytes = encodeCbor({
+export function encodePushWithRecords(push: PushWithRecords): Bytes | undefined {
+  const bytes = encode(push);
+  const fits = bytes.length < PUSH_PAYLOAD_BYTES && push.records.length <= PUSH_RECORDS_MAX;
+  return fits ? bytes : undefined;
+}
+
+function encode({ message, records, call, subject, says }: PushWithRecords): Bytes {
+  return encodeCbor({
     ...message,
     v: 2,
     records,
@@ -60,18 +64,16 @@ export function encodePushWithRecords({
     ...(subject && { subject }),
     ...(says && { says }),
   });
-  return bytes.length < PUSH_PAYLOAD_BYTES && records.length <= PUSH_RECORDS_MAX
-    ? bytes
-    : undefined;
 }
 
-/** Reads a push of either form, and verifies nothing. Any member can send any bytes. Never throws. */
+/** Verifies nothing. Any member can send any bytes. Never throws. */
 export function decodePush(bytes: Bytes): ReadPush | undefined {
-  const message = decodePushPayload(bytes);
+  const message = decodeStoredJsonPush(bytes);
   if (message !== undefined) return { message, records: [] };
   const decoded = decodeKnownFields(bytes, shape, PUSH_PAYLOAD_BYTES);
   if (!decoded.ok) return undefined;
   const {
+    v: _,
     records,
     call,
     subject,
@@ -81,7 +83,7 @@ export function decodePush(bytes: Bytes): ReadPush | undefined {
   } = decoded.value;
   if (text === undefined) return undefined;
   return {
-    message: { ...rest, v: 1, text },
+    message: { ...rest, text },
     records,
     ...(call && { call }),
     ...(subject && { subject }),

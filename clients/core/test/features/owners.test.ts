@@ -4,7 +4,7 @@ import t from 'tap';
 import { SECOND_OWNER_FROM_MEMBERS } from '../../src/features/pools/limits.ts';
 import type { Id } from '../../src/index.ts';
 import { DAY_MS, visit } from '../../testing/apart.ts';
-import { poolAt, takeAllForReleased, textsIn } from '../../testing/chats.ts';
+import { poolAt, textsIn } from '../../testing/chats.ts';
 import { act, join, restart, userOf } from '../../testing/conversation.ts';
 import { furtherDevice, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { apart } from '../../testing/phones.ts';
@@ -106,23 +106,6 @@ t.test('[CHAT-16] where only owners write, the member learns who was not asked',
   const { b, userC } = await apart({ writers: 'owners' });
   t.same((await visit(b, (it) => startAnew(it, [userC]))).unreached, [userC]);
 });
-
-t.test(
-  '[PUSH-17] a worker of 0.3.0, which refuses unknown fields, gets only the text',
-  async (t) => {
-    takeAllForReleased(t, 'notifications');
-    const { a, b, userB, userC, toBen, toCy } = await apart();
-    await visit(a, (it) => it.succeeds(it.rockpool.setRole(it.pool.id, userB, 'owner')));
-    await visit(b, (it) => startAnew(it, [userC]));
-    t.same(
-      [...toBen(), ...toCy()].map(({ says, message }) => [says, message?.text]),
-      [
-        [undefined, 'I have made you an owner of this pool.'],
-        [undefined, 'I have started a new pool with the same people. Will you join?'],
-      ],
-    );
-  },
-);
 
 t.test('a new owner is told once, and not again on a further device', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();

@@ -2,7 +2,7 @@
 
 import { webcrypto } from 'node:crypto';
 import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
-import { decodePush, decodePushPayload } from '@rockpool/protocol/push';
+import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
 import { encryptPush } from '../../src/features/notifications/encrypt-push.ts';
@@ -309,23 +309,9 @@ t.test('[PUSH-4] deleting the newest message of a burst leaves the one before', 
   await a.stop();
 });
 
-t.test('[PUSH-4] for nodes that hold nothing, the sender waits itself', async (t) => {
-  const { a, texts, benLeaves, says, settle } = await subscribed({ holds: false });
-  await says('He has this one');
-  await benLeaves();
-  for (const text of ['1', '2', '3']) {
-    await a.sendText(text);
-    await settle(100);
-  }
-  t.same(texts(), ['1']);
-  await settle(PUSH_PAUSE_MS);
-  t.same(texts(), ['1', '3']);
-  await a.stop();
-});
-
-t.test('[PUSH-1] a reply wakes its author, and released senders read the default', async (t) => {
+t.test('[PUSH-1] a reply wakes its author, and a record names only a chosen level', async (t) => {
   const { a, b, ben, texts, benLeaves, says, settle } = await subscribed();
-  t.equal((await newestPush(a, ben.deviceId)).level, 'all');
+  t.equal((await newestPush(a, ben.deviceId)).level, undefined);
   const question = await say(b, 'When?');
   await b.succeeds(b.rockpool.setNotifyLevel(b.pool.id, 'mentions'));
   await benLeaves();
@@ -405,13 +391,12 @@ t.test('wrong wishes are refused, and servers may offer no pushes', async (t) =>
   await stopAll(a, b);
 });
 
-/** Ben's browser keeps pushed records, and is closed. */
+/** Ben's browser is closed. */
 async function keepingRecords(test: Test) {
   // The pushes must be all that the browser gets.
   withoutDefaults(test);
   const scene = await subscribed();
-  const { a, b, subscription, notify, browser, placeB } = scene;
-  await b.succeeds(b.rockpool.setPushSubscription({ ...subscription, keepsRecords: true }));
+  const { a, notify, browser, placeB } = scene;
   await scene.benLeaves();
   const plain = (at = -1) => browser.decrypt(notify.pushes.at(at)!.body);
   /** Ada goes, and Ben opens his page with these pushes. */
@@ -496,23 +481,6 @@ t.test('[PUSH-10] polls, edits and retractions are carried, and whispers are not
   t.notMatch(await storedText(placeB.store), 'A mistake');
   await b.stop();
 });
-
-t.test(
-  '[PUSH-10] a browser that has written a newer push record gets the first form',
-  async (t) => {
-    const { a, placeB, subscription, plain, says, settle } = await keepingRecords(t);
-    await says('new form');
-    t.equal(decodePushPayload(plain()), undefined);
-    // This is what a release does that knows nothing of records in pushes.
-    const b = await reopen(placeB);
-    await b.succeeds(b.rockpool.setPushSubscription(subscription));
-    await settle(5_000);
-    await b.stop();
-    await says('first form');
-    t.equal(decodePushPayload(plain())?.text, 'first form');
-    await a.stop();
-  },
-);
 
 t.test(
   '[PUSH-14] an album is told once, with its caption, and a recording by its kind',

@@ -302,9 +302,7 @@ t.test('[RING-4] a closed browser is told of a call at once, and of its end', as
   const browser = createTestSubscription('https://push.example/send/ben');
   const { endpoint, key, auth } = browser;
   const { client: b2 } = await furtherDevice(placeB);
-  await b.succeeds(
-    b.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC', keepsRecords: true }),
-  );
+  await b.succeeds(b.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC' }));
   await world.time.pass(3_000);
   await b.stop();
   const pushes = async () => {

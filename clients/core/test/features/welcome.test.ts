@@ -2,7 +2,7 @@
 
 import { type Bytes, decodeCbor, decodeInviteLink, fromHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_REQUESTS } from '@rockpool/protocol/mailbox';
-import { decodePushPayload } from '@rockpool/protocol/push';
+import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
@@ -120,8 +120,8 @@ t.test('[WEL-7] a greeting notifies the others, even one from before the welcome
     t.notOk(namesAt(dan).includes('Ben'));
   };
   await visit(world.device(), greet, (await invite()).fragment);
-  const pushes = world.cluster.notify.pushes.map((it) =>
-    decodePushPayload(browser.decrypt(it.body)),
+  const pushes = world.cluster.notify.pushes.map(
+    (it) => decodePush(browser.decrypt(it.body))?.message,
   );
   t.has(pushes, [{ poolName: 'Harbour', author: 'Dan', text: 'I am new' }]);
 });

@@ -115,7 +115,7 @@ export class Season {
     }
     await time.until(`${person.name} has the pool`, () => rockpool.view().pools.length > 0);
     const address = { endpoint: endpointOf(person), zone: 'UTC' };
-    const keys = { key: person.key, auth: new Uint8Array(16), keepsRecords: true as const };
+    const keys = { key: person.key, auth: new Uint8Array(16) };
     await this.#succeed(rockpool.setPushSubscription({ ...address, ...keys }));
   }
 

@@ -25,6 +25,6 @@ export const NOTIFICATIONS_KINDS = {
     ),
     isState: true,
   },
-  /** The browser of the device's record `push` with this id reads pushes that carry records. */
+  /** Reads the record that browsers up to release 0.5.0 stored after their `push`. It has no effect. */
   pushRecords: { ...BOOKKEEPING, standingRank: 8, body: map({ v, push: id }), isState: true },
 } as const;

@@ -14,8 +14,6 @@ export interface BrowserSubscription {
   readonly auth: Uint8Array;
   /** The browser's IANA time zone, for quiet hours. */
   readonly zone: string;
-  /** Its service worker reads pushes with records, and keeps those for `receivePushed` unless the browser is locked. */
-  readonly keepsRecords?: true;
 }
 
 declare module '../../view/account.ts' {

@@ -11,10 +11,11 @@ import {
 import type { FeatureContext } from '../../engine/context.ts';
 import { NOTIFY_ANSWER_BYTES_MAX } from './limits.ts';
 
+/** Empty if these servers send no pushes. */
 export interface ServerKeys {
   readonly vapid?: Bytes;
   readonly seal?: Bytes;
-  /** The name of a node that holds pushes. Released nodes hold none. */
+  /** The name of the node that holds this device's pushes. */
   readonly holder?: string;
 }
 
@@ -32,7 +33,7 @@ export class NotifyClient {
     const { session, platform } = this.#engine;
     const { hello } = session;
     if (hello === undefined) return undefined;
-    if ((hello.level ?? 1) < 2 || platform.sockets.request === undefined) return {};
+    if (platform.sockets.request === undefined) return {};
     if (this.#keys?.hello !== hello) this.#keys = { hello, keys: this.#askKeys() };
     return this.#keys.keys;
   }

@@ -9,7 +9,6 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import {
-  defaultNotifyLevel,
   encodePushPart,
   IGNORED_ID_BYTES,
   PUSH_IGNORED_MAX,
@@ -141,8 +140,7 @@ export class OwnPush {
   async #write(room: Room, { user, device }: Account, point: Bytes): Promise<void> {
     const { platform, writer } = this.#engine;
     const pool = room.ref[1];
-    // Released senders take a missing level for `mentions` in large pools.
-    const [level, version] = [notifyLevelOf(room) ?? defaultNotifyLevel(), wishesVersionOf(room)];
+    const [level, version] = [notifyLevelOf(room), wishesVersionOf(room)];
     const quiet = quietHoursOf(room.values.shared);
     // Somebody who is blocked may join while this device sleeps. But there is room for only so many, so members come first.
     const rank = (id: string) => Number(!room.authors.isMember(id));
@@ -152,15 +150,11 @@ export class OwnPush {
       .slice(0, PUSH_IGNORED_MAX);
     const rules = { ignored, ...(quiet && { quiet }) };
     const own = typeof this.#subscription === 'object' ? this.#subscription : undefined;
-    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record. It covers
-    // `keepsRecords`, so after a rollback the earlier release writes a new record, which ends the announcement below.
+    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record.
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));
-    const records = this.#recordsOf(room);
-    const isTold = own?.keepsRecords
-      ? records?.keepsRecords(toHex(device))
-      : records?.of(toHex(device));
+    const isTold = this.#recordsOf(room)?.of(toHex(device)) !== undefined;
     if (written && equalBytes(written, row) && isTold) return;
     const sealAddress = ({ endpoint, zone }: PushAddress) =>
       platform.crypto.seal(
@@ -168,7 +162,7 @@ export class OwnPush {
         encodePushPart('address', { endpoint, zone }),
         pushSealInfo('address', pool, device),
       );
-    const entryId = await room.writeSecond('push', {
+    await room.writeSecond('push', {
       v: 1,
       service: sha256Bytes(point).slice(0, 8),
       version,
@@ -177,11 +171,9 @@ export class OwnPush {
         encodePushPart('rules', rules),
         pushSealInfo('rules', pool, user[1]),
       ),
-      level,
+      ...(level && { level }),
       ...(own && { target: { address: await sealAddress(own), key: own.key, auth: own.auth } }),
     });
-    const record = own?.keepsRecords && (await room.record(entryId));
-    if (record) await room.writeSecond('pushRecords', { v: 1, push: record.id });
     await writer.put(rowKeys.push(pool), row);
   }
 }

@@ -1,8 +1,8 @@
 // [PER-14] Pushes that a device encrypts in advance for a later device of its person. That one may be unable to open anything,
 // and then knows nowhere to push.
 
-import { type Bytes, POOL_NAME_BYTES_MAX, toHex, utf8 } from '@rockpool/protocol';
-import { encodePushPayload, encodePushWithRecords, type Push } from '@rockpool/protocol/push';
+import { type Bytes, POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
+import { encodePush, type Push } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { Room } from '../../pool/room.ts';
@@ -12,7 +12,7 @@ import { authorOfPush, isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
 import type { PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
-/** The texts are for service workers that do not know these names. */
+/** A service worker shows these texts if its stored state has no translation. */
 const SAYINGS = {
   newDevice: 'I have a new device. Please open Rockpool, so that it gets our messages.',
   written: 'New message',
@@ -47,17 +47,17 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
     .slice(0, says === 'written' ? countMax : Math.min(countMax, HELPING_BROWSERS_MAX));
   const author = authorOfPush(room);
   const poolName = isChat(room) ? author : truncate(room.view().name, POOL_NAME_BYTES_MAX);
-  const place = { v: 1, pool: room.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
+  const place = { pool: room.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
   const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
-  const named = encodePushWithRecords({ message, says, records: [] });
+  const payload = encodePush({ message, says });
   const make = (target: Target) =>
-    sealedPush(room, target, (target.readsSubject && named) || encodePushPayload(message)).catch(
+    sealedPush(room, target, payload).catch(
       logOf(room.host.platform, 'notifications').warning(
         'A member has published an invalid key for pushes.',
       ),
     );
   const basis: readonly Bytes[] = [
-    utf8(JSON.stringify([message, targets.map((it) => it.readsSubject)])),
+    payload,
     ...targets.flatMap(({ record, wishes }) => [
       record.target?.address ?? new Uint8Array(0),
       wishes.rules,
@@ -80,7 +80,7 @@ export function preparedTargets(room: Room, pushes: readonly Push[]): Targets {
     targets.set(`${userId}/${id}`, {
       ...{ pool: room.ref, member, writer, deviceId: room.members.newestId(id), prepared },
       ...{ record: {}, wishes: { version: 0, level: 'all', rules: prepared.rules } },
-      ...{ keepsRecords: false, readsSubject: false, isExpired: false, seemsOnline: false },
+      ...{ isExpired: false, seemsOnline: false },
     });
   }
   return targets;

@@ -2,8 +2,7 @@
 
 import { type Bytes, DISPLAY_NAME_BYTES_MAX, POOL_NAME_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import {
-  encodePushPayload,
-  encodePushWithRecords,
+  encodePush,
   PUSH_TEXT_BYTES_MAX,
   type Push,
   type PushedCall,
@@ -23,10 +22,10 @@ import type { Target } from './push-targets.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
 const WITHOUT_CONTENT = utf8('{}');
-/** The text is for workers that read no subject. */
+/** A worker shows the text if its stored state has no word for the subject. */
 const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
 export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
-/** [PUSH-17] The texts are for workers that do not know these names. */
+/** [PUSH-17] A worker shows these texts if its stored state has no translation. */
 const SAYINGS = {
   owner: 'I have made you an owner of this pool.',
   anew: 'I have started a new pool with the same people. Will you join?',
@@ -42,12 +41,11 @@ export interface Told {
   readonly call: PushedCall | undefined;
 }
 
-/** `carried` is undefined for a browser that reads only the first form. */
 export async function payloadFor(
   room: Room,
-  { deviceId, isExpired, readsSubject }: Target,
+  { deviceId, isExpired }: Target,
   { entry, isDeleted, count, call }: Told,
-  carried: CarriedRecords | undefined,
+  carried: CarriedRecords,
 ): Promise<Bytes> {
   if (isExpired) return WITHOUT_CONTENT;
   const { entryId, text, subject } = isDeleted
@@ -59,7 +57,6 @@ export async function payloadFor(
   const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(room);
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
-    v: 1,
     pool: room.id,
     entry: entryId,
     count,
@@ -70,9 +67,9 @@ export async function payloadFor(
   };
   if (says) {
     const place = entry.resumesChat && { pool: entry.resumesChat, entry: NO_ENTRY };
-    return saying(says, { ...message, ...place }, readsSubject);
+    return saying(says, { ...message, ...place });
   }
-  if (entry.addsTo && !entry.addsTo.isRequest && carried && readsSubject) {
+  if (entry.addsTo && !entry.addsTo.isRequest) {
     const { poolId: pool, name } = entry.addsTo;
     const about = {
       pool,
@@ -83,18 +80,13 @@ export async function payloadFor(
       author,
       text: '',
     } as const;
-    const added = encodePushWithRecords({
-      message: about,
-      subject: { is: 'added', count: 1 },
-      records: [],
-    });
-    if (added) return added;
+    return encodePush({ message: about, subject: { is: 'added', count: 1 } });
   }
   const log = logOf(room.host.platform, 'notifications');
   const withRecords = await carried
-    ?.payloadFor(deviceId, entry, { message, call, subject: readsSubject ? subject : undefined })
+    .payloadFor(deviceId, entry, { message, call, subject })
     .catch(log.warning('A push goes without its records.'));
-  return withRecords ?? encodePushPayload(message);
+  return withRecords ?? encodePush({ message, call, subject });
 }
 
 /**
@@ -113,21 +105,17 @@ function hasNamesake({ host }: Room): boolean {
   );
 }
 
-/** A worker that reads no subject refuses every field that it does not know. */
-function saying(says: keyof typeof SAYINGS, about: PushPayload, readsSubject: boolean): Bytes {
-  const message = { ...about, text: SAYINGS[says] };
-  const named = readsSubject ? encodePushWithRecords({ message, says, records: [] }) : undefined;
-  return named ?? encodePushPayload(message);
+function saying(says: keyof typeof SAYINGS, about: Omit<PushPayload, 'text'>): Bytes {
+  return encodePush({ message: { ...about, text: SAYINGS[says] }, says });
 }
 
 /** [PUSH-17] */
-export function payloadForOwner(room: Room, { isExpired, readsSubject }: Target): Bytes {
+export function payloadForOwner(room: Room, { isExpired }: Target): Bytes {
   if (isExpired) return WITHOUT_CONTENT;
   const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
   const author = authorOfPush(room);
   const place = { pool: room.id, entry: NO_ENTRY };
-  const about = { v: 1, ...place, count: 0, kind: 'text', poolName, author, text: '' } as const;
-  return saying('owner', about, readsSubject);
+  return saying('owner', { ...place, count: 0, kind: 'text', poolName, author });
 }
 
 /** Undefined unless this device has told the pool of a subscription. */
@@ -137,7 +125,7 @@ export async function pushToSelf(
 ): Promise<Push | undefined> {
   const [writer, record] = [room.members.device(room.deviceId), records.of(room.deviceId)];
   const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
-  const payload = encodePushWithRecords({
+  const payload = encodePush({
     message: {
       pool: room.id,
       entry: NO_ENTRY,
@@ -148,11 +136,8 @@ export async function pushToSelf(
       text: '',
     },
     subject: { is, count: 1 },
-    records: [],
   });
-  return (
-    writer && record && payload && sealedPush(room, { writer, record, wishes: record }, payload)
-  );
+  return writer && record && sealedPush(room, { writer, record, wishes: record }, payload);
 }
 
 export function isChat({ host, ref }: Room): boolean {

@@ -1,7 +1,7 @@
 // What the person wants to be told of in one pool, and the newest `push` record of each device there: where it can be woken,
 // and what its person wants.
 
-import type { Bytes, SecondBodies } from '@rockpool/protocol';
+import type { SecondBodies } from '@rockpool/protocol';
 import { equalBytes, toHex } from '@rockpool/protocol';
 import {
   type NotifyLevel,
@@ -17,7 +17,7 @@ import type { NewestRecords } from '../../records/readers.ts';
 import type { TimelineKey } from '../../records/timeline.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 
-export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey; readonly id: Bytes };
+export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey };
 
 export interface OpenPool {
   readonly room: Room;
@@ -25,13 +25,11 @@ export interface OpenPool {
 }
 
 export class PushRecords {
-  /** Both are by device (hex). */
+  /** By device (hex). */
   readonly #targets: NewestRecords<PushRecord>;
-  readonly #keeping: NewestRecords<Bytes>;
 
   constructor(room: Room) {
     this.#targets = room.newestRecords({ read: pushRecordIn });
-    this.#keeping = room.newestRecords({ read: keepingIn });
   }
 
   get size(): number {
@@ -41,23 +39,12 @@ export class PushRecords {
   of(device: string): PushRecord | undefined {
     return this.#targets.of(device);
   }
-
-  /** [PUSH-10] Only an announcement about the newest `push` counts, because an earlier release cannot take one back. */
-  keepsRecords(device: string): boolean {
-    const [record, announced] = [this.of(device), this.#keeping.of(device)];
-    return record !== undefined && announced !== undefined && equalBytes(record.id, announced);
-  }
-}
-
-function keepingIn(record: HeldRecord): readonly [string, Bytes] | undefined {
-  const body = record.header.kind === 'pushRecords' ? secondBodyOf(record) : undefined;
-  return body?.kind === 'pushRecords' ? [toHex(record.header.device), body.push] : undefined;
 }
 
 export function pushRecordIn(record: HeldRecord): readonly [string, PushRecord] | undefined {
   const body = record.header.kind === 'push' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'push') return undefined;
-  return [toHex(record.header.device), { ...body, key: keyOf(record), id: record.id }];
+  return [toHex(record.header.device), { ...body, key: keyOf(record) }];
 }
 
 /** Among the records of one person's devices, the one with the newest wishes that the nodes of `record` can open. */

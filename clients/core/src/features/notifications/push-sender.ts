@@ -318,17 +318,12 @@ export class PushSender {
     }
     if (this.#unborrowed.size > 0) await this.#addBorrowed();
     const steps = this.#steps();
-    const nowMs = this.#nowMs();
-    // For nodes that hold nothing, this device waits itself.
-    const isReady = ({ plan }: Step) => keys?.holder !== undefined || (plan && plan.atMs <= nowMs);
-    const ready = steps.filter(isReady);
-    const hasFailed = steps.length > 0 && !(keys && (await this.#handOver(ready, keys)));
+    const hasFailed = steps.length > 0 && !(keys && (await this.#handOver(steps, keys)));
     this.#listUnpushed();
     if (this.#unfinished === 0 && this.unpushed.length === 0) this.#row.remove();
     if (hasFailed) return this.#retryLater();
     this.#retryMs = 0;
-    const timesMs = steps.flatMap((step) => (isReady(step) ? [] : (step.plan?.atMs ?? [])));
-    if (this.#due.size > 0) this.#roundIn(Math.min(nowMs + PUSH_PAUSE_MS, ...timesMs) - nowMs);
+    if (this.#due.size > 0) this.#roundIn(PUSH_PAUSE_MS);
   }
 
   #retryLater(): void {
@@ -415,7 +410,7 @@ export class PushSender {
   }
 
   async #request(pool: Ref, steps: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
-    const made = await Promise.all(steps.map((step) => this.#pushFor(step, keys, carried)));
+    const made = await Promise.all(steps.map((step) => this.#pushFor(step, carried)));
     const sent = steps.filter((_, at) => made[at] !== undefined);
     const pushes = made.filter((push) => push !== undefined);
     const cancels = steps.flatMap(({ plan, target }) => (plan ? [] : [target.writer.device]));
@@ -433,20 +428,16 @@ export class PushSender {
     return true;
   }
 
-  async #pushFor(
-    { target, plan }: Step,
-    { holder }: ServerKeys,
-    carried: CarriedRecords,
-  ): Promise<Push | undefined> {
+  async #pushFor({ target, plan }: Step, carried: CarriedRecords): Promise<Push | undefined> {
     if (plan === undefined) return undefined;
     const push = target.prepared ?? (await this.#encrypted(target, plan, carried));
     const holdMs = Math.min(Math.ceil(plan.atMs - this.#nowMs()), PUSH_HOLD_MAX_MS);
-    return push && holder !== undefined && holdMs > 0 ? { ...push, holdMs } : (push ?? undefined);
+    return push && holdMs > 0 ? { ...push, holdMs } : (push ?? undefined);
   }
 
   async #encrypted(target: Target, plan: Plan, carried: CarriedRecords) {
     const { room } = this.#pool;
-    const payload = await payloadFor(room, target, plan, target.keepsRecords ? carried : undefined);
+    const payload = await payloadFor(room, target, plan, carried);
     return sealedPush(room, target, payload).catch(
       this.#log.warning('A member has published an invalid key for pushes.'),
     );

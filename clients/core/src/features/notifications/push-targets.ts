@@ -11,9 +11,6 @@ import { newestWishes } from './push-records.ts';
 export interface Target {
   /** The pool that has `record`. The address opens only in a request for that pool. */
   readonly pool: Ref;
-  /** [PUSH-10] [PUSH-14] What its service worker can read. */
-  readonly keepsRecords: boolean;
-  readonly readsSubject: boolean;
   /** The device under the id with which it wrote `record`. The address opens only for that id. */
   readonly writer: PoolDevice;
   readonly record: Pick<PushRecord, 'target'>;
@@ -38,13 +35,7 @@ export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string,
       if (record.target === undefined) continue;
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
       const seemsOnline = path !== 'offline' && !room.away.has(deviceId);
-      const state = {
-        isExpired: !room.device(deviceId),
-        seemsOnline,
-        pool: room.ref,
-        keepsRecords: records.keepsRecords(toHex(writer.device)),
-        readsSubject: room.programs.has(deviceId, 'notifications'),
-      };
+      const state = { isExpired: !room.device(deviceId), seemsOnline, pool: room.ref };
       const target = { deviceId, writer, record, member, wishes: newestWishes(record, all) };
       targets.set(`${member.userId}/${toHex(record.target.key)}`, { ...target, ...state });
     }

@@ -4,7 +4,6 @@ import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { DAY_MS } from '../../../testing/apart.ts';
-import { takeAllForReleased } from '../../../testing/chats.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import { Club } from '../../../testing/losses/club.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
@@ -27,7 +26,7 @@ async function choir(names: readonly string[] = ['Ada', 'Cam', 'Dan', 'Eve']) {
     const { endpoint, key, auth } = browser;
     browsers.set(endpoint, browser);
     await club.visit(place, async (client) => {
-      const subscription = { endpoint, key, auth, zone: 'UTC', keepsRecords: true } as const;
+      const subscription = { endpoint, key, auth, zone: 'UTC' };
       await client.succeeds(client.rockpool.setPushSubscription(subscription));
       await act(client, (it, pool) => it.setNotifyLevel(pool, levels[name as 'Cam']));
     });
@@ -106,13 +105,6 @@ t.test('[PER-14] it asks again for help if no node has taken the pushes', async 
   notify.state = 'on';
   await club.visit(phone);
   t.same(shown(), ['Ada: Harbour, Ben, newDevice']);
-});
-
-t.test('[PER-14] a worker of 0.3.0, which refuses unknown fields, gets the text', async (t) => {
-  takeAllForReleased(t, 'notifications');
-  const { club, phone, shown } = await choir(['Ada']);
-  await club.visit(phone);
-  t.match(shown(), [/^Ada: Harbour, Ben, I have a new device/]);
 });
 
 t.test('[PER-14] nobody is woken while a member is online', async (t) => {

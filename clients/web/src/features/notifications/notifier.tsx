@@ -25,7 +25,6 @@ import {
   notifyingWorker,
   takeOpenedPath,
 } from '../../platform/adapters/notifications.ts';
-import { keepsPushedRecords } from '../../platform/adapters/service-worker.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { logged } from '../../platform/log.ts';
 import { goTo, usePlace } from '../../platform/place/use-place.ts';
@@ -280,20 +279,16 @@ const RETRY_MAX_MS = 10 * 60_000;
 /** Subscribes at each new connection, because the servers may have another key by then. */
 function usePush(isOn: boolean): void {
   const { rockpool, runsEngine } = useServices();
-  const { status, level } = useView().server;
-  const levelIfOnline = status === 'online' ? level : undefined;
+  const isOnline = useView().server.status === 'online';
   useEffect(() => {
-    if (!runsEngine || (isOn && levelIfOnline === undefined)) return;
+    if (!runsEngine || (isOn && !isOnline)) return;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isCurrent = true;
     const change = async (retryMs: number) => {
       if (!isCurrent) return;
       if (!isOn) return unsubscribe(rockpool, (await notifyingWorker())?.pushManager);
       const worker = await navigator.serviceWorker.ready;
-      const keepsRecords = await keepsPushedRecords(worker);
-      const state = await subscribe(rockpool, worker.pushManager, keepsRecords).catch(
-        (): PushState => 'failed',
-      );
+      const state = await subscribe(rockpool, worker.pushManager).catch((): PushState => 'failed');
       const clock = await rockpool.clockAheadMs();
       if (clock.ok) await changeState((it) => it && { ...it, clockAheadMs: clock.value });
       setSetting('push', state);
@@ -304,17 +299,14 @@ function usePush(isOn: boolean): void {
     const onMessage = ({ data }: MessageEvent) => {
       if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
     };
-    const onNewWorker = () => changeInTurn(RETRY_FIRST_MS);
     navigator.serviceWorker?.addEventListener('message', onMessage);
-    navigator.serviceWorker?.addEventListener('controllerchange', onNewWorker);
     changeInTurn(RETRY_FIRST_MS);
     return () => {
-      navigator.serviceWorker?.removeEventListener('controllerchange', onNewWorker);
       navigator.serviceWorker?.removeEventListener('message', onMessage);
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [rockpool, runsEngine, isOn, levelIfOnline]);
+  }, [rockpool, runsEngine, isOn, isOnline]);
 }
 
 /** Takes the records of pushes when pools have opened, when a node is reached, and when the worker has kept more. */

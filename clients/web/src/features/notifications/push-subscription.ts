@@ -11,11 +11,7 @@ type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
 const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
 
 /** Rejects if the browser cannot reach its push service, or has none. */
-export async function subscribe(
-  rockpool: Engine,
-  manager: Manager,
-  keepsRecords = false,
-): Promise<PushState> {
+export async function subscribe(rockpool: Engine, manager: Manager): Promise<PushState> {
   const answer = await rockpool.pushKey();
   // Keep the existing subscription, which may still work.
   if (!answer.ok) return 'failed';
@@ -30,7 +26,6 @@ export async function subscribe(
     key: bytesOf(subscription.getKey('p256dh')),
     auth: bytesOf(subscription.getKey('auth')),
     zone: timeZone(),
-    ...(keepsRecords && { keepsRecords }),
   });
   return told.ok ? 'on' : 'failed';
 }

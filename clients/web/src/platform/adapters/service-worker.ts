@@ -51,15 +51,8 @@ export function takeShared(): Promise<Shared | undefined> {
   return ask({ type: 'shared' });
 }
 
-/** Whether the worker that gets the pushes keeps their records. It may be of an earlier build than this page. */
-export async function keepsPushedRecords({ active }: ServiceWorkerRegistration): Promise<boolean> {
-  return (await ask({ type: 'entry', aboutPushes: true }, active)) === true;
-}
-
-function ask<Answer>(
-  question: WorkerQuestion,
-  worker = workers?.controller,
-): Promise<Answer | undefined> {
+function ask<Answer>(question: WorkerQuestion): Promise<Answer | undefined> {
+  const worker = workers?.controller;
   return new Promise((resolve) => {
     if (!worker) return resolve(undefined);
     const { port1, port2 } = new MessageChannel();

@@ -16,13 +16,8 @@ export interface Build {
 /** This prefix and `Build.entry` name a Web Lock that each open page holds. The files of its build are kept while it is held. */
 export const BUILD_LOCK = 'rockpool-build:';
 
-/**
- * From the page. It passes a port for the answer. A worker that keeps pushed records answers `aboutPushes` with true. That is a
- * field of `entry`, because the worker of b3f8dd52 would never answer a question of a new type.
- */
-export type WorkerQuestion =
-  | { readonly type: 'entry'; readonly aboutPushes?: true }
-  | { readonly type: 'shared' };
+/** From the page. It passes a port for the answer. */
+export type WorkerQuestion = { readonly type: 'entry' } | { readonly type: 'shared' };
 
 /** From the page, without an answer: the translation to keep. A worker of b3f8dd52 ignores it, and keeps all. */
 export interface LanguageInUse {

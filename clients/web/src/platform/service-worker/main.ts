@@ -36,7 +36,7 @@ self.addEventListener('message', (event) => {
   const [port] = event.ports;
   const question = event.data as WorkerQuestion | LanguageInUse;
   if (question.type === 'language') event.waitUntil(keepTranslation(BUILD, question.tag));
-  if (question.type === 'entry') port?.postMessage(question.aboutPushes ?? BUILD.entry);
+  if (question.type === 'entry') port?.postMessage(BUILD.entry);
   if (question.type === 'shared') port?.postMessage(takeShared());
 });
 

@@ -44,21 +44,22 @@ export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' |
 
 export type CallAnswer = 'accept' | 'decline';
 
+/** The optional words may be missing in the state that a page before release 0.5.0 stored. */
 export interface Preferences {
   readonly showsText: boolean;
   /** Templates in the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
   readonly words: Readonly<Record<NotifiedMessage['kind'] | 'hidden', string>>;
-  /** What a call is called. Pages of b3f8dd52 have saved none. */
+  /** What a call is called. */
   readonly calls?: Readonly<Record<PushedCall['state'], string>>;
-  /** The buttons of a call that rings. Released pages have saved none. */
+  /** The buttons of a call that rings. */
   readonly answers?: Readonly<Record<CallAnswer, string>>;
-  /** What a subject is called, by its count from 1. Released pages have saved none. */
+  /** What a subject is called, by its count from 1. */
   readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
-  /** [PUSH-17] The fixed sentences by their names. Released pages have saved none. */
+  /** [PUSH-17] The fixed sentences by their names. */
   readonly sayings?: Readonly<Record<string, string>>;
-  /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
+  /** Says that pushes have ended. */
   readonly paused?: string;
-  /** Says that something may not have been sent. Released pages have saved none. */
+  /** Says that something may not have been sent. */
   readonly unsent?: string;
 }
 
@@ -88,7 +89,7 @@ export interface KeptPush {
   readonly id: string;
   readonly pool: Id;
   readonly records: readonly WireRecord[];
-  /** When it came. Released workers have saved none. */
+  /** When it came. It is missing in the pushes that a worker before release 0.5.0 stored. */
   readonly timeMs?: number;
 }
 
@@ -103,7 +104,7 @@ export function withPush(state: State, count: number, push: KeptPush): State {
   };
 }
 
-/** [PUSH-14] With a released device, the first messages of a chat travel in a shared pool. A tap must not open that, where the answer would go to everybody. */
+/** [PUSH-14] A whisper travels in a shared pool, where the answer would go to everybody. So a tap opens the chat with its author, if there is one. */
 export function targetOf({ pool, entry, poolName, author }: PushPayload, state?: State): About {
   const [device = ''] = entry.split('-');
   // A push that tells of no message has an id of zeros.
