@@ -1,19 +1,13 @@
-/**
- * The version of the program, as in package.json. Devices name it to each other.
- * @internal
- */
+/** The version of the program, as in package.json. Devices name it to each other. */
 export const VERSION = '0.5.0';
-/** Version of the frames between client and server, shown in hello. */
-export const WIRE_VERSION = 1;
+/** The version of the frames between client and node. A client leaves a node whose hello has another. */
+export const WIRE_VERSION = 2;
 /**
  * The newest level that this version knows. A level stands for the statements and Raft commands that came with it. A
  * cluster accepts those of its own level, which rises when its nodes are upgraded. 1 is the first release.
  */
 export const LEVEL = 4;
-/**
- * The level that devices name to each other. Level 3 has changed nothing between them.
- * @internal
- */
+/** The level that devices name to each other. Level 3 has changed nothing between them. */
 export const PEER_LEVEL = 2;
 /** Version of the frames between peers, shown in the first control frame. */
 export const CHANNEL_VERSION = 1;
