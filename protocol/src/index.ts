@@ -349,6 +349,7 @@ export {
   secondBodyShapes,
 } from './records/second-bodies.ts';
 export { CHANNEL_VERSION, LEVEL, PEER_LEVEL, VERSION, WIRE_VERSION } from './version.ts';
+export { readHelloVersion } from './wire/hello-version.ts';
 export {
   type AccountPage,
   type AdminRequest,

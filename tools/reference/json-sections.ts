@@ -84,7 +84,7 @@ export const SECTIONS: readonly Section[] = [
       linked: 'The device belongs to this account now.',
       mode: 'This comes first if the agent is always on or has a disk limit.',
       status:
-        'The state has changed. `cannotConnect` says why no other device can be reached, `signInWarning` that the device will be signed out, and `copyWarning` that a copy of it runs. `waitsFor` has the ids that a new device waits for.',
+        'The state has changed. `refused` is `CLIENT_OUTDATED` or `SERVERS_OUTDATED` while the servers speak another version. `cannotConnect` says why no other device can be reached, `signInWarning` that the device will be signed out, and `copyWarning` that a copy of it runs. `waitsFor` has the ids that a new device waits for.',
       whisper:
         'A text that only one member may read. It has the same fields as `message`, and another name so that a program which passes on messages does not publish it.',
       progress: 'A file is being downloaded.',

@@ -39,6 +39,15 @@ export const ENGINE_ERRORS = {
     message: 'A part of Rockpool could not be loaded.',
     remedy: 'Check the network and try again. If it fails again, reload the page.',
   },
+  CLIENT_OUTDATED: {
+    message: 'This version of Rockpool is too old for your servers.',
+    remedy: 'Update it. What you have sent stays on this device, and leaves after the update.',
+  },
+  SERVERS_OUTDATED: {
+    message: 'Your servers run an older version of Rockpool than this device.',
+    remedy:
+      'Ask whoever runs the servers to upgrade them. What you have sent stays on this device until then.',
+  },
   SERVERS_BEHIND: {
     message: 'The servers have lost recent changes of an account or pool.',
     remedy:

@@ -4,6 +4,7 @@
 import { CodeNotLoaded } from '../base/load-once.ts';
 import { logOf } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
+import { pausedFailure } from '../identity/chains/alarm.ts';
 import { failed } from '../base/result.ts';
 import { failureOf } from '../base/store/store-failure.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
@@ -106,7 +107,7 @@ class ActionRunner {
   async #inRoom(declared: Declared, room: PoolRoom, args: readonly unknown[]): Promise<Result> {
     const { feature, name, action } = declared;
     const engine = this.#engine;
-    if (!action.isLocal && room.isSendingPaused) return failed('CHAIN_FORK');
+    if (!action.isLocal && room.isSendingPaused) return pausedFailure(room.alarm.current());
     if (action.isNotForOwnPool && room.isOwn) return this.#finish(failed('POOL_IS_OWN'));
     return this.#inOrder(declared, async () => {
       const part =
@@ -138,10 +139,11 @@ class ActionRunner {
   #finish(result: Result): Result {
     this.#engine.publishNow();
     if (result.ok || !BEHIND_CODES.includes(result.error.code)) return result;
-    const { isDeviceUnknown, isSuspended, isDeleted, isBehind } = this.#engine.session.view();
+    const { isDeviceUnknown, isSuspended, isDeleted, isBehind, versionError } = this.#engine.session.view();
     if (isBehind) return failed('SERVERS_BEHIND');
     if (result.error.code !== 'OFFLINE') return result;
     // Servers that refuse this device answer no request, but they can be reached.
+    if (versionError) return { ok: false, error: versionError };
     if (isSuspended) return failed(isDeleted ? 'AUTH_DELETED' : 'AUTH_SUSPENDED');
     return isDeviceUnknown ? failed('AUTH_DEVICE_UNKNOWN') : result;
   }

@@ -12,7 +12,7 @@ export const say = textsOf({
   'alarm.forked':
     'This device received two different histories of this pool or of a member. Either this is an attack, or the servers were restored from an older state. Sending is paused. Before you go on, compare the list of members with another member, and ask whoever runs the servers.',
   'alarm.newer':
-    'This pool has changes that this version of Rockpool cannot read. Update it to see all members and messages.',
+    'This pool has changes that this version of Rockpool cannot read. Update it to send here, and to see all members and messages.',
   'alarm.contradicted':
     'The device of a member received another history of this pool. Compare your list of members with theirs.',
   'alarm.serverBehind':

@@ -3,6 +3,7 @@
 // ready to display; ids are lower-case hex.
 
 import type { Capabilities } from '../base/ports.ts';
+import type { ActionError } from '../base/result.ts';
 import type { Worded } from '../base/text/wording.ts';
 import type { Me, PairingView } from './account.ts';
 import type { Id } from './entries.ts';
@@ -51,6 +52,8 @@ export interface ServerView {
    * changes, but no new ones.
    */
   readonly graceEndsMs?: number;
+  /** The servers speak another version than this device: CLIENT_OUTDATED or SERVERS_OUTDATED. */
+  readonly versionError?: ActionError;
   /** Another cluster answers at this address, which does not know this device's account. */
   readonly isOtherCluster?: true;
   /** The servers do not accept this device any more: it was signed out elsewhere, or its account was deleted. */

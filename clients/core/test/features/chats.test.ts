@@ -493,7 +493,11 @@ for (const partner of ['has only an expired device', 'comes with a new phone']) 
 
 t.test("[CHAT-9] others cannot use up a person's limit of pools", async (t) => {
   const { a, b, c } = await named();
-  while (c.view.pools.length < 374) await c.createPool('');
+  const { pools } = c.engine;
+  const group = [...pools.values()].filter(({ isOwn }) => !isOwn);
+  // Real pools would take a minute, so the one group counts 374 times.
+  const padding = Array.from({ length: 373 }, () => group).flat();
+  pretend(pools, 'values', () => [...new Map(pools).values(), ...padding].values());
   for (const other of [a, b]) await begin(other, userOf(c), 'Hello');
   t.equal(chatOf(c).name, 'Ada');
   t.match(poolAt(c, groupOf(b).id).chatRequests, [{ invite: { author: { name: 'Ben' } } }]);

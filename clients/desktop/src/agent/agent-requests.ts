@@ -12,6 +12,7 @@ import { poolMembers, poolSummaries, poolSummary, poolWithId } from './pool-fact
 import { warningInWords } from './pool-warnings.ts';
 import type { RequestContext } from './request.ts';
 import { anyId, noInput, request, requestTable, typedText } from './request.ts';
+import { versionWarning } from './version-warning.ts';
 import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** The wait is short, because `rockpool open` must also work offline. */
@@ -24,7 +25,7 @@ export interface AgentStatus {
   readonly pools: number;
   /** What a person must act on, each with its remedy. */
   readonly warnings: readonly string[];
-  /** Set if one of the warnings is about data from a newer version. */
+  /** Set if one of the warnings asks for an update of this device. */
   readonly needsUpdate?: true;
 }
 
@@ -78,19 +79,22 @@ async function agentStatus({
   const { server, me, pools } = rockpool.view();
   if (server.isDeviceUnknown || me?.isRemoved) throw new AgentError('AGENT_REMOVED');
   const ofPools = context.warnings();
+  const { versionError } = server;
   const warnings = [
+    versionError && (await versionWarning(versionError, context)),
     server.isBehind && `${BEHIND.message} ${BEHIND.remedy}`,
     me?.copyWarning,
     me?.cannotConnect,
     me?.signInWarning,
     ...ofPools.map(warningInWords),
   ];
+  const needsUpdate = versionError?.code === 'CLIENT_OUTDATED' || ofPools.some((it) => it.needsUpdate);
   return {
     server: server.status,
     ...(server.node === undefined ? {} : { node: server.node }),
     pools: pools.length,
     warnings: warnings.filter((warning) => warning !== undefined),
-    ...(ofPools.some(({ needsUpdate }) => needsUpdate) && { needsUpdate: true }),
+    ...(needsUpdate && { needsUpdate }),
   };
 }
 

@@ -16,6 +16,8 @@ export interface Services {
 
 export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blobs'> {
   readonly http?: Platform['http'];
+  /** The address of the servers. */
+  readonly origin: string;
   readonly rockpool: Rockpool;
   readonly dataDirectory: string;
   /** The view at the moment when the request began. */

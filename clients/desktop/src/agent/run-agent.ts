@@ -22,7 +22,7 @@ import { type PoolWarning, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
 import type { AgentHost, LoadedFeatures, Notice, Service } from './running-features.ts';
 import { RunningFeatures } from './running-features.ts';
-import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
+import { throwIfRefused, waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** Shows the agent's output to a person or a program. */
 export interface AgentScreen {
@@ -177,6 +177,7 @@ async function waitForServer(
 ): Promise<void> {
   await waitForView(rockpool, stop, (view) => {
     screen.status(view);
+    throwIfRefused(view);
     return view.server.status === 'online' ? view : undefined;
   });
 }

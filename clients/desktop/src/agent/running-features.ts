@@ -150,7 +150,7 @@ export class RunningFeatures {
   }
 
   #handlerOf(requests: ReadonlyMap<string, Request>, rockpool: Rockpool): RequestHandler {
-    const { clock, blobs, http } = this.#host.platform;
+    const { clock, blobs, http, sockets } = this.#host.platform;
     const log = new Log(this.#host.platform.log, 'agent');
     const { events } = this.#features;
     const warnings = () => this.warnings(rockpool.view());
@@ -161,6 +161,7 @@ export class RunningFeatures {
       clock,
       blobs,
       http,
+      origin: sockets.origin,
       log,
       events,
       warnings,

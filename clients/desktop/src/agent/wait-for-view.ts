@@ -1,4 +1,5 @@
 import type { ClientView, Clock, Rockpool } from '@rockpool/client-core';
+import { ReportedError } from '../platform/failure.ts';
 
 /**
  * Calls `select` with the engine's view, now and after every change, until it returns a value. Resolves to that value.
@@ -48,4 +49,18 @@ export async function waitForViewUpTo<T>(
   } finally {
     cancel();
   }
+}
+
+/** Wraps a `select` that waits for other devices or the servers, so that it throws while the servers speak another version. */
+export function unlessRefused<T>(select: (view: ClientView) => T | undefined) {
+  return (view: ClientView): T | undefined => {
+    const value = select(view);
+    if (value === undefined) throwIfRefused(view);
+    return value;
+  };
+}
+
+/** Throws CLIENT_OUTDATED or SERVERS_OUTDATED. */
+export function throwIfRefused({ server }: ClientView): void {
+  if (server.versionError) throw new ReportedError(server.versionError);
 }

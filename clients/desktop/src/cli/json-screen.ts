@@ -7,6 +7,7 @@ import { eventOf } from '../agent/event-of.ts';
 import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { PoolWarning } from '../agent/pool-warnings.ts';
+import { versionText } from '../agent/version-warning.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
@@ -19,6 +20,7 @@ export class JsonScreen implements AgentScreen {
   readonly #events: readonly MessageEvents[];
   #lastStatus = '';
   #copyWarning: string | undefined;
+  #refusal: string | undefined;
   #isAlwaysOn = false;
   /** The bytes in the last progress event, by entry. */
   readonly #reportedBytes = new Map<string, number>();
@@ -117,10 +119,14 @@ export class JsonScreen implements AgentScreen {
     if (copyWarning !== undefined && this.#copyWarning === undefined)
       this.#terminal.error(copyWarning);
     this.#copyWarning = copyWarning;
+    const refusal = server.versionError && versionText(server.versionError);
+    if (refusal !== undefined && refusal !== this.#refusal) this.#terminal.error(refusal);
+    this.#refusal = refusal;
     const status = {
       event: 'status',
       server: server.status,
       ...(server.node === undefined ? {} : { node: server.node }),
+      ...(server.versionError && { refused: server.versionError.code }),
       ...(me === undefined ? {} : { hidesAddress: me.hidesAddress }),
       ...(me?.cannotConnect === undefined ? {} : { cannotConnect: me.cannotConnect }),
       ...(me?.signInWarning === undefined ? {} : { signInWarning: me.signInWarning }),

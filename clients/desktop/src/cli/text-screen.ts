@@ -14,6 +14,7 @@ import { eventOf } from '../agent/event-of.ts';
 import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import { type PoolWarning, warningInWords } from '../agent/pool-warnings.ts';
+import { versionText } from '../agent/version-warning.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
@@ -178,9 +179,7 @@ export class TextScreen implements AgentScreen {
   }
 
   status(view: ClientView): void {
-    const trouble = view.server.isOtherCluster
-      ? otherRockpoolText(this.#origin)
-      : view.me?.cannotConnect;
+    const trouble = troubleOf(view, this.#origin);
     if (trouble !== undefined && trouble !== this.#trouble) this.#line.printMessage(trouble);
     this.#trouble = trouble;
     const warning = view.me?.signInWarning;
@@ -207,6 +206,11 @@ export class TextScreen implements AgentScreen {
   }
 }
 
+function troubleOf({ server, me }: ClientView, origin: string): string | undefined {
+  if (server.versionError) return versionText(server.versionError);
+  return server.isOtherCluster ? otherRockpoolText(origin) : me?.cannotConnect;
+}
+
 function otherRockpoolText(origin: string): string {
   return [
     `Another Rockpool answers at ${origin} now, and it does not know this device.`,
@@ -216,6 +220,7 @@ function otherRockpoolText(origin: string): string {
 }
 
 function connectionText({ server, me }: ClientView): string {
+  if (server.versionError) return server.versionError.message.replace(/\.$/, '');
   if (server.isOtherCluster) return 'Another Rockpool answers at this address';
   if (server.isBehind) return 'The servers have lost recent changes: tell whoever runs them';
   if (server.isDeleted) return 'Whoever runs the servers has deleted your account';

@@ -1,7 +1,7 @@
 // The result of a connection check: a summary and the findings behind it.
 
 import type { NetworkMeasurement, ServerMeasurement } from '../../base/network/measurement.ts';
-import { failed, failureText } from '../../base/result.ts';
+import { type ActionError, failed, failureText } from '../../base/result.ts';
 import { type Text, textIn, type Worded, worded } from '../../base/text/wording.ts';
 import { clockText } from '../../base/text/words.ts';
 import {
@@ -32,6 +32,7 @@ export interface ConnectionMeasurements extends Worded<'copyWarning'> {
   readonly serverOnline: boolean;
   /** Another cluster answers at this address, which does not know this device. */
   readonly isOtherCluster?: boolean | undefined;
+  readonly versionError?: ActionError | undefined;
   readonly isSuspended?: boolean | undefined;
   readonly isDeleted?: boolean | undefined;
   readonly isBehind?: boolean | undefined;
@@ -70,6 +71,7 @@ function troubleBeforeAll(measured: ConnectionMeasurements): Text | undefined {
   if (measured.isOtherCluster) {
     return say('summary.otherCluster');
   }
+  if (measured.versionError) return failureText({ ok: false, error: measured.versionError });
   if (measured.isDeleted) return failureText(failed('AUTH_DELETED'));
   if (measured.isSuspended) return say('summary.suspended');
   if (measured.isBehind && !measured.serverOnline) return failureText(failed('SERVERS_BEHIND'));

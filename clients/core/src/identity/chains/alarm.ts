@@ -1,5 +1,6 @@
 // Derives the warning about a pool's chains from what is known about them.
 
+import { type Failure, failed } from '../../base/result.ts';
 import { worded } from '../../base/text/wording.ts';
 import type { Alarm } from '../../view/pool.ts';
 import { say } from '../texts.ts';
@@ -24,9 +25,10 @@ export function alarmOf(facts: ChainFacts): Alarm | undefined {
       ...worded({ message: say('alarm.forked') }),
     };
   }
+  // The unknown link may remove a member or a device, who must get nothing more.
   if (facts.isNewer) {
     return {
-      level: 'check',
+      level: 'stop',
       ...worded({ message: say('alarm.newer') }),
       needsUpdate: true,
     };
@@ -50,4 +52,9 @@ export function alarmOf(facts: ChainFacts): Alarm | undefined {
     };
   }
   return undefined;
+}
+
+/** How sending fails while this alarm stops it. */
+export function pausedFailure(alarm: Alarm | undefined): Failure {
+  return failed(alarm?.needsUpdate ? 'UPDATE_NEEDED' : 'CHAIN_FORK');
 }

@@ -6,10 +6,12 @@ import {
   encodeCbor,
   isErrorCode,
   LEVEL,
+  readHelloVersion,
   readServerFrame,
   refuse,
   type ServerFrame,
   type ServerHello,
+  WIRE_VERSION,
 } from '@rockpool/protocol';
 import type { Clock, Socket, SocketPort } from '../../base/ports.ts';
 import {
@@ -31,6 +33,8 @@ export type RequestOutcome = NodeResponse | 'closed';
 
 export interface NodeConnectionEvents {
   onHello(hello: ServerHello): void;
+  /** The node speaks another version, and the socket ends next. `hello` is set if this version can read it. */
+  onOtherVersion?(version: number, hello: ServerHello | undefined): void;
   onPush(frame: ServerFrame): void;
   onEnd(code: number): void;
   /** Whether nobody would mind if a dead socket were noticed later. */
@@ -166,6 +170,13 @@ export class NodeConnection {
     if (this.#ended) return;
     this.#framesReceived += 1;
     const decoded = readServerFrame(bytes);
+    const version = this.hello?.version ?? readHelloVersion(bytes) ?? WIRE_VERSION;
+    if (version !== WIRE_VERSION) {
+      const hello = decoded.ok && decoded.value.type === 'hello' ? decoded.value : undefined;
+      this.#events.onOtherVersion?.(version, hello);
+      this.close();
+      return;
+    }
     if (!decoded.ok) {
       if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
       return;

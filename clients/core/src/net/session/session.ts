@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import { backoffMs, fraction } from '../../base/backoff.ts';
 import type { Platform } from '../../base/ports.ts';
-import { failed, failureText } from '../../base/result.ts';
+import { type ActionError, failed } from '../../base/result.ts';
 import type { Text } from '../../base/text/wording.ts';
 import type { Notice, ServerView } from '../../view/client.ts';
 import {
@@ -84,6 +84,10 @@ export class Session {
   #isTroubleShown = false;
   /** Set while another cluster answers, or the servers do not accept this device. */
   #refused: keyof typeof REFUSED_VIEWS | undefined;
+  /** Set while no running node speaks this version. */
+  #versionError: ActionError | undefined;
+  /** The names of the nodes that have answered in another version. */
+  readonly #ofOtherVersion = new Set<string>();
   #cancelRetry: () => void = () => {};
   #cancelRecoveryTimer: () => void = () => {};
   readonly #waiters = new Set<Waiter>();
@@ -120,10 +124,12 @@ export class Session {
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
       ...(this.#isBehind && this.#isAuthenticated && { isBehind: true as const }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
+      ...(this.#versionError && { versionError: this.#versionError }),
       ...(this.#isAdmin && !this.#refused && { isAdmin: true as const }),
     };
     if (hello === undefined || (this.#host.device() !== undefined && !this.#isAuthenticated)) {
-      return { ...base, status: this.#attempt >= SILENT_ATTEMPTS_MAX ? 'offline' : 'connecting' };
+      const isOffline = this.#attempt >= SILENT_ATTEMPTS_MAX || this.#versionError !== undefined;
+      return { ...base, status: isOffline ? 'offline' : 'connecting' };
     }
     return { ...base, status: 'online', node: hello.name };
   }
@@ -270,6 +276,7 @@ export class Session {
     this.#usedMs = clock.nowMs();
     const connection: NodeConnection = new NodeConnection(sockets, clock, path, {
       onHello: (hello) => void this.#onHello(connection, hello),
+      onOtherVersion: (version, hello) => this.#onOtherVersion(version, hello),
       onPush: (frame) => this.#onPush(connection, frame),
       onEnd: (code) => this.#onEnd(connection, code),
       mayRest: () => this.#mayRest,
@@ -279,14 +286,26 @@ export class Session {
     this.#host.onChange();
   }
 
+  /** Nodes are upgraded one by one, so the device counts as refused only when it has tried the others. */
+  #onOtherVersion(version: number, hello: ServerHello | undefined): void {
+    if (hello !== undefined) {
+      this.#ofOtherVersion.add(hello.name);
+      this.#updateNodes(hello.nodes);
+    }
+    const hasUntried = hello !== undefined && this.#otherNodes().length > 0;
+    if (hasUntried && this.#attempt < SILENT_ATTEMPTS_MAX) return;
+    const code = version > WIRE_VERSION ? 'CLIENT_OUTDATED' : 'SERVERS_OUTDATED';
+    if (this.#versionError?.code !== code) this.#versionError = failed(code).error;
+    // Any of the nodes may be the next to be upgraded.
+    if (!hasUntried) this.#ofOtherVersion.clear();
+    for (const waiter of [...this.#waiters]) waiter.settle(undefined);
+  }
+
   async #onHello(connection: NodeConnection, hello: ServerHello): Promise<void> {
     this.#connection = connection;
     const device = this.#host.device();
-    if (hello.version !== WIRE_VERSION) {
-      this.#notifyTrouble(failureText(failed('PROTOCOL_VERSION')));
-      connection.close();
-      return;
-    }
+    this.#versionError = undefined;
+    this.#ofOtherVersion.clear();
     if (device !== undefined && !equalBytes(device.realm, hello.realm)) {
       this.#refused = 'cluster';
       connection.close();
@@ -379,7 +398,7 @@ export class Session {
     this.#isAuthenticated = false;
     if (left) return;
     this.#attempt++;
-    if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused)
+    if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused && !this.#versionError)
       this.#notifyTrouble(say('serversUnreachable'));
     const range = { firstMs: RECONNECT_FIRST_MS, maxMs: reconnectMaxMs(this.#refused) };
     const wait = backoffMs(range, this.#attempt - 1, this.#platform.random);
@@ -390,8 +409,9 @@ export class Session {
     this.#host.onChange();
   }
 
-  #otherNodes({ hello }: NodeConnection): NodeStatuses {
-    return otherNodes(this.#nodes, hello?.name);
+  #otherNodes(than?: NodeConnection): NodeStatuses {
+    const others = otherNodes(this.#nodes, than?.hello?.name);
+    return others.filter(({ name }) => !this.#ofOtherVersion.has(name));
   }
 
   #reportSuspect(answering: string): void {

@@ -15,7 +15,7 @@ import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Present } from '../../agent/find-messages.ts';
 import { allPools, countOnlineDevices, fileEntries } from '../../agent/pool-facts.ts';
-import { waitForView } from '../../agent/wait-for-view.ts';
+import { unlessRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { RESERVE_BYTES } from '../../platform/adapters/disk-reserve.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { ReportedError } from '../../platform/failure.ts';
@@ -74,7 +74,7 @@ export async function nextFile(options: NextFileOptions): Promise<CompleteFile |
   };
   try {
     for (;;) {
-      const file = await waitForView(rockpool, signal, select);
+      const file = await waitForView(rockpool, signal, unlessRefused(select));
       const ready = file && (await completeFile(rockpool, file, signal));
       if (ready !== undefined) return ready;
       if (file !== null) saved.release(file.pool.id, file.entry.id);
@@ -112,7 +112,7 @@ export async function wholeFile(
     return undefined;
   };
   for (;;) {
-    const ready = await completeFile(rockpool, await waitForView(rockpool, signal, select), signal);
+    const ready = await completeFile(rockpool, await waitForView(rockpool, signal, unlessRefused(select)), signal);
     if (ready !== undefined) return ready;
   }
 }

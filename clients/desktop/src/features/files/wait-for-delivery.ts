@@ -4,7 +4,7 @@ import { deliveryMark, type FileEntry, type Id, type PoolView } from '@rockpool/
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
 import type { RequestContext } from '../../agent/request.ts';
-import { waitForView } from '../../agent/wait-for-view.ts';
+import { throwIfRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { isRefusing } from '../mailbox/requests.ts';
 import { limitedProgress } from './limited-progress.ts';
@@ -38,7 +38,7 @@ export async function waitForDelivery(
   };
   let cancelCheck = clock.after(CHECK_INTERVAL_MS, check);
   try {
-    return await waitForView(rockpool, caller.gone, () => {
+    return await waitForView(rockpool, caller.gone, (view) => {
       const pool = poolNow();
       const files = pendingIn(pool);
       if (pool === undefined || files.length < pending.size) throw new AgentError('ENTRY_UNKNOWN');
@@ -52,9 +52,10 @@ export async function waitForDelivery(
         onProgress(event);
         if (event.devices > 0 || event.mailbox === 'left') pending.delete(event.entry);
       }
-      return pending.size === 0 || progress.some((it) => it.isOriginalLost && pending.has(it.entry))
-        ? null
-        : undefined;
+      const isLost = progress.some((it) => it.isOriginalLost && pending.has(it.entry));
+      if (pending.size === 0 || isLost) return null;
+      throwIfRefused(view);
+      return undefined;
     });
   } finally {
     pending.clear();

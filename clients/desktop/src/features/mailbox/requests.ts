@@ -4,7 +4,7 @@ import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool
 import { map } from '@rockpool/protocol';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
-import { waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';
+import { throwIfRefused, unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
@@ -32,16 +32,18 @@ export const MAILBOX = requestTable({
       const pool = poolIn(view, text.pool);
       const mark = markOf(pool, text.entry);
       if (mark?.isLeft) return true;
-      return mark === undefined || mark.isWithAll || isRefusing(pool) ? false : undefined;
+      if (mark === undefined || mark.isWithAll) return false;
+      throwIfRefused(view);
+      return isRefusing(pool) ? false : undefined;
     });
     return isLeft ?? false;
   }),
   /** Waits until a recipient or the mailbox has the text. */
   textConfirmed: request(map({ pool: anyId, entry: anyId }), (text, { rockpool, gone }) =>
-    waitForView(rockpool, gone, (view) => {
+    waitForView(rockpool, gone, unlessRefused((view) => {
       const mark = markOf(poolIn(view, text.pool), text.entry);
       return mark === undefined || mark.state === 'here' ? undefined : null;
-    }),
+    })),
   ),
 });
 

@@ -75,10 +75,9 @@ export class EventFeed {
   }
 
   /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
-  async nextPage(withFeatures: boolean): Promise<readonly PoolEvent[]> {
+  async nextPage(): Promise<readonly PoolEvent[]> {
     const { gone, events } = this.#context;
-    const isWanted = (news: News) =>
-      (withFeatures || news.kind !== 'changed') && !this.#wasListed(news);
+    const isWanted = (news: News) => !this.#wasListed(news);
     while (this.#sending.length === 0 && this.#options.follow) {
       gone.throwIfAborted();
       if (this.#unread.length === 0) {

@@ -19,13 +19,14 @@ import type { RequestContext } from '../../agent/request.ts';
 import {
   anyId,
   flag,
+  noInput,
   passOn,
   request,
   requestTable,
   typedText,
   unwrap,
 } from '../../agent/request.ts';
-import { waitForView } from '../../agent/wait-for-view.ts';
+import { unlessRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { FeedOptions } from './event-feed.ts';
 import { EventFeed, feedShape } from './event-feed.ts';
@@ -56,27 +57,17 @@ export const MESSAGES = requestTable({
   ),
   /** Waits until `device`, another device of the person, has all texts in "My devices". */
   textDelivery: request(map({ device: anyId }), ({ device }, { rockpool, gone }) =>
-    waitForView(rockpool, gone, ({ ownPool }) =>
+    waitForView(rockpool, gone, unlessRefused(({ ownPool }) =>
       ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
-    ),
+    )),
   ),
-  /** Opens a feed; a connection can have only one. An agent of an earlier release returns null, and refuses `withFeatures`. */
-  feed: request(
-    feedShape,
-    async (options, context): Promise<{ readonly hasFeatures: true } | null> => {
-      if (feeds.has(context.caller)) throw new AgentError('AGENT_VERSION');
-      feeds.set(context.caller, await EventFeed.open(context, options));
-      return { hasFeatures: true };
-    },
-  ),
-  /**
-   * Returns the next events, and none at the end. The events of features come only on request, because commands of earlier
-   * releases fail on them.
-   */
-  feedPage: request(
-    map({}, { withFeatures: flag }),
-    ({ withFeatures = false }, { caller }) => feeds.get(caller)?.nextPage(withFeatures) ?? [],
-  ),
+  /** Opens a feed; a connection can have only one. */
+  feed: request(feedShape, async (options, context) => {
+    if (feeds.has(context.caller)) throw new AgentError('AGENT_VERSION');
+    feeds.set(context.caller, await EventFeed.open(context, options));
+  }),
+  /** Returns the next events, and none at the end. */
+  feedPage: request(noInput, (_, { caller }) => feeds.get(caller)?.nextPage() ?? []),
   react: request(
     map({ message: anyId, emoji: typedText(EMOJI_CHARACTERS_MAX), isOn: flag }, inPool),
     (input, context) =>
@@ -108,12 +99,10 @@ export async function forwardMessage(
 
 /** Resolves when the feed is open, so that it has everything that happens afterwards. */
 export async function openFeed(agent: AgentConnection, options: FeedOptions) {
-  const input = (await agent.request(MESSAGES.feed, options))?.hasFeatures
-    ? { withFeatures: true }
-    : {};
+  await agent.request(MESSAGES.feed, options);
   return (async function* (): AsyncGenerator<PoolEvent> {
     for (;;) {
-      const page = await agent.request(MESSAGES.feedPage, input);
+      const page = await agent.request(MESSAGES.feedPage, {});
       if (page.length === 0) return;
       yield* page;
     }

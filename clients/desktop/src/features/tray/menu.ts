@@ -26,7 +26,7 @@ export function menuOf(facts: TrayFacts, texts: Texts): Menu {
   ] as const;
   const lines = [
     ...(isRinging ? [texts.ringing] : []),
-    texts[status],
+    view.server.versionError ? texts.otherVersion : texts[status],
     ...(isPaused ? [texts.paused] : []),
     ...(sync === undefined ? [] : [texts[`folders.${sync}`]]),
     ...(unread > 0 ? [texts.unread(unread)] : []),

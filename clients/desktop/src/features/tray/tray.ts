@@ -121,6 +121,8 @@ export class Tray {
   }
 
   #placeOfAttention(): string | undefined {
+    const { versionError } = this.#rockpool.view().server;
+    if (versionError?.code === 'CLIENT_OUTDATED') return '/?dialog=get-app';
     if (this.#sync?.state === 'needsYou') return `/?dialog=shared-folders/${this.#sync.id}`;
     return this.#warning && `/pools/${this.#warning.pool.id}`;
   }

@@ -54,7 +54,10 @@ export function VersionDialog({ onClose }: DialogProps) {
         </p>
       )}
       {isListed && version === undefined ? (
-        <p>{t('noNewer')}</p>
+        <p>
+{t('noNewer')}
+<OperatorContact />
+</p>
       ) : (
         <Offer installers={installers} />
       )}

@@ -7,6 +7,7 @@ import { pageVersion } from '../../platform/adapters/page-build.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { Note } from '../../shell/notes/note.tsx';
+import { VersionNote } from '../../shell/notes/version-note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { GetAppDialog, t, VersionDialog } from './dialogs.tsx';
@@ -14,7 +15,7 @@ import { newerVersion, useInstallers } from './installers.ts';
 
 export const getApp: Feature = {
   dialogs: { 'get-app': isAgentWindow ? VersionDialog : GetAppDialog },
-  pageBars: isAgentWindow ? [NewerBar] : [],
+  pageBars: isAgentWindow ? [RefusedBar, NewerBar] : [],
   settings: [
     {
       dialog: 'get-app',
@@ -25,6 +26,16 @@ export const getApp: Feature = {
     },
   ],
 };
+
+function RefusedBar() {
+  return (
+    <VersionNote>
+      <Button look="quiet" onClick={() => openDialog('get-app')}>
+        {t('howToUpdate')}
+      </Button>
+    </VersionNote>
+  );
+}
 
 function NewerBar() {
   const version = newerVersion(useInstallers());

@@ -28,10 +28,11 @@ export function ownSystem({
 /** Undefined until the first answer. An upgrade restarts the nodes, so it asks again at each new connection. */
 export function useInstallers(): readonly Installer[] | 'unknown' | undefined {
   const { askAgent } = useServices();
-  const isOnline = useView().server.status === 'online';
+  const { status, versionError } = useView().server;
+  const isReachable = status === 'online' || versionError !== undefined;
   const [installers, setInstallers] = useState<readonly Installer[] | 'unknown'>();
   useEffect(() => {
-    if (!isOnline) return;
+    if (!isReachable) return;
     let isCurrent = true;
     const asked = askAgent
       ? askAgent('installers', {}).then((result) => (result.ok ? result.value : undefined))
@@ -40,8 +41,8 @@ export function useInstallers(): readonly Installer[] | 'unknown' | undefined {
     return () => {
       isCurrent = false;
     };
-  }, [askAgent, isOnline]);
-  return installers ?? (isOnline ? undefined : 'unknown');
+  }, [askAgent, isReachable]);
+  return installers ?? (isReachable ? undefined : 'unknown');
 }
 
 /** The version for this system, if it is newer than that of this page. */

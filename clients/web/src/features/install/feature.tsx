@@ -13,7 +13,9 @@ import { useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { Note } from '../../shell/notes/note.tsx';
+import { VersionNote } from '../../shell/notes/version-note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
+import { useSelfUpdate } from '../../shell/use-self-update.ts';
 import { Button } from '../../ui/button.tsx';
 import { WindowDialog } from '../window/window-notes.tsx';
 import { InstallDialog } from './install-dialog.tsx';
@@ -28,7 +30,7 @@ export const install: Feature = {
     install: notBorrowed<DialogProps>(isAgentWindow ? WindowDialog : InstallDialog),
     [SHARE_DIALOG]: ShareDialog,
   },
-  pageBars: isBorrowedComputer || isAgentWindow ? [] : [UpdateBar],
+  pageBars: isAgentWindow ? [] : isBorrowedComputer ? [RefusedBar] : [RefusedBar, UpdateBar],
   settings: [
     {
       dialog: 'install',
@@ -40,6 +42,19 @@ export const install: Feature = {
   ],
 };
 
+function RefusedBar() {
+  const canReload = useSelfUpdate();
+  return (
+    <VersionNote>
+      {canReload && (
+        <Button look="quiet" onClick={() => location.reload()}>
+          {t('reload')}
+        </Button>
+      )}
+    </VersionNote>
+  );
+}
+
 /** Keeps the page's files for a start without a network, and says when newer ones are there. It never reloads by itself. */
 function UpdateBar() {
   const isOnline = useView().server.status === 'online';
@@ -47,7 +62,7 @@ function UpdateBar() {
   useEffect(() => watchBuild(() => setState('ready')), []);
   // An upgrade restarts the nodes, so check for a new build at each new connection.
   useEffect(() => {
-    if (isOnline) void installWorker().then((isRemoved) => isRemoved && setState('ready'));
+    if (isOnline) void installWorker();
   }, [isOnline]);
   if (state !== 'ready') return null;
   return (

@@ -10,22 +10,20 @@ const SCRIPT = '/sw.js';
 /** Some private windows have no service workers. */
 const workers = navigator.serviceWorker as ServiceWorkerContainer | undefined;
 
-/**
- * Installs the worker, or the one of a newer build. Resolves to true if the servers have none any more, as after a rollback
- * to the first release; a reload then shows their page.
- */
-export async function installWorker(): Promise<boolean> {
+/** Installs the worker, or the one of a newer build. */
+export async function installWorker(): Promise<void> {
   nameLanguage();
   try {
     const registration = await workers?.register(trustedWorkerUrl(SCRIPT));
     await registration?.update();
-    return false;
   } catch {
-    // Without a network nothing is known about the servers, so the worker stays.
-    const answer = await fetch(SCRIPT, { method: 'HEAD' }).catch(() => undefined);
-    if (answer?.status !== 404) return false;
-    return (await (await workers?.getRegistration())?.unregister()) === true;
+    // Without a network the present worker stays, and the next connection asks again.
   }
+}
+
+/** Whether the page comes from a worker's cache, and not from the servers. */
+export function isCachedPage(): boolean {
+  return Boolean(workers?.controller);
 }
 
 /** Calls `onOtherBuild` when a reload would show another build. Returns a function that ends this. */

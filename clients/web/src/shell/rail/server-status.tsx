@@ -1,6 +1,6 @@
 import { clockText, type ServerView } from '@rockpool/client-core';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
-import { translated } from '../../platform/language/language.ts';
+import { fromEngine, translated } from '../../platform/language/language.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { offlineInWords } from '../../ui/notices.tsx';
 import { dateInWords } from '../../ui/words.ts';
@@ -40,6 +40,7 @@ export function serversInWords(server: ServerView, namesNodes = server.isAdmin =
 
 function troubleOf(server: ServerView) {
   const bad = (text: string) => ({ tone: 'bad', text });
+  if (server.versionError) return bad(fromEngine(server.versionError, 'message'));
   if (server.isOtherCluster) return bad(t('otherCluster'));
   if (server.isDeviceUnknown) return bad(t('signedOut'));
   if (server.isBehind) return bad(t('behind'));

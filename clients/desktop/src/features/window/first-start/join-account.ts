@@ -3,7 +3,7 @@
 import { createRockpool, type Rockpool } from '@rockpool/client-core';
 import { joinsUnasked } from '../../../agent/joins-unasked.ts';
 import { pairDevice } from '../../../agent/pair-device.ts';
-import { waitForViewUpTo } from '../../../agent/wait-for-view.ts';
+import { unlessRefused, waitForViewUpTo } from '../../../agent/wait-for-view.ts';
 import { systemKeyring } from '../../../platform/adapters/keyring.ts';
 import type { PassphrasePort } from '../../../platform/adapters/master-key.ts';
 import { AgentError } from '../../../platform/agent-errors.ts';
@@ -38,8 +38,8 @@ export async function joinAccount(joining: Joining): Promise<void> {
     await joinsUnasked(platform.store);
     const engine = { rockpool, clock: platform.clock };
     void questions.show({ kind: 'looking', host: new URL(origin).host });
-    const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, (view) =>
-      view.server.status === 'online' ? true : undefined,
+    const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, unlessRefused((view) =>
+      view.server.status === 'online' ? true : undefined),
     );
     if (!isOnline) throw new AgentError('WINDOW_NO_SERVER');
     await saveServer(dataDirectory, origin);

@@ -5,7 +5,9 @@ import { isAppleTab, isInstalled } from '../../../platform/adapters/install-offe
 import { translated } from '../../../platform/language/language.ts';
 import { BORROWED_PAGE } from '../../../platform/place/place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
+import { useSelfUpdate } from '../../../shell/use-self-update.ts';
 import { Button } from '../../../ui/button.tsx';
+import { Failure } from '../../../ui/failure.tsx';
 import { NameField } from '../../../ui/joining.tsx';
 import { LanguageField } from '../../../ui/language-field.tsx';
 import { contentOnUse } from '../../../ui/on-use.tsx';
@@ -213,6 +215,8 @@ function AccountForm(props: {
 }
 
 function ServerTrouble({ server }: Pick<ClientView, 'server'>) {
+  useSelfUpdate();
+  if (server.versionError) return <Failure error={server.versionError} />;
   return (
     <>
       {server.clockAheadMs !== undefined && (

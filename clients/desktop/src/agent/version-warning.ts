@@ -1,0 +1,30 @@
+import type { ActionError, Platform } from '@rockpool/client-core';
+import {
+  INSTALLERS_PATH,
+  INSTALLERS_REQUEST,
+  installerName,
+  readInstallers,
+} from '@rockpool/protocol';
+import { hostSystem } from '@rockpool/system/host-system';
+
+const SYSTEMS: Readonly<Record<string, string>> = { win32: 'windows', darwin: 'macos' };
+
+/** Says that the servers speak another version, with the address of their download for this computer. */
+export async function versionWarning(
+  { code, message, remedy }: ActionError,
+  { http, origin }: { readonly http?: Platform['http']; readonly origin: string },
+): Promise<string> {
+  const warning = `${message} ${remedy} (${code})`;
+  if (code !== 'CLIENT_OUTDATED') return warning;
+  const installers = readInstallers(await http?.send(INSTALLERS_REQUEST).answer);
+  const own = installers?.find(({ system }) => system === (SYSTEMS[hostSystem.platform] ?? 'linux'));
+  return own === undefined
+    ? `${warning} Ask whoever runs the servers for the new version.`
+    : `${warning} Download: ${origin}${INSTALLERS_PATH}/${installerName(own)}`;
+}
+
+/** The same for the output of a running agent. */
+export function versionText({ code, message, remedy }: ActionError): string {
+  const hint = code === 'CLIENT_OUTDATED' ? ' `rockpool status --agent` names the download.' : '';
+  return `${message} ${remedy}${hint}`;
+}

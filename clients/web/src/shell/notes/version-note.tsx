@@ -1,0 +1,22 @@
+import type { ReactNode } from 'react';
+import { fromEngine } from '../../platform/language/language.ts';
+import { useView } from '../../platform/services.ts';
+import { OperatorContact } from '../../ui/operator.tsx';
+import { Note } from './note.tsx';
+
+/** Stays while the servers speak another version. `children`: the button that updates this device. */
+export function VersionNote({ children }: { readonly children: ReactNode }) {
+  const error = useView().server.versionError;
+  if (error === undefined) return null;
+  return (
+    <Note topic="refused">
+      <div className="device-note device-note-long" role="alert">
+        <p>
+          {fromEngine(error, 'message')} {fromEngine(error, 'remedy')}
+          {error.code === 'SERVERS_OUTDATED' && <OperatorContact />}
+        </p>
+        {error.code === 'CLIENT_OUTDATED' && children}
+      </div>
+    </Note>
+  );
+}

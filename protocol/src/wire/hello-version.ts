@@ -1,0 +1,12 @@
+import { decodeKnownFields } from '../encoding/cbor.ts';
+import type { Bytes } from '../encoding/bytes.ts';
+import { map, text, uint } from '../encoding/shape.ts';
+import { FRAME_BYTES_MAX } from '../limits.ts';
+
+const versionShape = map({ type: text(FRAME_BYTES_MAX), version: uint() });
+
+/** The version in a node's hello. It is read by itself, because all other fields may differ between versions. */
+export function readHelloVersion(frame: Bytes): number | undefined {
+  const read = decodeKnownFields(frame, versionShape, FRAME_BYTES_MAX * 2);
+  return read.ok && read.value.type === 'hello' ? read.value.version : undefined;
+}
