@@ -1,11 +1,20 @@
 // From the message field to the engine.
 import type { ActionResult, MemberView, PoolView, Rockpool } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { createElement } from 'react';
+import { renderToStaticMarkup } from 'react-dom/server';
 import t from 'tap';
-import { Drafts } from '../src/shell/composer/draft.ts';
-import { SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
+import { setPageStorage } from '../src/platform/adapters/borrowed-computer.ts';
+import { type AppServices, ServicesContext } from '../src/platform/services.ts';
+import { type Draft, Drafts } from '../src/shell/composer/draft.ts';
+import { type Outbox, SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
 import { isValidAvcRecord } from '../src/shell/composer/smaller-video.ts';
-import { fieldState, sendDraft } from '../src/shell/composer/use-sending.ts';
+import {
+  fieldState,
+  type Sending,
+  sendDraft,
+  useSending,
+} from '../src/shell/composer/use-sending.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { recordedVoices } from '../src/shell/pictures/preview-kind.ts';
 import { DEVICE_FAILURE } from '../src/ui/own-error.ts';
@@ -197,3 +206,48 @@ t.test('a caption is not called delivered while one of its photos is not sent', 
   for (const item of outbox().items) outbox().drop(item);
   t.equal(words(), 'Delivered to Ann');
 });
+
+function Composer(props: { draft: Draft; outbox: Outbox; results: Sending[] }) {
+  const shown = { ...pool, entries: [] } as unknown as PoolView;
+  props.results.push(useSending(shown, props.draft, props.outbox));
+  return null;
+}
+
+/** What the composer's hook returns for this draft. */
+function sendingOf(draft: Draft, outbox: Outbox): Sending {
+  // The person has chosen a size for photos, so the hook does not ask what screen this is.
+  setPageStorage({ getItem: () => 'original', setItem() {}, removeItem() {} });
+  const results: Sending[] = [];
+  const composer = createElement(Composer, { draft, outbox, results });
+  const value = { rockpool: {} } as AppServices;
+  renderToStaticMarkup(createElement(ServicesContext, { value }, composer));
+  return results[0]!;
+}
+
+const WAYS_OF_SENDING: Record<string, (draft: () => Draft, outbox: Outbox) => void> = {
+  text(draft, outbox) {
+    draft().write('psst');
+    sendingOf(draft(), outbox).send();
+  },
+  file(draft, outbox) {
+    draft().attach({ files: [file('a.txt')], folders: [] });
+    sendingOf(draft(), outbox).send();
+  },
+  'voice message'(draft, outbox) {
+    const voice = file('voice.webm');
+    recordedVoices.add(voice);
+    sendingOf(draft(), outbox).sendFile(voice);
+  },
+};
+
+for (const [way, send] of Object.entries(WAYS_OF_SENDING)) {
+  t.test(`a whispered ${way} goes only to its reader, as the reply that it is`, async (t) => {
+    const drafts = newDraft();
+    const draft = () => drafts().to('ann');
+    const { outbox, nextCall } = newOutbox();
+    draft().reply('question');
+    send(draft, outbox());
+    t.match((await nextCall()).args[2], { whisperTo: 'ann', replyTo: 'question' });
+    t.equal(draft().replyTo, undefined);
+  });
+}

@@ -426,3 +426,21 @@ t.test('a backed-up message does not count as unsent when its mail has ended', a
   world.time.jump(35 * DAY_MS);
   t.equal(await visit(a, async (it) => markOf(it)), undefined);
 });
+
+t.test('[BKP-4] a message that is uploaded with a newer one still ends in time', async (t) => {
+  const { world, backup, a } = await backedUp({ keptDays: 7 });
+  backup.state = 'down';
+  await visit(a, say(LONG));
+  const writtenMs = world.time.nowMs();
+  await world.time.pass(DAY_MS / 8);
+  await visit(a, say('three hours later'));
+  backup.state = 'up';
+  await visit(a);
+  const long = listed(backup).filter(({ data }) => data.length > LONG.length);
+  t.equal(long.length, 1);
+  t.ok(
+    long.every((it) => it.to - it.from > 1),
+    'both messages are in one item',
+  );
+  t.ok(long.every((it) => Math.abs((it.writtenMs ?? 0) - writtenMs) <= DAY_MS / 24));
+});

@@ -32,5 +32,5 @@ export function useHeld<T>(held: Held<T>): T;
 export function useHeld<T>(held: Held<T> | undefined): T | undefined;
 export function useHeld<T>(held: Held<T> | undefined): T | undefined {
   const { subscribe, get } = held ?? NOTHING;
-  return useSyncExternalStore<T | undefined>(subscribe, get);
+  return useSyncExternalStore<T | undefined>(subscribe, get, get);
 }
