@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { cp, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { encodeCbor, WIRE_VERSION } from '@rockpool/protocol';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { openProfile } from '../kit/browser/browser.ts';
 import {
@@ -22,6 +23,9 @@ import { expect } from '../kit/waiting.ts';
 type Test = ClusterTest<MixedCluster>;
 
 const IPHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true };
+const LATER_HELLO = Buffer.from(encodeCbor({ type: 'hello', version: WIRE_VERSION + 1 }));
+
+const scriptOf = ({ page }: Person) => page.locator('script').first().getAttribute('src');
 
 journey(
   'the page as an app: installation, sharing, an update while writing, a start offline',
@@ -36,6 +40,7 @@ journey(
       await installation(test, ada);
       await onIphone(test, ada, directory);
       await update(test, ada, program, directory);
+      await refusal(test, ada, program, directory);
       await offline(test, ada, directory);
     };
     // The app must get everything from a member or an export. The journey restore gets it from the servers.
@@ -120,7 +125,6 @@ async function onIphone(test: Test, ada: Person, directory: string): Promise<voi
 }
 
 async function update(test: Test, ada: Person, program: Program, directory: string) {
-  const scriptOf = ({ page }: Person) => page.locator('script').first().getAttribute('src');
   await test.step('an upgrade does not interrupt writing, and a reload brings it', async () => {
     await ada.messageField.fill('still writing');
     const before = await scriptOf(ada);
@@ -143,6 +147,35 @@ async function update(test: Test, ada: Person, program: Program, directory: stri
     await ada.page.locator(`script[src="${await scriptOf(newer)}"]`).waitFor({ state: 'attached' });
     await hasDraft(ada, 'a draft');
     await newer.page.close();
+  });
+}
+
+async function refusal(test: Test, ada: Person, program: Program, directory: string) {
+  await test.step('a refused page says so, updates itself, and keeps what is unsent', async () => {
+    const before = await scriptOf(ada);
+    // Only the present build meets nodes of a later version.
+    await ada.page.routeWebSocket(/\/ws\b/, async (socket) => {
+      const isOld = (await scriptOf(ada)) === before;
+      socket.connectToServer().onMessage((bytes) => socket.send(isOld ? LATER_HELLO : bytes));
+    });
+    await ada.reload();
+    await ada.page.getByRole('alert').getByText('too old for your servers').waitFor();
+    assert.deepEqual(await accessibilityFaults(ada.page), []);
+    await ada.say('sent while refused');
+    await ada.messageField.fill('typed while refused');
+    // An open dialog holds the reload back.
+    await ada.openSetting('Install the app');
+    const webDirectory = await nextBuild(join(directory, 'next'), join(directory, 'last'));
+    await Promise.all(
+      NODES.map((node) => test.cluster.run(node, { rockpool: program.rockpool, webDirectory })),
+    );
+    await afterWorkerUpdate(ada.page, () => ada.page.getByText('Reload now').isVisible());
+    assert.equal(await scriptOf(ada), before);
+    await ada.page.keyboard.press('Escape');
+    await ada.page.locator(`script[src*="next-next-"]`).first().waitFor({ state: 'attached' });
+    await hasDraft(ada, 'typed while refused');
+    await ada.reads('sent while refused');
+    await ada.messageField.fill('');
   });
 }
 

@@ -349,7 +349,6 @@ export {
   secondBodyShapes,
 } from './records/second-bodies.ts';
 export { CHANNEL_VERSION, LEVEL, PEER_LEVEL, VERSION, WIRE_VERSION } from './version.ts';
-export { readHelloVersion } from './wire/hello-version.ts';
 export {
   type AccountPage,
   type AdminRequest,
@@ -373,6 +372,7 @@ export {
   type SocketProof,
   socketProofShape,
 } from './wire/client-frames.ts';
+export { readHelloVersion } from './wire/hello-version.ts';
 export {
   decodeServerFrame,
   type NodeState,

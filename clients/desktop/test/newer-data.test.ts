@@ -2,12 +2,12 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClientView } from '@rockpool/client-core';
+import type { ClientView, Platform } from '@rockpool/client-core';
 import { FOLDER } from '@rockpool/client-core/folders';
-import { twoInAPool } from '@rockpool/client-core/testing';
-import { encodeCbor } from '@rockpool/protocol';
+import { type TestWorld, twoInAPool } from '@rockpool/client-core/testing';
+import { encodeCbor, INSTALLER_SYSTEMS, WIRE_VERSION } from '@rockpool/protocol';
 import { turnUntil, until } from '@rockpool/system/testing';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import type { PoolWarning } from '../src/agent/pool-warnings.ts';
 import { runAgent } from '../src/agent/run-agent.ts';
 import { joinedRow, stateOf } from '../src/features/shared-folders/folder-facts.ts';
@@ -23,22 +23,14 @@ import { features } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
-t.test('a newer statement is reported once, and stays in the status', async (t) => {
-  const { world, a, b, placeB } = await twoInAPool();
-  await a.stop();
-  await b.stop();
-  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
-  world.cluster.tamper = (frame) =>
-    frame.type === 'chain' && frame.chain === 'pool'
-      ? { ...frame, links: [...frame.links, link] }
-      : frame;
+async function startAgent(t: Test, world: TestWorld, platform: Platform) {
   const warnings: PoolWarning[] = [];
   const ignore = () => {};
   const [dataDirectory, stop] = [shortDirectory(t), new AbortController()];
   let hasStarted = false;
   const running = runAgent({
     features,
-    ...{ platform: placeB.platform(), dataDirectory, hideAddress: undefined, stop: stop.signal },
+    ...{ platform, dataDirectory, hideAddress: undefined, stop: stop.signal },
     screen: {
       ...{ linking: ignore, linked: ignore, signInEnded: ignore, news: ignore },
       confirmDigits: async () => undefined,
@@ -50,6 +42,23 @@ t.test('a newer statement is reported once, and stays in the status', async (t) 
   });
   // The agent's control socket opens in real time, so the necessary virtual time is unknown.
   await turnUntil(() => world.time.pass(100).then(() => hasStarted));
+  const end = () => {
+    stop.abort();
+    return running;
+  };
+  return { warnings, dataDirectory, stop: end };
+}
+
+t.test('a newer statement is reported once, and stays in the status', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  await a.stop();
+  await b.stop();
+  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+  world.cluster.tamper = (frame) =>
+    frame.type === 'chain' && frame.chain === 'pool'
+      ? { ...frame, links: [...frame.links, link] }
+      : frame;
+  const { warnings, dataDirectory, stop } = await startAgent(t, world, placeB.platform());
   await world.time.until('warned', () => warnings.length > 0);
   await world.time.pass(5_000);
   t.equal(warnings.length, 1);
@@ -60,9 +69,54 @@ t.test('a newer statement is reported once, and stays in the status', async (t) 
   });
   const { out } = await runHere(dataDirectory, ['status', '--agent', '--json']);
   t.match(JSON.parse(out), { needsUpdate: true, warnings: [/Update/] });
-  stop.abort();
-  await running;
+  await stop();
 });
+
+t.test(
+  'a refused agent says so with the download, and its commands fail with a code',
+  async (t) => {
+    const { world, a, b, placeA, placeB } = await twoInAPool();
+    await a.stop();
+    await b.stop();
+    for (const node of world.cluster.nodes) node.version = WIRE_VERSION + 1;
+    const installers = INSTALLER_SYSTEMS.map((system) => ({ system, version: '9.0.0' }));
+    const answer = Promise.resolve({ status: 200, body: encodeCbor({ installers }) });
+    const http = { send: () => ({ answer, cancel() {} }) };
+    const { dataDirectory, stop } = await startAgent(t, world, { ...placeB.platform(), http });
+    const run = async (...args: string[]) => {
+      let hasEnded = false;
+      const running = runHere(dataDirectory, args).finally(() => {
+        hasEnded = true;
+      });
+      await turnUntil(() => world.time.pass(100).then(() => hasEnded));
+      return running;
+    };
+    await world.time.pass(5_000);
+    t.match(await run('status', '--agent'), {
+      code: 1,
+      out: /too old for your servers.*Download: \S+\/installers\/rockpool.9\.0\.0/s,
+    });
+    const path = join(t.testdir({ 'tides.txt': 'high water' }), 'tides.txt');
+    for (const args of [
+      ['say', 'written while refused', '--to', 'Harbour'],
+      ['send', path, '--to', 'Harbour'],
+      ['pools', 'invite', 'Harbour'],
+    ]) {
+      t.match(await run(...args), { code: 1, errors: /CLIENT_OUTDATED/ }, args.join(' '));
+    }
+    t.match(await run('messages'), { code: 0, out: /written while refused/ });
+    await stop();
+
+    for (const node of world.cluster.nodes) node.version = WIRE_VERSION;
+    const [reader, updated] = [placeA.open(), placeB.open()];
+    await reader.until(
+      'it has come',
+      () => reader.view.pools.length > 0 && reader.texts.length > 0,
+    );
+    t.same(reader.texts, ['written while refused']);
+    for (const client of [reader, updated]) await client.stop();
+  },
+);
 
 t.test('a newer store or settings file is refused with the advice to update', async (t) => {
   const path = shortDirectory(t);

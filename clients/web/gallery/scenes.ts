@@ -1,4 +1,11 @@
-import { CLIENT_ERRORS, type ClientView, type Entry, type FileEntry, type LinkingView, type PoolView } from '@rockpool/client-core';
+import {
+  CLIENT_ERRORS,
+  type ClientView,
+  type Entry,
+  type FileEntry,
+  type LinkingView,
+  type PoolView,
+} from '@rockpool/client-core';
 import { appScenes } from './app-scenes.tsx';
 import { boardScenes } from './board-scenes.ts';
 import { chatScenes } from './chat-scenes.ts';
@@ -306,7 +313,11 @@ const screens: Readonly<Record<string, ClientView>> = {
   'after-restore': { ...home, server: { ...home.server, graceEndsMs: NOW_MS + DAY_MS } },
   outdated: {
     ...home,
-    server: { ...home.server, status: 'offline', versionError: { code: 'CLIENT_OUTDATED', ...CLIENT_ERRORS.CLIENT_OUTDATED } },
+    server: {
+      ...home.server,
+      status: 'offline',
+      versionError: { code: 'CLIENT_OUTDATED', ...CLIENT_ERRORS.CLIENT_OUTDATED },
+    },
   },
   'other-cluster': { ...home, server: { ...home.server, status: 'offline', isOtherCluster: true } },
   'paper-key-used': {

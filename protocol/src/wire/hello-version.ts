@@ -1,5 +1,5 @@
-import { decodeKnownFields } from '../encoding/cbor.ts';
 import type { Bytes } from '../encoding/bytes.ts';
+import { decodeKnownFields } from '../encoding/cbor.ts';
 import { map, text, uint } from '../encoding/shape.ts';
 import { FRAME_BYTES_MAX } from '../limits.ts';
 

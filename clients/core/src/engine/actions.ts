@@ -4,9 +4,9 @@
 import { CodeNotLoaded } from '../base/load-once.ts';
 import { logOf } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
-import { pausedFailure } from '../identity/chains/alarm.ts';
 import { failed } from '../base/result.ts';
 import { failureOf } from '../base/store/store-failure.ts';
+import { pausedFailure } from '../identity/chains/alarm.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
@@ -139,7 +139,8 @@ class ActionRunner {
   #finish(result: Result): Result {
     this.#engine.publishNow();
     if (result.ok || !BEHIND_CODES.includes(result.error.code)) return result;
-    const { isDeviceUnknown, isSuspended, isDeleted, isBehind, versionError } = this.#engine.session.view();
+    const { isDeviceUnknown, isSuspended, isDeleted, isBehind, versionError } =
+      this.#engine.session.view();
     if (isBehind) return failed('SERVERS_BEHIND');
     if (result.error.code !== 'OFFLINE') return result;
     // Servers that refuse this device answer no request, but they can be reached.

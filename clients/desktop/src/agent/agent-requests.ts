@@ -88,7 +88,8 @@ async function agentStatus({
     me?.signInWarning,
     ...ofPools.map(warningInWords),
   ];
-  const needsUpdate = versionError?.code === 'CLIENT_OUTDATED' || ofPools.some((it) => it.needsUpdate);
+  const needsUpdate =
+    versionError?.code === 'CLIENT_OUTDATED' || ofPools.some((it) => it.needsUpdate);
   return {
     server: server.status,
     ...(server.node === undefined ? {} : { node: server.node }),

@@ -17,7 +17,9 @@ export async function versionWarning(
   const warning = `${message} ${remedy} (${code})`;
   if (code !== 'CLIENT_OUTDATED') return warning;
   const installers = readInstallers(await http?.send(INSTALLERS_REQUEST).answer);
-  const own = installers?.find(({ system }) => system === (SYSTEMS[hostSystem.platform] ?? 'linux'));
+  const own = installers?.find(
+    ({ system }) => system === (SYSTEMS[hostSystem.platform] ?? 'linux'),
+  );
   return own === undefined
     ? `${warning} Ask whoever runs the servers for the new version.`
     : `${warning} Download: ${origin}${INSTALLERS_PATH}/${installerName(own)}`;

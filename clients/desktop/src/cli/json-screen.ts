@@ -7,10 +7,10 @@ import { eventOf } from '../agent/event-of.ts';
 import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { PoolWarning } from '../agent/pool-warnings.ts';
-import { versionText } from '../agent/version-warning.ts';
 import type { News } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
+import { versionText } from '../agent/version-warning.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import type { InputLines } from './input-lines.ts';
 

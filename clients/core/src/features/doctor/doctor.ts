@@ -38,7 +38,8 @@ async function checkConnection(engine: FeatureContext): Promise<ConnectionReport
     elapsedMs,
   }));
   const { online: serverOnline } = engine.session;
-  const { clockAheadMs, isOtherCluster, isSuspended, isDeleted, isBehind, versionError } = engine.session.view();
+  const { clockAheadMs, isOtherCluster, isSuspended, isDeleted, isBehind, versionError } =
+    engine.session.view();
   const relay = serverOnline ? await tryRelay(engine) : undefined;
   const { copyWarning, wording = {} } = engine.view().me ?? {};
   return connectionReport({

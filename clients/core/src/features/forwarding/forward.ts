@@ -3,9 +3,9 @@
 
 import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
-import { pausedFailure } from '../../identity/chains/alarm.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
+import { pausedFailure } from '../../identity/chains/alarm.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
@@ -114,7 +114,7 @@ async function findTarget(
   if (!call.ok) return call;
   const room = await engine.sleep.use(call.value.poolId);
   if (!room?.isMember) return failed('CHAIN_UNKNOWN');
-  if (room.isSendingPaused) return pausedFailure(room.alarm.current());
+  if (room.isSendingPaused) return pausedFailure(room.view().alarm);
   const options: SendOptions = call.value.args[1] ?? {};
   const prepared = await prepareMessage(room, options, { isQuiet });
   if (!prepared.ok) return prepared;

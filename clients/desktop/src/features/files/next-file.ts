@@ -112,7 +112,11 @@ export async function wholeFile(
     return undefined;
   };
   for (;;) {
-    const ready = await completeFile(rockpool, await waitForView(rockpool, signal, unlessRefused(select)), signal);
+    const ready = await completeFile(
+      rockpool,
+      await waitForView(rockpool, signal, unlessRefused(select)),
+      signal,
+    );
     if (ready !== undefined) return ready;
   }
 }

@@ -4,7 +4,12 @@ import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool
 import { map } from '@rockpool/protocol';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
-import { throwIfRefused, unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';
+import {
+  throwIfRefused,
+  unlessRefused,
+  waitForView,
+  waitForViewUpTo,
+} from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
@@ -40,10 +45,14 @@ export const MAILBOX = requestTable({
   }),
   /** Waits until a recipient or the mailbox has the text. */
   textConfirmed: request(map({ pool: anyId, entry: anyId }), (text, { rockpool, gone }) =>
-    waitForView(rockpool, gone, unlessRefused((view) => {
-      const mark = markOf(poolIn(view, text.pool), text.entry);
-      return mark === undefined || mark.state === 'here' ? undefined : null;
-    })),
+    waitForView(
+      rockpool,
+      gone,
+      unlessRefused((view) => {
+        const mark = markOf(poolIn(view, text.pool), text.entry);
+        return mark === undefined || mark.state === 'here' ? undefined : null;
+      }),
+    ),
   ),
 });
 

@@ -57,9 +57,13 @@ export const MESSAGES = requestTable({
   ),
   /** Waits until `device`, another device of the person, has all texts in "My devices". */
   textDelivery: request(map({ device: anyId }), ({ device }, { rockpool, gone }) =>
-    waitForView(rockpool, gone, unlessRefused(({ ownPool }) =>
-      ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
-    )),
+    waitForView(
+      rockpool,
+      gone,
+      unlessRefused(({ ownPool }) =>
+        ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
+      ),
+    ),
   ),
   /** Opens a feed; a connection can have only one. */
   feed: request(feedShape, async (options, context) => {

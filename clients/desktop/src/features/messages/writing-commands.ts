@@ -108,7 +108,7 @@ export async function sayText(
   { agent, signal }: AgentTask,
   { to, words, json, waits = true, confirmed, ...addressing }: Saying,
 ) {
-  const { id, name, devices, device, hasMailbox } = to;
+  const { id, name, devices, device } = to;
   const text = await textOf(words, terminal.input, signal);
   const sent = await agent.request(MESSAGES.say, { pool: id, text, ...addressing });
   const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
@@ -118,7 +118,6 @@ export async function sayText(
   const isAway = awaited.length > 0 || devices === 0 || whisperTo !== undefined;
   // The text is sent, so an interruption of this wait is no failure: a script would send it again.
   const isLeft =
-    hasMailbox === true &&
     waits &&
     isAway &&
     (await agent.request(MAILBOX.textLeft, { pool: id, entry }).catch((error) => {

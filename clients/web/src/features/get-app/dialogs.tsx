@@ -55,9 +55,9 @@ export function VersionDialog({ onClose }: DialogProps) {
       )}
       {isListed && version === undefined ? (
         <p>
-{t('noNewer')}
-<OperatorContact />
-</p>
+          {t('noNewer')}
+          <OperatorContact />
+        </p>
       ) : (
         <Offer installers={installers} />
       )}

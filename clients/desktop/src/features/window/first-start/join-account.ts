@@ -38,8 +38,11 @@ export async function joinAccount(joining: Joining): Promise<void> {
     await joinsUnasked(platform.store);
     const engine = { rockpool, clock: platform.clock };
     void questions.show({ kind: 'looking', host: new URL(origin).host });
-    const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, unlessRefused((view) =>
-      view.server.status === 'online' ? true : undefined),
+    const isOnline = await waitForViewUpTo(
+      SERVER_WAIT_MS,
+      engine,
+      questions.closed,
+      unlessRefused((view) => (view.server.status === 'online' ? true : undefined)),
     );
     if (!isOnline) throw new AgentError('WINDOW_NO_SERVER');
     await saveServer(dataDirectory, origin);
