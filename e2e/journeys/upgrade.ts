@@ -14,7 +14,7 @@ import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { outputOf, PARCEL } from '../kit/released/sample.ts';
 import { MixedCluster, NODES, type NodeName } from '../kit/versions/mixed-cluster.ts';
 import { PREVIOUS_RELEASE, Program } from '../kit/versions/program.ts';
-import { becomes, eventually } from '../kit/waiting.ts';
+import { becomes, eventually, expect } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
 const TEXTS = {
@@ -115,12 +115,10 @@ async function upgrade(
     assert.match(queued.errors, /^Queued for/);
     await oldAgent.end('SIGTERM');
     assert.ok(await released.hasBuilt(ada.page));
-    await ada.page.context().setOffline(true);
+    await ada.hearsOfServers(/^(?!Connected)/);
     await ada.say(TEXTS.ofRefusedPage);
     await ada.reads(TEXTS.ofRefusedPage);
     await ada.messageField.fill(DRAFT);
-    await ada.open('about:blank');
-    await ada.page.context().setOffline(false);
   });
   await test.step('the level rises by itself after ten minutes', async () => {
     assert.equal(await levelAt('1'), LEVEL - 1);
@@ -130,7 +128,7 @@ async function upgrade(
   await test.step('the old node returns and stops itself, and runs once it is upgraded', async () => {
     const { code, output } = await cluster.runToEnd('3', released);
     assert.notEqual(code, 0);
-    assert.match(output, /level/);
+    assert.match(output, /FEATURE_LEVEL/);
     await install('3');
     await becomes(() => levelAt('3'), LEVEL);
   });
@@ -140,6 +138,7 @@ async function upgrade(
     assert.equal(await readFile(await ben.save(PARCEL.name), 'utf8'), PARCEL.content);
   });
   await test.step('the refused programs are updated, and send what they have kept', async () => {
+    await expect(ben.list('Messages')).not.toContainText('kept by the refused');
     newAgent.start();
     await ben.reads(TEXTS.ofRefusedAgent);
     await update(ada);
