@@ -12,9 +12,7 @@ export const WIRE_VERSION = 1;
  */
 export const LEVEL = 3;
 /**
- * The level that devices name to each other. Level 3 has changed nothing between them.
- * @internal
+ * Version of the frames between peers, shown in the first control frame. Devices refuse peers of another version. Releases
+ * up to 0.5.0 accept 1 and 2.
  */
-export const PEER_LEVEL = 2;
-/** Version of the frames between peers, shown in the first control frame. */
-export const CHANNEL_VERSION = 1;
+export const CHANNEL_VERSION = 3;

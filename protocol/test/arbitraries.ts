@@ -256,7 +256,7 @@ const records = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 export const channelFrame = fc.oneof(
-  frame('hello', { version: uints, device: id, sig, poolHead: head }, { named: fc.constant(1) }),
+  frame('hello', { version: uints, device: id, sig, poolHead: head }),
   frame('locate', {
     id: bytesOf(16),
     from: id,

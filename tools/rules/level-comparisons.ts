@@ -1,10 +1,10 @@
-// A level includes all earlier ones. A test for one exact level leaves out later devices, and a comparison with LEVEL
+// A level includes all earlier ones. A test for one exact level leaves out later clusters, and a comparison with LEVEL
 // changes its meaning when LEVEL rises.
 import type { Rule } from './repository.ts';
 import { lineAt, viewsOf } from './source-text.ts';
 
 const CLIENT_SOURCE = /^clients\/\w+\/src\/.*\.tsx?$/;
-const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) (?:PEER_)?LEVEL\b/g;
+const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) LEVEL\b/g;
 
 export const levelComparisons: Rule = {
   name: 'clients compare levels by "at least"',
@@ -17,7 +17,7 @@ export const levelComparisons: Rule = {
           path,
           line: lineAt(code, match.index),
           what: `${match[0]} becomes wrong with the next level`,
-          remedy: 'ask for a feature with knows() of clients/core/src/net/mesh/levels.ts',
+          remedy: 'compare with the number of the level that brought the feature, by < or >=',
         }));
       }),
 };

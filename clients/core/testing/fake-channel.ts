@@ -2,7 +2,6 @@
 
 import type { Channel, ChannelEvents } from '../src/base/ports.ts';
 import type { FakeLinks } from './fake-links.ts';
-import { requireLevelOne } from './level-one-frames.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 const LOW_MARK_BYTES = 256 * 1024;
@@ -18,9 +17,8 @@ interface Network {
 
 export class FakeChannel implements Channel {
   readonly label: string;
-  readonly protocol: string;
   readonly #network: Network;
-  readonly #connection: { readonly owner: object; readonly level?: 1 | 2 };
+  readonly #connection: { readonly owner: object };
   events: ChannelEvents | undefined;
   remoteEnd: FakeChannel | undefined;
   open = false;
@@ -31,22 +29,18 @@ export class FakeChannel implements Channel {
 
   constructor(
     network: Network,
-    connection: { readonly owner: object; readonly level?: 1 | 2 },
+    connection: { readonly owner: object },
     label: string,
-    protocol: string,
     events: ChannelEvents | undefined,
   ) {
     this.#network = network;
     this.#connection = connection;
     this.label = label;
-    this.protocol = protocol;
     this.events = events;
   }
 
   send(frame: Uint8Array): boolean {
     if (!this.open) return false;
-    const { level } = (this.remoteEnd ?? this).#connection;
-    if (this.label === 'control' && level === 1) requireLevelOne(frame);
     this.#queue.push(frame.slice());
     this.bufferedBytes += frame.length;
     this.pump();

@@ -44,16 +44,13 @@ export class FakePeerNetwork {
     this.time = time;
   }
 
-  /**
-   * Connections created through this port belong to `owner`. One of level 1 does not know the protocol of a channel, so
-   * that its device and all others treat each other as released ones.
-   */
-  port(owner: object = {}, level: 1 | 2 = 2): PeerConnectionPort {
+  /** Connections created through this port belong to `owner`. */
+port(owner: object = {}): PeerConnectionPort {
     return {
       canRelay: (url) => url.startsWith('turn:'),
       create: (paths, events) => {
         if (this.isExhausted) throw new Error('too many connections');
-        const connection = new FakeConnection(this, events, owner, paths, level);
+        const connection = new FakeConnection(this, events, owner, paths);
         this.connections.set(connection.id, connection);
         return connection;
       },
@@ -94,7 +91,6 @@ export class FakeConnection implements PeerConnection {
   paths: IcePaths;
   readonly #network: FakePeerNetwork;
   readonly #events: PeerConnectionEvents;
-  readonly level: 1 | 2;
   readonly #channels: FakeChannel[] = [];
   state: 'new' | 'connecting' | 'connected' | 'disconnected' | 'failed' | 'closed' = 'new';
   signalingState: PeerConnection['signalingState'] = 'stable';
@@ -109,11 +105,9 @@ export class FakeConnection implements PeerConnection {
     events: PeerConnectionEvents,
     owner: object,
     paths: IcePaths,
-    level: 1 | 2,
   ) {
     this.id = toHex(network.crypto.bytes(8));
     this.fingerprint = network.crypto.bytes(32);
-    this.level = level;
     this.owner = owner;
     this.paths = paths;
     this.#network = network;
@@ -163,9 +157,8 @@ export class FakeConnection implements PeerConnection {
     this.#connectIfReady();
   }
 
-  createChannel(label: string, events: ChannelEvents, _sent?: 'once', protocol = ''): Channel {
-    const named = this.level === 1 ? '' : protocol;
-    const channel = new FakeChannel(this.#network, this, label, named, events);
+  createChannel(label: string, events: ChannelEvents): Channel {
+    const channel = new FakeChannel(this.#network, this, label,  events);
     this.#channels.push(channel);
     if (this.#channels.length === 1) {
       this.#network.time.defer(() => {
@@ -280,8 +273,7 @@ export class FakeConnection implements PeerConnection {
 
   #addRemoteEnds(channels: readonly FakeChannel[], to: FakeConnection): void {
     for (const channel of channels) {
-      const named = to.level === 1 ? '' : channel.protocol;
-      const remoteEnd = new FakeChannel(this.#network, to, channel.label, named, undefined);
+      const remoteEnd = new FakeChannel(this.#network, to, channel.label,  undefined);
       to.#channels.push(remoteEnd);
       channel.remoteEnd = remoteEnd;
       remoteEnd.remoteEnd = channel;

@@ -78,8 +78,6 @@ export class TestDevice {
   store = new MemoryStore();
   readonly blobs = new MemoryBlobs();
   readonly network = new FakeNetwork();
-  /** With 1, this device and all others treat each other as released ones. */
-  level: 1 | 2 = 2;
   kind: Platform['deviceKind'] = 'browser';
   /** Whether it can open direct connections, as an agent can. */
   hasDirectPort = false;
@@ -121,7 +119,7 @@ export class TestDevice {
       random: { bytes: cluster.crypto.bytes },
       sockets: fakeSockets(cluster, owner),
       http: cluster.mailbox.port(() => !cluster.isKeptOut(owner)),
-      peers: peers.port(owner, this.level),
+      peers: peers.port(owner),
       ...(this.hasDirectPort ? { direct: this.world.direct.port(owner) } : {}),
       network: this.network,
       store: tracked(time, this.store),

@@ -52,11 +52,10 @@ export function installStandIns(): void {
     readonly bufferedAmount = 0;
     readonly key: string;
     readonly label: string;
-    readonly protocol: string;
 
-    constructor(key: string, label: string, protocol: string) {
+    constructor(key: string, label: string) {
       super();
-      [this.key, this.label, this.protocol] = [key, label, protocol];
+      [this.key, this.label] = [key, label];
       receivers.set(key, ({ event = '', value }) => {
         if (event !== 'message') this.readyState = event === 'open' ? 'open' : 'closed';
         callHandler(this, event, { data: value && bytesOf(String(value)).buffer });
@@ -98,9 +97,9 @@ export function installStandIns(): void {
       this.call('described', type, sdp);
     readonly addIceCandidate = ({ candidate, sdpMid }: RTCIceCandidate) =>
       this.call('candidate', candidate, sdpMid ?? '');
-    readonly createDataChannel = (label: string, { protocol = '' }) => {
-      const channel = new Channel(crypto.randomUUID(), label, protocol);
-      tell(this.key, 'channel', channel.key, label, protocol);
+    readonly createDataChannel = (label: string) => {
+      const channel = new Channel(crypto.randomUUID(), label);
+      tell(this.key, 'channel', channel.key, label);
       return channel;
     };
     // Loopback never changes.

@@ -132,7 +132,7 @@ export class StandIns {
         onChannel: (channel, listen) => {
           const key = randomUUID();
           this.#channels.set(key, channel);
-          tell('datachannel', [key, channel.label, channel.protocol ?? '']);
+          tell('datachannel', [key, channel.label]);
           listen(this.#channelEvents(key));
         },
       },

@@ -98,11 +98,7 @@ export const channelFrameShape = union('type', {
       sig: bytes(64),
       poolHead: headShape,
     },
-    {
-      /** [REC-17] The running program is the one that the device's `program` record names. */
-      named: oneOf(1),
-    },
-  ),
+    ),
   /** The next record that this side needs of each device's log. Sent after hello and again on request. */
   vector: map({
     type: oneOf('vector'),
@@ -113,47 +109,47 @@ export const channelFrameShape = union('type', {
     type: oneOf('records'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** Level 2. Asks for the records of these logs that this side lacks, as far as they were not sent to it yet. */
+  /** Asks for the records of these logs that this side lacks, as far as they were not sent to it yet. */
   want: map({
     type: oneOf('want'),
     logs: array(tuple(bytes(32), bytes(16)), VECTOR_ENTRIES_MAX, 1),
   }),
-  /** Level 2. Asks for records whose bodies this side lacks. The answer is a `records` frame (CLI-21). */
+  /** Asks for records whose bodies this side lacks. The answer is a `records` frame (CLI-21). */
   bodies: map({ type: oneOf('bodies'), ids: array(bytes(32), RECORDS_PER_FRAME_MAX, 1) }),
-  /** Level 2. Asks for one page of a log: its newest records, or those before a seq. */
+  /** Asks for one page of a log: its newest records, or those before a seq. */
   page: map({ type: oneOf('page'), device: bytes(32), incarnation: bytes(16) }, { before: uint() }),
-  /** Level 2. The answer to `page`: consecutive records, which need not continue what the other side has. */
+  /** The answer to `page`: consecutive records, which need not continue what the other side has. */
   early: map({
     type: oneOf('early'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** Level 2. Records that this side holds beyond a gap, and the other's vector lacks. Released devices ignore the frame. */
+  /** Records that this side holds beyond a gap, and the other's vector lacks. */
   loose: map({
     type: oneOf('loose'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** Level 2. For each log in which this side awaits bodies, the seq of the first such record. Replaces the frame before. */
+  /** For each log in which this side awaits bodies, the seq of the first such record. Replaces the frame before. */
   awaited: map({ type: oneOf('awaited'), logs: array(vectorEntryShape, VECTOR_ENTRIES_MAX) }),
-  /** Level 2. What this side knows of who has these logs. */
+  /** What this side knows of who has these logs. */
   delivered: map({
     type: oneOf('delivered'),
     logs: array(deliveredLogShape, DELIVERY_LOGS_PER_FRAME_MAX, 1),
   }),
-  /** Level 2. A link that ends a membership or a device, for a side that may have no node to read it from. */
+  /** A link that ends a membership or a device, for a side that may have no node to read it from. */
   removal: map({ type: oneOf('removal'), envelope: bytesUpTo(ENVELOPE_BYTES_MAX, 1) }),
-  /** Level 2. How much this side holds of logs that a removal has ended earlier. The other side may rule on them. */
+  /** How much this side holds of logs that a removal has ended earlier. The other side may rule on them. */
   unconfirmed: map({
     type: oneOf('unconfirmed'),
     logs: array(vectorEntryShape, RULING_LOGS_MAX, 1),
   }),
-  /** Level 2. Asks for the records of such a log from this seq on. */
+  /** Asks for the records of such a log from this seq on. */
   askUnconfirmed: map({ type: oneOf('askUnconfirmed'), log: vectorEntryShape }),
-  /** Level 2. The answer to `askUnconfirmed`: one page, or none. */
+  /** The answer to `askUnconfirmed`: one page, or none. */
   unconfirmedRecords: map({
     type: oneOf('unconfirmedRecords'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX),
   }),
-  /** Level 2. Unconfirmed settings that hide or keep more. Released devices ignore the frame. */
+  /** Unconfirmed settings that hide or keep more. */
   unconfirmedRules: map({
     type: oneOf('unconfirmedRules'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
@@ -178,7 +174,7 @@ export const channelFrameShape = union('type', {
   /** The blocks of a file that this side has: their number, and one page of the bitfield. */
   have: map(
     { type: oneOf('have'), root, blocks: uint(), from: blockIndex, bits: bytesUpTo(32 * 1024) },
-    /** Level 2. 1 if this side serves the file here only because of a whisper, 0 if it serves the whole pool. */
+    /** 1 if this side serves the file here only because of a whisper, 0 if it serves the whole pool. */
     { whispered: oneOf(0, 1) },
   ),
   /** Asks which blocks of these files the other side has. */
@@ -190,7 +186,7 @@ export const channelFrameShape = union('type', {
   /** Asks for one block. The other side sends it on a bulk channel with this transfer number. */
   request: map(
     { type: oneOf('request'), transfer: uint(2 ** 32 - 1), root, block: blockIndex },
-    /** Level 2. The other side may name another block instead. */
+    /** The other side may name another block instead. */
     { any: oneOf(1) },
   ),
   /** The Merkle proof of a block that follows on a bulk channel. Without `hashes`, the block will not be sent. */
@@ -199,32 +195,32 @@ export const channelFrameShape = union('type', {
     { hashes: array(bytes(32), PROOF_HASHES_MAX), instead: blockIndex },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
-  /** Level 2. This side has too little free space to download the file. */
+  /** This side has too little free space to download the file. */
   noRoom: map({ type: oneOf('noRoom'), root }),
-  /** Level 2. Asks for the leaves of a file from block `from` on, a multiple of LEAVES_PER_FRAME_MAX. */
+  /** Asks for the leaves of a file from block `from` on, a multiple of LEAVES_PER_FRAME_MAX. */
   askLeaves: map({ type: oneOf('askLeaves'), transfer: uint(2 ** 32 - 1), root, from: blockIndex }),
-  /** Level 2. The answer to `askLeaves`, with the proof of the first leaf. A refusal has no leaves. */
+  /** The answer to `askLeaves`, with the proof of the first leaf. A refusal has no leaves. */
   leaves: map({
     type: oneOf('leaves'),
     transfer: uint(2 ** 32 - 1),
     leaves,
     hashes: array(bytes(32), PROOF_HASHES_MAX),
   }),
-  /** Level 2. This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
+  /** This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
   draft: map(
     { type: oneOf('draft'), id: root, blocks: blockIndex },
     /** A stream has no size. The leaves are those of the blocks that are new since the last `draft`. */
     { size: uint(FILE_BYTES_MAX), leaves },
   ),
-  /** Level 2. The draft is served no more. With `file`, the offer of that file follows. */
+  /** The draft is served no more. With `file`, the offer of that file follows. */
   draftEnd: map(
     { type: oneOf('draftEnd'), id: root },
     { file: map({ root, size: uint(FILE_BYTES_MAX) }) },
   ),
-  /** Level 2. Signals for extra connections, see extra-frames.ts. */
+  /** Signals for extra connections, see extra-frames.ts. */
   extra: map({ type: oneOf('extra'), signals: array(bytesUpTo(SIGNAL_BODY_BYTES_MAX), 32, 1) }),
   /**
-   * Level 2. The neighbours with which this side is connected directly, whether it relays for others now, and whether it
+   * The neighbours with which this side is connected directly, whether it relays for others now, and whether it
    * has chosen the other side as a neighbour.
    */
   links: map({
@@ -233,14 +229,14 @@ export const channelFrameShape = union('type', {
     relays: flag,
     wants: flag,
   }),
-  /** Level 2. A sealed signal on its way from the first device of `passed` to the last one of `ahead`. */
+  /** A sealed signal on its way from the first device of `passed` to the last one of `ahead`. */
   signal: map({
     type: oneOf('signal'),
     passed: array(device, SIGNAL_HOPS_MAX, 1),
     ahead: array(device, SIGNAL_HOPS_MAX, 1),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
-  /** Level 2. Asks those who have one of these files to connect to `from`, which the `relays` reach. It crosses `hops` connections. */
+  /** Asks those who have one of these files to connect to `from`, which the `relays` reach. It crosses `hops` connections. */
   locate: map({
     type: oneOf('locate'),
     id: bytes(16),
@@ -249,7 +245,7 @@ export const channelFrameShape = union('type', {
     relays: array(device, LOCATE_RELAYS_MAX),
     hops: uint(SIGNAL_HOPS_MAX),
   }),
-  /** Level 2, like the four after it; see circuit.ts. The relay `via` passes it on unchanged. */
+  /** Opens a circuit, see circuit.ts. The relay `via` passes it on unchanged. */
   circuitOffer: map({
     type: oneOf('circuitOffer'),
     circuit,
@@ -282,7 +278,7 @@ export const channelFrameShape = union('type', {
     bytes: uint(),
   }),
   circuitEnd: map({ type: oneOf('circuitEnd'), circuit }),
-  /** Level 2. What `from` does now, for the whole pool; see live/announcement.ts. An empty body withdraws it. */
+  /** What `from` does now, for the whole pool; see live/announcement.ts. An empty body withdraws it. */
   announcement: map({
     type: oneOf('announcement'),
     from: device,
@@ -292,10 +288,10 @@ export const channelFrameShape = union('type', {
     body: bytesUpTo(ANNOUNCEMENT_BYTES_MAX),
     sig: bytes(64),
   }),
-  /** Level 2. A frame of a call, a broadcast or a whiteboard, which the files in live/ read. */
+  /** A frame of a call, a broadcast or a whiteboard, which the files in live/ read. */
   live: map({ type: oneOf('live'), topic, body: bytesUpTo(LIVE_FRAME_BYTES_MAX) }),
-  /** Inside a circuit, with the number of `bulk` frames that this side has sent so far, and its newest `level`. */
-  ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint(), level: uint() }),
+  /** Inside a circuit, with the number of `bulk` frames that this side has sent so far. */
+  ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });
 export type ChannelFrame = ShapeType<typeof channelFrameShape>;

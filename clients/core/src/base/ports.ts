@@ -108,8 +108,6 @@ export interface ChannelEvents {
 
 export interface Channel {
   readonly label: string;
-  /** What the side that created the channel named as its protocol; empty or undefined if nothing. */
-  readonly protocol?: string;
   readonly bufferedBytes: number;
   /** False when the channel is not open; the frame is dropped. The caller may reuse the buffer after the call. */
   send(frame: Bytes): boolean;
@@ -136,8 +134,8 @@ export interface PeerConnection {
   /** Rejects an invalid candidate, or one before a remote description. Neither affects the connection. */
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
-  /** `once` makes an unordered channel without retransmission. The other side can read `protocol`. */
-  createChannel(label: string, events: ChannelEvents, sent?: 'once', protocol?: string): Channel;
+  /** `once` makes an unordered channel without retransmission.  */
+  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel;
   /** Sets the servers for the next ICE restart. False if the platform cannot change them on an open connection. */
   takePaths(paths: IcePaths): boolean;
   /** Restarts ICE. If the platform cannot, it closes the connection and reports that through `onState`. */

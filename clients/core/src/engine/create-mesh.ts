@@ -82,7 +82,7 @@ export function createMesh(
       // `background` reports the failure.
       await reading.catch(() => {});
     },
-    poolHead: (pool, level) => roomOf(pool)?.headFor(level) ?? [0, pool[1]],
+    poolHead: (pool) => roomOf(pool)?.head ?? [0, pool[1]],
     paths: () => paths.current(),
     get lacksRelay() {
       return paths.lacksRelay;

@@ -44,8 +44,6 @@ export const FULL_MESH_DEVICES_MAX = 8;
 export const CONNECTIONS_MAX = 64;
 /** The same for an always-on device, which everybody in all its pools wants to reach. */
 export const ALWAYS_ON_CONNECTIONS_MAX = 256;
-/** For at most this many neighbours per pool that run an older version, this device looks for an additional neighbour. */
-export const OLDER_DEVICES_MAX = 16;
 /** Online devices that are remembered per pool. A server could invent any number. */
 export const ONLINE_DEVICES_MAX = 16_000;
 export const CONNECT_TIMEOUT_MS = 15_000;

@@ -3,7 +3,6 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
-import type { LevelOneReaders } from './members/level-one-readers.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
@@ -17,19 +16,14 @@ export interface RoomWithChains {
   readonly deviceId: string;
   readonly members: Members;
   readonly authors: RecordAuthors;
-  readonly levelOne: LevelOneReaders;
   readonly chainEnds: ChainEnds;
 }
 
 export function logRules(room: RoomWithChains) {
   const { ref: pool, members, authors, chainEnds } = room;
   const { chains, session } = room.host;
-  const joinedSeq = () => members.all().get(room.userId)?.entry.joinedSeq;
   return {
-    citedHead: (which) =>
-      which === 'first' && !members.isOwn
-        ? room.levelOne.head(joinedSeq())
-        : [members.state.seq, members.state.head],
+    citedHead: () => [members.state.seq, members.state.head],
     recordContext: () => ({
       pool: pool[1],
       headAt: (seq) => chains.pool(pool)?.states[seq]?.head,

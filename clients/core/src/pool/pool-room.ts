@@ -11,7 +11,6 @@ import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
-import { knows } from '../net/mesh/levels.ts';
 import type { MeshDevice } from '../net/mesh/mesh-host.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
@@ -31,7 +30,6 @@ import { AwayDevices } from './live/away.ts';
 import { createTopics } from './live/room-topics.ts';
 import type { Topics } from './live/topics.ts';
 import { IgnoredPeople } from './members/ignored-people.ts';
-import { LevelOneReaders } from './members/level-one-readers.ts';
 import { Members } from './members/members.ts';
 import type { People } from './members/people.ts';
 import { PoolAlarm } from './members/pool-alarm.ts';
@@ -72,7 +70,6 @@ export class PoolRoom {
   readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
   readonly recipients: Recipients;
-  readonly levelOne: LevelOneReaders;
   readonly alarm: PoolAlarm;
   readonly chainEnds: ChainEnds;
   readonly removals: RemovalExchange;
@@ -137,7 +134,6 @@ export class PoolRoom {
     this.authors = authors;
     this.ignored = new IgnoredPeople(this.values);
     this.recipients = new Recipients(chains, members);
-    this.levelOne = new LevelOneReaders(chains, pool);
     this.alarm = new PoolAlarm(chains, pool, members, changed);
     this.chainEnds = new ChainEnds(authors, (logKey) => this.logs.log(logKey)?.head);
     this.removals = new RemovalExchange({ chains, suspensions, pool, nowMs });
@@ -151,7 +147,6 @@ export class PoolRoom {
     this.keeping = new Keeping({
       ...{ scope, writer, session, pool, authors, logs },
       ...{ device: this.deviceId, rules: this.rules },
-      firstLogsCite: () => this.levelOne.head()[0],
       isBehind: () => this.peers.sync.isBehind,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
       onWithheld: () => this.entries.removeWithheldLines(),
@@ -384,10 +379,6 @@ export class PoolRoom {
     return headOf(this.members.state);
   }
 
-  /** The newest link of the pool's chain that a device of this level can verify. */
-  headFor(level: number): Head {
-    return knows({ level }, 'removals') ? this.head : this.levelOne.head();
-  }
 
   get isSendingPaused(): boolean {
     return this.alarm.current()?.level === 'stop';
@@ -460,7 +451,7 @@ export class PoolRoom {
     return entryId(logKey, header.seq);
   }
 
-  /** Writes a record that only devices of level 2 receive. Returns the id that its entry would have. */
+  /** Writes a record to the second log. Returns the id that its entry would have. */
   async writeSecond<K extends SecondKind>(
     kind: K,
     body: SecondBodies[K],
@@ -544,7 +535,6 @@ export class PoolRoom {
   /** Devices (hex) came online, went offline or have another path. */
   pathsChanged(devices: Iterable<string> = []): void {
     for (const device of devices) {
-      if (this.host.mesh.path(this.id, device).isOlder) this.programs.onIntroduced(device);
       this.#view.members.deviceChanged(device);
       this.peers.onPathChanged(device);
     }

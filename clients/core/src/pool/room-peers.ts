@@ -7,7 +7,6 @@ import type { Scope } from '../base/scope.ts';
 import { joined } from '../base/text/wording.ts';
 import { FREE_SPACE } from '../base/texts.ts';
 import { withholdFrom } from '../blocks/files/audience.ts';
-import { knows } from '../net/mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../records/logs/device-log.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
@@ -17,9 +16,7 @@ import type { Recipients } from './delivery/recipients.ts';
 import type { PoolEntries, PrivateMessages } from './entries/pool-entries.ts';
 import type { Topics } from './live/topics.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
-import type { LevelOneReaders } from './members/level-one-readers.ts';
 import type { Members } from './members/members.ts';
-import type { Programs } from './members/programs.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
@@ -36,8 +33,6 @@ export interface PeersRoom {
   readonly members: Members;
   readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
-  readonly levelOne: LevelOneReaders;
-  readonly programs: Programs;
   readonly recipients: Recipients;
   readonly keeping: Keeping;
   readonly entries: PoolEntries;
@@ -65,7 +60,7 @@ export class RoomPeers {
   #hasCaughtUp = false;
 
   constructor(room: PeersRoom) {
-    const { host, ref: pool, logs: log, members, levelOne, entries, recipients, changed } = room;
+    const { host, ref: pool, logs: log,  entries, recipients, changed } = room;
     const { platform } = room.scope;
     const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
     this.#room = room;
@@ -95,12 +90,6 @@ export class RoomPeers {
         after: (delayMs, run) => platform.clock.after(delayMs, run),
       },
       log,
-      isReadable: (deviceLog, level) => {
-        if (knows({ level }, 'secondLogs')) return true;
-        const author = members.device(toHex(deviceLog.device));
-        if (author === undefined || log.isSecond(deviceLog.key)) return false;
-        return levelOne.canRead(deviceLog, author);
-      },
       sentTo: (device, records) => room.keeping.sentTo(device, records),
       isAuthor: (device, key) => speaksFor(room, device, deviceOf(key)),
       refreshChains: () => host.refreshChains(pool),
@@ -161,7 +150,7 @@ export class RoomPeers {
     return this.#hasCaughtUp;
   }
 
-  /** [CHAT-7] A released device may have told a third person of the chat's files. */
+  /** [CHAT-7] A third person may know the ids of the chat's files, because releases up to 0.3.0 passed them on. */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#room;
     if (keeping.chatClosedTo(user) === undefined) return false;
@@ -172,15 +161,14 @@ export class RoomPeers {
 
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
-    const { review, topics, programs } = this.#room;
+    const { review, topics } = this.#room;
     const { exchange } = this.#room.host.swarm;
-    if (peer.namesProgram !== undefined) programs.onConnected(peer.device, peer.namesProgram);
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
     withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
     exchange.addPeer(peer);
-    if (knows(peer, 'liveTopics')) topics.addPeer(peer);
+     topics.addPeer(peer);
     const ofParts = [...this.#room.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
     return {
       onFrame: (frame, via) => {

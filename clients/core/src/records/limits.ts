@@ -3,8 +3,6 @@
 /** Above this many buffered bytes on a control channel, no further history is sent. */
 export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
 export const VECTOR_DELAY_MS = 80;
-/** Devices of level 1 ask for no records. They get those of other authors if they still lack them after this time. */
-export const FORWARD_DELAY_MS = 500;
 /** If a log has not grown this long after a device was asked for it, the next device is asked too. */
 export const WANT_TIMEOUT_MS = 1_000;
 /** A device that has sent none of the records that it announced is asked again this often. */
@@ -50,7 +48,7 @@ export const BODY_DAYS_MAX = 10_000;
 export const MISSING_BODIES_MAX = 4_096;
 /** Pause between two questions for missing bodies. */
 export const BODIES_PAUSE_MS = 1_000;
-/** A device that was asked for a body and stays silent for so long counts as lacking it. Released devices do stay silent. */
+/** A device that was asked for a body and stays silent for so long counts as lacking it.  */
 export const BODIES_ANSWER_MS = 20_000;
 
 /** How long the store keeps records after the end of a log, which an owner may correct. */

@@ -311,12 +311,3 @@ t.test(
   },
 );
 
-t.test('a released device is not asked for leaves', async (t) => {
-  const world = new TestWorld();
-  const device = world.device.bind(world);
-  world.device = () => Object.assign(device(), { level: 1 });
-  const { a, b, send } = await pair(world);
-  await send(FIRST);
-  t.equal(new Set(await send(SECOND)).size, BLOCKS);
-  await stopAll(a, b);
-});

@@ -96,16 +96,3 @@ t.test('[FILE-10] only those get a draft who would get the file by itself', asyn
   await stopAll(a, b, c);
 });
 
-t.test('a released device gets no draft, and then the whole file', async (t) => {
-  const world = new TestWorld();
-  const device = world.device.bind(world);
-  world.device = () => Object.assign(device(), { level: 1 });
-  const { a, b } = await twoInAPool(world);
-  const requests = requestsTo(a);
-  const { offering, goOn } = await halfRead(a);
-  t.same(requests, []);
-  goOn(true);
-  await untilComplete(b, (await a.succeeds(offering)).entryId);
-  t.equal(requests.length, BLOCKS, 'each block is requested once');
-  await stopAll(a, b);
-});

@@ -65,16 +65,6 @@ t.test('[EXT-2] with a hidden address neither side listens, dials or connects ag
   await stop();
 });
 
-t.test('a released device gets no signal', async (t) => {
-  const { world, a, b, stop } = await twoPrograms({
-    prepare(_, first) {
-      first.level = 1;
-    },
-  });
-  t.same([connectionOf(a).extra, connectionOf(b).extra], [undefined, undefined]);
-  t.equal(world.direct.listenCount, 0);
-  await stop();
-});
 
 t.test('[EXT-6] a long path gets three more connections, whoever asks', async (t) => {
   const { world, a, b, stop } = await twoPrograms(BROWSERS);

@@ -222,7 +222,6 @@ t.test('[REC-16] a witness shows its records only to a device that may rule', as
   const shownTo = async ({ deviceId: device, userId: user }: PoolRoom) => {
     const frames: ChannelFrame[] = [];
     const peer = {
-      level: 2,
       device,
       user,
       send: (it: ChannelFrame) => frames.push(it) > 0,

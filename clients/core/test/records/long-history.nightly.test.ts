@@ -152,7 +152,6 @@ t.test('a peer that verifies slowly is not sent more than it can queue', async (
   log.length = 4 * FRAMES_UNCONFIRMED_MAX;
   let frames = 0;
   const peer = {
-    level: 2,
     controlBufferedBytes: 0,
     send: (frame: { type: string }) => {
       if (frame.type === 'records') frames++;
@@ -195,7 +194,7 @@ t.test('a short log does not wait for a long one', async (t) => {
   const sent: unknown[] = [];
   const send = ({ records }: { records: { body: unknown }[] }) =>
     sent.push(...records.map(({ body }) => body));
-  const peer = { level: 2, controlBufferedBytes: 0, send } as unknown as Peer;
+  const peer = {  controlBufferedBytes: 0, send } as unknown as Peer;
   const clock = { nowMs: () => 1, after: () => () => {} };
   const sync = new PeerSync(peer, clock, sentLogs(logs));
   sync.onVector([]);

@@ -165,21 +165,6 @@ t.test('[CLI-16] who has seen the newest messages early has nothing unread later
   for (const client of [a, b]) await client.stop();
 });
 
-t.test('[CLI-16] a released device is not asked for pages', async (t) => {
-  const { world, a, placeA, placeB } = await afterLongAbsence();
-  await a.stop();
-  placeA.level = 1;
-  const types = new Set<string>();
-  changeFrames(world, (frame) => {
-    types.add(frame.type);
-    return frame;
-  });
-  const [released, b] = [placeA.open(), placeB.open()];
-  await world.time.until('complete', () => b.texts.length === MESSAGES);
-  t.ok(types.has('records'));
-  t.notOk(types.has('page') || types.has('early'));
-  for (const client of [released, b]) await client.stop();
-});
 
 const LIES: Record<string, (frame: ChannelFrame & { type: 'early' }) => ChannelFrame | undefined> =
   {
@@ -269,7 +254,7 @@ t.test('one device that answers nothing does not keep others from being asked', 
   const asked = [0, 0];
   const peers = asked.map((_, at) => {
     const send = () => ++asked[at]!;
-    return new PeerSync({ level: 2, send } as unknown as Peer, time, {
+    return new PeerSync({  send } as unknown as Peer, time, {
       storedLength: (_: string) => 0,
     } as SentLogs);
   });

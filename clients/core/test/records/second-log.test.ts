@@ -1,6 +1,6 @@
-// Records of later kinds, which devices of the first release never receive.
+// The records of second logs, and the link that records cite.
 
-import { decodeChannelFrame, FLAG_SHOWN, isOfSecondLog } from '@rockpool/protocol';
+import { FLAG_SHOWN } from '@rockpool/protocol';
 import t from 'tap';
 import { type TestClient, TestWorld } from '../../testing/index.ts';
 
@@ -12,9 +12,9 @@ const writeLaterKind = (client: TestClient, kind: string, flags: number) =>
     client.room.writeSecond(kind as 'retract', { v: 1, of: new Uint8Array(32) }, flags),
   );
 
-/** A pool with a person on each of these devices. */
-async function poolOf(world: TestWorld, levels: readonly (1 | 2)[]) {
-  const places = levels.map((level) => Object.assign(world.device(), { level }));
+/** A pool with this many people. */
+async function poolOf(world: TestWorld, count: number) {
+  const places = Array.from({ length: count }, () => world.device());
   const [first, ...others] = places;
   const a = first!.open(world.adminFragment);
   await a.succeeds(a.rockpool.createAccount());
@@ -33,7 +33,7 @@ async function poolOf(world: TestWorld, levels: readonly (1 | 2)[]) {
 
 t.test('[REC-6] an unknown kind is kept, passed on, and shown as one line', async (t) => {
   const world = new TestWorld();
-  const { places, clients } = await poolOf(world, [2, 2]);
+  const { places, clients } = await poolOf(world, 2);
   const [a, b] = clients as [TestClient, TestClient];
   await a.sendText('before');
   await writeLaterKind(a, 'hologram', FLAG_SHOWN);
@@ -54,64 +54,35 @@ t.test('[REC-6] an unknown kind is kept, passed on, and shown as one line', asyn
   for (const client of [again, d]) await client.stop();
 });
 
-t.test(
-  '[REC-6] a device of level 1 gets nothing of a second log, and misses nothing else',
-  async (t) => {
-    const world = new TestWorld();
-    let ofSecond = 0;
-    const { places, clients } = await poolOf(world, [2, 1, 2]);
-    const [a, old, b] = clients as [TestClient, TestClient, TestClient];
-    const oldRows = places[1]!.store;
-    await a.sendText('before');
-    await writeLaterKind(a, 'hologram', FLAG_SHOWN);
-    await a.sendText('after');
-    await world.time.until(
-      'told',
-      () => old.texts.length === 2 && kindsOf(b).includes('unreadable'),
-    );
-    // This engine only speaks level 1, and still writes a second log of its own.
-    const isOwn = (key: string) => key.includes(`/${old.view.me?.deviceId}/`);
-    t.same(
-      (await oldRows.list('record2/')).filter(([key]) => !isOwn(key)),
-      [],
-    );
-    await world.time.pass(2_000);
-    let frames = 0;
-    world.peers.tamper = (label, frame) => {
-      const decoded = label === 'control' ? decodeChannelFrame(frame) : undefined;
-      if (decoded?.ok && decoded.value.type === 'records') {
-        frames++;
-        ofSecond += decoded.value.records.filter(({ record }) => isOfSecondLog(record)).length;
-      }
-      return frame;
-    };
-    await world.time.pass(60_000);
-    t.same([frames, ofSecond], [0, 0], 'nothing is sent again');
-    for (const client of clients) await client.stop();
-  },
-);
+t.test('[REC-8] a message cites the newest link, of whatever kind', async (t) => {
+  const { clients } = await poolOf(new TestWorld(), 2);
+  const [a, b] = clients as [TestClient, TestClient];
+  await a.succeeds(a.rockpool.setRole(a.pool.id, b.view.me?.userId ?? '', 'owner'));
+  const record = await a.world.time.settled(a.room.write('text', { v: 1, text: 'after' }));
+  t.equal(record.header.poolSeq, a.room.head[0]);
+  await b.until('it has come', () => b.texts.includes('after'));
+  for (const client of clients) await client.stop();
+});
 
-t.test('[REC-7] a long name is whole, and shortened on a device of level 1', async (t) => {
+t.test('[REC-7] a long name is whole, also after a restart', async (t) => {
   const world = new TestWorld();
-  const { places, clients } = await poolOf(world, [2, 1, 2]);
-  const [a, old, b] = clients as [TestClient, TestClient, TestClient];
+  const { places, clients } = await poolOf(world, 2);
+  const [a, b] = clients as [TestClient, TestClient];
   const name = 'Александра Константиновна Преображенская-Вознесенская';
   const pool = `${'Семья '.repeat(20)}👨‍👩‍👧‍👦`;
   await world.time.settled(a.room.write('profile', { v: 1, name, hue: 1 }));
   await world.time.settled(a.room.write('pool', { v: 1, name: pool }));
   const nameOf = ({ pool }: TestClient) => pool.members.find(({ role }) => role === 'owner')?.name;
   await world.time.until('told', () => b.pool.name === pool && nameOf(b) === name);
-  await world.time.until('told', () => old.pool.name.startsWith('Семья'));
   t.equal(a.pool.name, pool);
-  t.same([nameOf(old), nameOf(a)], ['Александра Константиновна Преобра', name]);
-  t.ok(pool.startsWith(old.pool.name) && old.pool.name !== pool);
+t.equal(nameOf(a), name);
   await b.stop();
-  const again = places[2]!.open();
+  const again = places[1]!.open();
   await world.time.until('opened', () => again.view.pools.length === 1);
   t.same([again.pool.name, nameOf(again)], [pool, name]);
   await world.time.settled(a.room.write('profile', { v: 1, name: 'Ada', hue: 1 }));
   await world.time.until('told', () => nameOf(again) === 'Ada');
   const renamed = again.pool.entries.findLast(({ kind }) => kind === 'renamed');
   t.match(renamed, { nameBefore: name, name: 'Ada' });
-  for (const client of [a, old, again]) await client.stop();
+  for (const client of [a, again]) await client.stop();
 });

@@ -128,12 +128,10 @@ t.test(
   },
 );
 
-for (const level of [1, 2] as const) {
   t.test(
-    `[CLI-40] a device of level ${level} gets no spoiled signature, and the log goes on`,
+    '[CLI-40] a device gets no spoiled signature, and the log goes on',
     async (t) => {
       const { a, b, c, wires } = await withSpoiled();
-      c.level = level;
       const counts = countChecks(c, wires);
       t.same(await meet(c, b), BEFORE);
       const again = await visit(b, (client) => receive(client, spoil(wires).slice(0, 30)));
@@ -142,7 +140,6 @@ for (const level of [1, 2] as const) {
       t.same([await meet(c, b), counts.invalid], [TEXTS, 0]);
     },
   );
-}
 
 t.test('[CLI-40] no spoiled signature goes to the mailbox', async (t) => {
   const { world, mailbox, b, c, wires } = await withSpoiled();

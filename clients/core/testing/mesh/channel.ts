@@ -16,7 +16,6 @@ export interface ChannelPath {
 
 export class SimChannel implements Channel {
   readonly label: string;
-  readonly protocol: string;
   events: ChannelEvents | undefined;
   remote: SimChannel | undefined;
   bufferedBytes = 0;
@@ -27,10 +26,9 @@ export class SimChannel implements Channel {
   /** Other channels wait only for their own frames, which have left the machine at this time. */
   #sentMs = 0;
 
-  constructor(path: ChannelPath, label: string, protocol: string) {
+  constructor(path: ChannelPath, label: string) {
     this.#path = path;
     this.label = label;
-    this.protocol = protocol;
   }
 
   send(frame: Bytes): boolean {

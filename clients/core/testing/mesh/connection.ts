@@ -82,8 +82,8 @@ export class SimConnection implements PeerConnection {
     this.checkPath();
   }
 
-  createChannel(label: string, events: ChannelEvents, _sent?: 'once', protocol = ''): SimChannel {
-    const channel = new SimChannel(this, label, protocol);
+  createChannel(label: string, events: ChannelEvents): SimChannel {
+    const channel = new SimChannel(this, label);
     channel.events = events;
     if (this.#channels.push(channel) === 1) this.restartIce();
     return channel;
@@ -176,7 +176,7 @@ export class SimConnection implements PeerConnection {
   }
 
   #accept(remote: SimChannel): void {
-    const channel = new SimChannel(this, remote.label, remote.protocol);
+    const channel = new SimChannel(this, remote.label);
     this.#channels.push(channel);
     channel.remote = remote;
     remote.remote = channel;

@@ -165,9 +165,9 @@ export class TestSide {
     );
   }
 
-  create(label: string, sent?: 'once', protocol?: string): TestChannel {
+  create(label: string, sent?: 'once'): TestChannel {
     const line = this.channel(label);
-    line.channel = this.connection.createChannel(label, line.events, sent, protocol);
+    line.channel = this.connection.createChannel(label, line.events, sent);
     return line;
   }
 

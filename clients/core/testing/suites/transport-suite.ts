@@ -69,14 +69,6 @@ export function transportSuite(t: SuiteTest, { left, right }: Transport): void {
     }
     t.same([...pair.right.channels.keys()].sort(), ['bulk', 'control']);
   });
-  test('the other side can read the protocol of a channel', async (t, pair) => {
-    pair.left.create('named', undefined, '2');
-    await pair.connect('control');
-    const named = pair.right.channel('named');
-    await named.until('the channel is open', () => named.isOpen);
-    t.equal(named.channel?.protocol, '2');
-    t.equal(pair.right.channel('control').channel?.protocol, '');
-  });
   test('messages of every size arrive complete and in order, on their channel', async (t, pair) => {
     await pair.connect('control', 'bulk');
     for (const [side, other] of pair.bothWays()) {

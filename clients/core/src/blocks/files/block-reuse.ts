@@ -4,7 +4,6 @@
 import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import type { Platform } from '../../base/ports.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   DRAFT_BLOCKS_MAX,
@@ -57,7 +56,7 @@ export class BlockReuse {
   onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
     const { peer, has } = source;
     if (download.file !== file || file.blocks < REUSE_BLOCKS_MIN || !download.wantsAll) return;
-    if (!knows(peer, 'leafRequests') || !has.full) return;
+    if ( !has.full) return;
     const progress = this.#progress.get(download) ?? newProgress(file.blocks, block);
     this.#progress.set(download, progress);
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;

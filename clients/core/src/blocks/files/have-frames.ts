@@ -1,5 +1,4 @@
 import { type Bytes, type ChannelFrame, equalBytes, sha256Bytes } from '@rockpool/protocol';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audiencesOf, isServedTo } from './audience.ts';
 import type { SharedFile } from './shared-file.ts';
@@ -57,10 +56,7 @@ export function sendLack(peer: Peer, root: Bytes): void {
 export function sendHave(peer: Peer, file: SharedFile, frames: readonly Have[]): void {
   if (!isServedTo(peer, file)) return;
   const whispered = file.servedPools.has(peer.pool) ? 0 : 1;
-  for (const frame of frames) {
-    if (knows(peer, 'whisperedFiles')) peer.send({ ...frame, whispered });
-    else if (whispered === 0) peer.send(frame);
-  }
+  for (const frame of frames) peer.send({ ...frame, whispered });
 }
 
 /**

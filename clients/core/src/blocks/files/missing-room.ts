@@ -1,6 +1,5 @@
 // [FILE-18] A device that has too little free space for a file says so, and the sender need not wait without knowing why.
 
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audienceAmong } from './audience.ts';
 import { type FileState, lacksRoom } from './file-state.ts';
@@ -9,7 +8,7 @@ import { type FileState, lacksRoom } from './file-state.ts';
 export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
   if (!lacksRoom(fileState)) return;
   for (const peer of peers) {
-    if (knows(peer, 'noRoom') && fileState.connectedHolders.has(peer))
+    if ( fileState.connectedHolders.has(peer))
       peer.send({ type: 'noRoom', root: fileState.file.root });
   }
 }

@@ -2,7 +2,6 @@
 
 import { type Bytes, blockLength, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
 import type { BlockRequest } from './download.ts';
@@ -32,7 +31,7 @@ export class BlockRequests {
     const { block, isAnyWelcome } = request;
     if (this.#limits?.take('down', blockLength(size, block)) === false) return undefined;
     const via = this.#leastBusy();
-    const any = isAnyWelcome && knows(this.#peer, 'anyBlock') ? { any: 1 as const } : {};
+    const any = isAnyWelcome  ? { any: 1 as const } : {};
     if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;
     this.#next = (this.#next + 1) % 2 ** 32;
     this.#open.set(transfer, { request, via });

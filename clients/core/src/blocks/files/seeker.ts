@@ -2,7 +2,6 @@
 // only when few downloads are left. This bounds memory and traffic in pools of any size.
 
 import type { Clock } from '../../base/ports.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../limits.ts';
 import { audiencesOf } from './audience.ts';
@@ -43,7 +42,6 @@ export class FileSeeker {
     const roots = files.map(({ root }) => root);
     // [FILE-20] The device may have deleted its copy since the last connection.
     const all =
-      knows(this.#peer, 'unknownFields') &&
       files.some(({ id }) => this.#copies.has(id, this.#peer.device));
     if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots, ...(all && { all: 1 }) }))
       return;

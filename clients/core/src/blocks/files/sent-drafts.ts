@@ -2,7 +2,6 @@
 
 import { BLOCK_BYTES, type Bytes, type ChannelFrame, concatBytes, toHex } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { DRAFT_ANNOUNCE_MS, DRAFT_STEP_BLOCKS_MAX } from '../limits.ts';
 import { audienceAmong } from './audience.ts';
@@ -82,7 +81,7 @@ export class SentDrafts {
 
   #tell({ pools }: Draft, frame: ChannelFrame): void {
     for (const peer of this.#peers()) {
-      if (knows(peer, 'drafts') && audienceAmong(pools, peer)) peer.send(frame);
+      if ( audienceAmong(pools, peer)) peer.send(frame);
     }
   }
 }

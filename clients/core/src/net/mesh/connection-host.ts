@@ -8,8 +8,7 @@ import type { Score } from './scores.ts';
 export interface ConnectionHost<Connection> {
   readonly platform: Platform;
   sign(message: Bytes): Promise<Bytes>;
-  /** The pool's head that a device of this level can verify. */
-  poolHead(level: number): Head;
+  poolHead(): Head;
   /** Undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
   readonly score: Score;

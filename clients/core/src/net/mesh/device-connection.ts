@@ -7,7 +7,6 @@ import {
   CHANNEL_VERSION,
   type ChannelFrame,
   encodeCbor,
-  PEER_LEVEL,
   type RelayFault,
   readChannelFrame,
   toHex,
@@ -28,7 +27,6 @@ import { explainTrouble, relayFaultOf } from '../paths/path-trouble.ts';
 import type { ConnectionHost } from './connection-host.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
-import { commonLevel, knows } from './levels.ts';
 import { MovableChannel } from './movable-channel.ts';
 import { Negotiation } from './negotiation.ts';
 import { PathProbe, PROBE_LABEL } from './path-probe.ts';
@@ -47,9 +45,6 @@ export class DeviceConnection implements Peer {
   readonly pool: string;
   readonly device: string;
   readonly user: string;
-  /** Known once the other side has named its level. */
-  level = 1;
-  namesProgram = false;
   roundTripMs: number | undefined;
   /** The last known value; the path may be changing. */
   relayed: boolean;
@@ -116,9 +111,7 @@ export class DeviceConnection implements Peer {
       const [connection, control, bulk] = [this.#connection, this.#control, this.#bulk];
       control.outlet = connection.createChannel(
         'control',
-        control.events(),
-        undefined,
-        `${PEER_LEVEL}`,
+        control.events()
       );
       bulk.outlet = connection.createChannel('bulk', bulk.events());
       this.#probe.attach(connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
@@ -241,7 +234,6 @@ export class DeviceConnection implements Peer {
   #acceptChannel(channel: Channel, listen: (events: ChannelEvents) => void): void {
     if (channel.label === 'control' && this.#control.outlet === undefined) {
       this.#control.outlet = channel;
-      this.level = commonLevel(Number(channel.protocol));
       listen(this.#control.events());
     } else if (channel.label === 'bulk' && this.#bulk.outlet === undefined) {
       this.#bulk.outlet = channel;
@@ -255,9 +247,9 @@ export class DeviceConnection implements Peer {
 
   #controlEvents(): ChannelEvents {
     return {
-      // The initiator sends its hello second, because it learns the level from the other side's hello.
+      // The initiator sends its hello second, when the other side's hello has shown that it listens.
       onOpen: () => {
-        if (!this.parties.initiator) this.#helloSent = this.#sendHello(this.level);
+        if (!this.parties.initiator) this.#helloSent = this.#sendHello();
       },
       onMessage: (frame) => this.#receive(frame),
       onClose: () => this.close(),
@@ -280,16 +272,15 @@ export class DeviceConnection implements Peer {
     };
   }
 
-  async #sendHello(version: number): Promise<void> {
-    const poolHead = this.#host.poolHead(this.level);
+  async #sendHello(): Promise<void> {
+    const poolHead = this.#host.poolHead();
     const binding = bindingOf(this.parties, this.#negotiation, 'self', poolHead);
     if (binding === undefined) {
       this.close();
       return;
     }
     const sig = await this.#host.sign(bindingSignInput(binding));
-    const newer = knows(this, 'unknownFields') && ({ named: 1 } as const);
-    this.send({ type: 'hello', version, device: this.parties.self, sig, poolHead, ...newer });
+    this.send({ type: 'hello', version: CHANNEL_VERSION, device: this.parties.self, sig, poolHead });
   }
 
   #receive(bytes: Bytes): void {
@@ -306,11 +297,7 @@ export class DeviceConnection implements Peer {
         return;
       }
       this.#isHelloReceived = true;
-      this.namesProgram = frame.named === 1;
-      if (this.parties.initiator) {
-        this.level = commonLevel(frame.version);
-        this.#helloSent = this.#sendHello(CHANNEL_VERSION);
-      }
+      if (this.parties.initiator) this.#helloSent = this.#sendHello();
       void this.#verifyHello(frame);
     } else if (!this.#isHelloReceived) {
       this.close();
@@ -344,7 +331,7 @@ export class DeviceConnection implements Peer {
     if (this.closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
-    if (knows(this, 'extraConnections')) this.extra = this.#createExtra(handlers);
+     this.extra = this.#createExtra(handlers);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
     if (this.bulkOpen) this.#onReady(handlers);
     this.#ping();

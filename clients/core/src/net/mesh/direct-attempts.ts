@@ -187,7 +187,7 @@ export class DirectAttempts {
       isBetweenPrograms: mesh.platform.direct !== undefined && PROGRAM_KINDS.includes(remote.kind),
       movedMs: this.#movedMs,
       sign: (message: Bytes) => self.sign(message),
-      poolHead: (level: number) => mesh.poolHead(pool, level),
+      poolHead: () => mesh.poolHead(pool),
       paths: () => mesh.paths(),
       answerTimeoutMs: ANSWER_TIMEOUT_FIRST_MS * 2 ** Math.max(0, this.#unanswered - 1),
       sendSignal: (signal: PeerSignal) => this.#send(signal),

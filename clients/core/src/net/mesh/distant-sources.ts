@@ -21,7 +21,6 @@ type Locate = Extract<ChannelFrame, { type: 'locate' }>;
 export interface DistantSourcesHost {
   readonly platform: Pick<Platform, 'clock' | 'random'>;
   readonly self: Bytes;
-  /** The connections of level 2. */
   peers(): readonly Peer[];
   mayRelay(peer: Peer): boolean;
   /** The roots of requested files that no connected device sends. */

@@ -1,13 +1,13 @@
-// The first frame of each side. It proves which device owns the connection, and tells which level both know.
+// The first frame of each side. It proves which device owns the connection, and names its version.
 
 import {
   type Binding,
   type Bytes,
   bindingSignInput,
-  type ChannelFrame,
+  CHANNEL_VERSION,
+type ChannelFrame,
   equalBytes,
   type Head,
-  PEER_LEVEL,
 } from '@rockpool/protocol';
 import type { CryptoPort, PeerConnection } from '../../base/ports.ts';
 import type { Negotiation } from './negotiation.ts';
@@ -36,7 +36,7 @@ export function bindingOf(
   return { pool, from: sender, to: receiver, connection, offer, answer, poolHead };
 }
 
-/** [CLI-2] The other device must sign both descriptions over this channel. */
+/** [CLI-2] [CHN-4] The other device must have this version, and sign both descriptions over this channel. */
 export async function isHelloValid(
   hello: Hello,
   parties: ConnectionParties,
@@ -45,8 +45,7 @@ export async function isHelloValid(
   crypto: CryptoPort,
 ): Promise<boolean> {
   const binding = bindingOf(parties, negotiation, 'remote', hello.poolHead);
-  const isKnownVersion = hello.version >= 1 && hello.version <= PEER_LEVEL;
-  if (binding === undefined || !isKnownVersion) return false;
+  if (binding === undefined || hello.version !== CHANNEL_VERSION) return false;
   if (!equalBytes(hello.device, parties.remote)) return false;
   const live = connection.remoteFingerprint();
   if (live !== 'unavailable' && !isAnnounced(live, negotiation.remoteFingerprint)) return false;

@@ -50,8 +50,8 @@ export interface MeshHost {
   pendingChainReads(): Promise<void>;
   /** Reads the chains again because an unknown device appeared. */
   refreshChains(pool: Ref, user: Ref): Promise<void>;
-  /** The newest link of the pool's chain that a device of this level can verify. */
-  poolHead(pool: Ref, level: number): Head;
+  /** The newest link of the pool's chain that this device has verified. */
+  poolHead(pool: Ref): Head;
   /** The servers that connections may use; undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
   /** A relay is required and the servers have none. */

@@ -2,7 +2,7 @@
 // which neighbours are chosen; the others are unidentified until a chain lists them.
 
 import { type Bytes, fromHex, type Ref, toHex } from '@rockpool/protocol';
-import { OLDER_DEVICES_MAX, ONLINE_DEVICES_MAX } from '../limits.ts';
+import {  ONLINE_DEVICES_MAX } from '../limits.ts';
 import { Ring } from './neighbours.ts';
 
 export interface OnlineDevice {
@@ -20,12 +20,6 @@ export class OnlineDevices {
   readonly #users = new Map<string, Ref>();
   /** Always contains this device. */
   readonly #ring = new Ring();
-  /**
-   * The ring without devices that run an older version. Older devices pass on only what they understand, so the current devices
-   * need a mesh of their own.
-   */
-  readonly #currentRing = new Ring();
-  readonly #older = new Set<string>();
   readonly #unidentified = new Set<string>();
   /** Pages of a list that is not complete yet. */
   #pages: Map<string, OnlineDevice> | undefined;
@@ -33,7 +27,6 @@ export class OnlineDevices {
   constructor(self: string) {
     this.#self = self;
     this.#ring.add(self);
-    this.#currentRing.add(self);
   }
 
   has(device: string): boolean {
@@ -85,31 +78,18 @@ export class OnlineDevices {
 
   /** Moves a device into the ring because a verified chain lists it. */
   markIdentified(device: string): void {
-    if (!this.#unidentified.delete(device)) return;
-    this.#ring.add(device);
-    if (!this.#older.has(device)) this.#currentRing.add(device);
+    if (this.#unidentified.delete(device)) this.#ring.add(device);
   }
 
-  /**
-   * Notes that a device runs an older version. Each leads to one more connection, so their number is limited. False if nothing
-   * changes.
-   */
-  markOlder(device: string): boolean {
-    if (this.#older.has(device) || this.#older.size >= OLDER_DEVICES_MAX) return false;
-    this.#older.add(device);
-    this.#currentRing.delete(device);
-    return true;
-  }
 
   /** Devices to connect to. Those that `isKnown` rejects become unidentified again. */
   neighbours(isKnown: (device: string) => boolean): readonly string[] {
     for (;;) {
-      const current = this.#older.size > 0 ? this.#currentRing.neighbours(this.#self) : [];
-      const found = [...new Set([...this.#ring.neighbours(this.#self), ...current])];
+      const found = this.#ring.neighbours(this.#self);
       const unknown = found.filter((device) => !isKnown(device));
       if (unknown.length === 0) return found;
       for (const device of unknown) {
-        this.#removeFromRings(device);
+        this.#ring.delete(device);
         this.#unidentified.add(device);
       }
     }
@@ -123,13 +103,8 @@ export class OnlineDevices {
   }
 
   #delete(device: string): boolean {
-    if (!this.#unidentified.delete(device) && device !== this.#self) this.#removeFromRings(device);
-    this.#older.delete(device);
+    if (!this.#unidentified.delete(device) && device !== this.#self) this.#ring.delete(device);
     return this.#users.delete(device);
   }
 
-  #removeFromRings(device: string): void {
-    this.#ring.delete(device);
-    this.#currentRing.delete(device);
-  }
 }

@@ -25,12 +25,8 @@ export interface Peer extends FileConnection {
   readonly pool: string;
   readonly device: string;
   readonly user: string;
-  /** The newest level that both devices know. Nothing newer may be sent. The level of a circuit may rise once it is open. */
-  readonly level: number;
-  /** [REC-17] False if it runs a release up to 0.3.0. A circuit does not tell. */
-  readonly namesProgram?: boolean;
   readonly controlBufferedBytes: number;
-  /** Undefined at level 1. */
+  /** A circuit has none. */
   readonly extra?: Extra | undefined;
   /** Whether the data goes through a relay server. */
   readonly relayed: boolean;

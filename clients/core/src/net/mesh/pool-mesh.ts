@@ -23,7 +23,6 @@ import {
 import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
 import { DistantSources } from './distant-sources.ts';
-import { knows } from './levels.ts';
 import type { MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
 import { NeighbourChoice } from './neighbour-choice.ts';
@@ -81,7 +80,6 @@ export class PoolMesh {
   constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
     const { mesh, scores } = parts;
     const [id, neighbourMap, targets] = [toHex(self.device), this.#neighbourMap, this.targets];
-    const current = (peer?: Peer) => (peer && knows(peer, 'routing') ? peer : undefined);
     this.#parts = parts;
     this.#pool = pool;
     this.#self = self;
@@ -94,7 +92,7 @@ export class PoolMesh {
     });
     this.#routes = new SignalRoutes({
       ...{ self: self.device, neighbourMap },
-      peerOf: (other) => current(targets.get(other)?.peer),
+      peerOf: (other) => targets.get(other)?.peer,
       carriersTo: (other) => this.#carriersTo(other),
       isChosen: (other) => this.#choice.has(other),
       isServerOnline: () => mesh.isServerOnline(),
@@ -111,7 +109,7 @@ export class PoolMesh {
     });
     this.#circuits = new PoolCircuits({
       ...{ ...parts, self: id },
-      directTo: (other) => current(targets.get(other)?.direct.active),
+      directTo: (other) => targets.get(other)?.direct.active,
       onOffer: (relay, offer) => {
         const from = toHex(offer.from);
         const target = relay.score?.rests(relayTo(from)) ? undefined : this.#target(from);
@@ -215,7 +213,7 @@ export class PoolMesh {
   }
 
   get isInUse(): boolean {
-    const isUsed = ({ peer, isIdle }: Target) => !isIdle || (peer && this.#isWantedBy(peer));
+    const isUsed = ({ peer, isIdle }: Target) => !isIdle || (peer && this.#neighbourMap.isWantedBy(peer));
     return this.#wanted.size > 0 || [...this.targets.values()].some(isUsed);
   }
 
@@ -227,16 +225,12 @@ export class PoolMesh {
 
   giveWay(target: Target): void {
     const { id, peer } = target;
-    if (!peer || this.#isWantedBy(peer))
+    if (!peer || this.#neighbourMap.isWantedBy(peer))
       this.#gaveWayMs.set(id, this.#parts.mesh.platform.clock.nowMs());
     this.#remove(target);
     this.#updateLater();
   }
 
-  /** Older versions choose neighbours differently, and do not say which. */
-  #isWantedBy(peer: Peer): boolean {
-    return !knows(peer, 'routing') || this.#neighbourMap.isWantedBy(peer);
-  }
 
   /** After a network change, open connections look for new paths, and failed ones are retried at once. */
   networkChanged(): void {
@@ -304,10 +298,9 @@ export class PoolMesh {
     }
   }
 
-  /** The connections that can route. */
   #peers(): readonly Peer[] {
     return [...this.targets.values()].flatMap(({ peer }) =>
-      peer && knows(peer, 'routing') ? [peer] : [],
+      peer ?? []
     );
   }
 
@@ -319,7 +312,7 @@ export class PoolMesh {
       const isThere = this.online.has(id) || direct.isIntroducedByPeer;
       return circuit.isOpening || (direct.pending !== undefined && isThere);
     }
-    if (this.#isWantedBy(peer) || (this.#choice.has(id) && !target.isIdle)) target.neededMs = nowMs;
+    if (this.#neighbourMap.isWantedBy(peer) || (this.#choice.has(id) && !target.isIdle)) target.neededMs = nowMs;
     return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
   }
 
@@ -338,7 +331,7 @@ export class PoolMesh {
     return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
-  /** A device that asks for a connection does not say why. Released ones always ask, and would replace each other without end. */
+  /** A device that asks for a connection does not say why. Without a pause, those that ask would replace each other without end. */
   #mayNeed(id: string): boolean {
     const nowMs = this.#parts.mesh.platform.clock.nowMs();
     return nowMs >= (this.#gaveWayMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
@@ -379,10 +372,8 @@ export class PoolMesh {
   }
 
   #onChanged(target: Target): void {
-    const { id, peer } = target;
     this.#removeIfIdle(target);
-    if (peer !== undefined && !knows(peer, 'routing') && this.online.markOlder(id)) this.update();
-    this.#parts.mesh.onChanged(this.#pool, [id]);
+this.#parts.mesh.onChanged(this.#pool, [target.id]);
   }
 
   #offerCircuits(): void {
@@ -397,7 +388,6 @@ export class PoolMesh {
       target.busyMs = target.neededMs;
     };
     markNeeded();
-    if (!knows(peer, 'routing')) return handlers;
     this.tellNeighboursSoon();
     return {
       ...handlers,

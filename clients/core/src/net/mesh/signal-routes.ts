@@ -18,7 +18,7 @@ export type Route = 'server' | PeerRoute;
 export interface SignalRoutesHost {
   readonly self: Bytes;
   readonly neighbourMap: NeighbourMap;
-  /** The connection with a device (hex) of level 2. */
+  /** The connection with a device (hex). */
   peerOf(device: string): Peer | undefined;
   /** The neighbours that are connected with a device (hex), the best first. */
   carriersTo(device: string): readonly Peer[];

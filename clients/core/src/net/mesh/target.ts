@@ -5,12 +5,11 @@ import type { DeviceView } from '../../view/pool.ts';
 import { CONNECT_TIMEOUT_MS, IDLE_CONNECTION_MS } from '../limits.ts';
 import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
 import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
-import { knows } from './levels.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
   DeviceView,
-  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isOlder' | 'isSilent'
+  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble'  | 'isSilent'
 >;
 
 export interface TargetHost
@@ -77,7 +76,6 @@ export class Target {
         path: relayed || through !== undefined ? 'relayed' : 'direct',
         ...(through === undefined ? {} : { throughDeviceId: through }),
         ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs) }),
-        ...(knows(peer, 'secondLogs') ? {} : { isOlder: true }),
         ...(peer.score?.isSilent?.() && { isSilent: true }),
       };
     }

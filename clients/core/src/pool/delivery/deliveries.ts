@@ -14,7 +14,6 @@ import {
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import { isCloser, nextHops } from '../../net/mesh/next-hops.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
@@ -101,7 +100,7 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    if (knows(peer, 'deliveries')) this.#listeners.set(peer, { told: new Map(), held: new Map() });
+     this.#listeners.set(peer, { told: new Map(), held: new Map() });
   }
 
   removePeer(peer: Peer): void {

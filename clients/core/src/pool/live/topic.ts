@@ -49,7 +49,7 @@ export interface AnnounceOptions {
 }
 
 export interface TopicHost extends LiveHost {
-  /** The connections of level 2, by device. */
+  /** The connections, by device. */
   readonly peers: ReadonlyMap<string, LivePeer>;
   /** Sends a frame of this topic, in CBOR. False if the connection is closed. */
   send(peer: LivePeer, frame: object): boolean;

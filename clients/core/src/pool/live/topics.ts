@@ -51,7 +51,6 @@ export class Topics {
     }
   }
 
-  /** Called for each connection with a device of level 2. */
   addPeer(peer: LivePeer): void {
     const before = this.#peers.get(peer.device);
     if (before !== undefined) this.removePeer(before);

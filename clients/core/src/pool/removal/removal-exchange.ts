@@ -3,7 +3,6 @@
 
 import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../../identity/chains/held-chain.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../../net/mesh/peer.ts';
 import { DEVICE_REMOVALS_TOLD_MAX, FRAMES_HELD_MAX } from './limits.ts';
 import type { StoredChains } from './signed-removal.ts';
@@ -47,7 +46,6 @@ export class RemovalExchange {
 
   /** `connect` adds the device to everything else, and returns the handlers for its frames. */
   addPeer(peer: Peer, poolSeq: number, connect: () => PeerHandlers): PeerHandlers {
-    if (!knows(peer, 'removals')) return connect();
     const listener = { poolSeq, told: new Set<string>() };
     this.#listeners.set(peer, listener);
     this.#tell(peer, listener);

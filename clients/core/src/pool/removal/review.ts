@@ -13,7 +13,6 @@ import {
 import { meaningOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import type { Scope } from '../../base/scope.ts';
 import type { Turns } from '../../base/turns.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   deviceOf,
@@ -83,7 +82,6 @@ export class Review {
   }
 
   addPeer(peer: Peer): void {
-    if (!knows(peer, 'removals')) return;
     const read = (logKey: string, from: number) => this.#ask(peer, logKey, from);
     const neighbour = {
       user: peer.user,

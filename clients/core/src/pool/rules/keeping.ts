@@ -59,8 +59,6 @@ export interface KeepingHost {
   readonly rules: Rules;
   readonly authors: RecordAuthors;
   logs(): PoolLogs;
-  /** The seq of the link that a first log cites, which may be older than its author knows. */
-  firstLogsCite(): number;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
   /** Messages from before this time are being deleted. */
@@ -158,11 +156,9 @@ export class Keeping {
   }
 
   /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
-  isPrivate({ poolSeq, ms }: Written): boolean {
-    const { authors, firstLogsCite } = this.#host;
-    const opened = authors.openedChat;
-    if (opened === undefined || poolSeq >= opened.seq) return false;
-    return ms < opened.timeMs || firstLogsCite() >= opened.seq;
+  isPrivate({ poolSeq }: Written): boolean {
+    const opened = this.#host.authors.openedChat;
+    return opened !== undefined && poolSeq < opened.seq;
   }
 
   isPrivateFrom(device: string, written: Written): boolean {
@@ -173,7 +169,7 @@ export class Keeping {
 
   /**
    * [CHAT-7] The former chat, if this device keeps it from a user (hex). Only the devices of its two people do, so that a
-   * third person loses nothing that a released device has given them.
+   * third person loses nothing that they already have.
    */
   chatClosedTo(user: string | undefined): OpenedChat | undefined {
     const { authors, device } = this.#host;
@@ -329,7 +325,7 @@ export function hasContent({ header }: HeldRecord): boolean {
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
-  // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
+  // Neither suffices alone: first logs that releases up to 0.5.0 wrote may cite an old link, and a clock may be behind.
   const isBefore = (link: Absence['left']) =>
     link !== undefined && poolSeq < link.seq && ms < link.timeMs;
   return isBefore(joined) && !isBefore(left);

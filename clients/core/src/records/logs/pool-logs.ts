@@ -51,7 +51,6 @@ export interface PoolLogsHost
       | 'which'
       | 'clock'
       | 'moved'
-      | 'citedHead'
       | 'isClosed'
       | 'keepsBody'
       | 'onMoved'
@@ -74,8 +73,6 @@ export interface PoolLogsHost
   onRead(records: readonly HeldRecord[]): void;
   /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
   onReplaced(place: Position, copies: readonly Position[]): void;
-  /** The link of the pool's chain that new records of a log cite. */
-  citedHead(which: PoolLogHost['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
   /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
   readChainEnds(): boolean;
@@ -153,7 +150,6 @@ export class PoolLogs {
       clock,
       moved: this.#moved,
       which,
-      citedHead: () => host.citedHead(which),
       isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
       keepsBody: (record) => bodies.keeps(record),
       recordContext: () => this.#recordContext(),

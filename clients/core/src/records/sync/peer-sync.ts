@@ -12,7 +12,6 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   CONFIRMATION_TIMEOUT_MS,
@@ -24,7 +23,6 @@ import {
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
 import { type HeldRecord, type LogLength, logIdOf, type Position } from '../logs/device-log.ts';
-import { isFarAhead } from '../logs/hybrid-clock.ts';
 import type { LogReader } from '../logs/log-reader.ts';
 
 /** Record bytes per frame. The rest of its 64 KiB is for CBOR keys and lengths. */
@@ -32,9 +30,9 @@ const PAGE_BYTES_MAX = 60 * 1024;
 const RECORD_OVERHEAD_BYTES = 128;
 
 export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
-  /** 0 if the device cannot read the log. */
+  /** The number of confirmed records, which may be sent. */
   lengthOf(key: string): number;
-  /** The length of the log here, whether or not the device can read it. */
+  /** The length of the log here, with its unconfirmed records. */
   storedLength(key: string): number;
   /** By log: the seq of the first record whose body this device awaits. */
   awaited(): ReadonlyMap<string, number>;
@@ -75,7 +73,7 @@ export class PeerSync {
   readonly #wantedBodies: Bytes[] = [];
   /** The ids (hex) of the bodies that the device has asked for in vain. It asks only once. */
   readonly #unanswered = new Set<string>();
-  readonly #clock: Pick<Clock, 'after' | 'nowMs'>;
+  readonly #clock: Pick<Clock, 'after'>;
   #cancelTimeout: (() => void) | undefined;
   /** One frame is read at a time. `again`: more may have become due meanwhile. */
   #state: 'idle' | 'sending' | 'again' | 'stopped' = 'idle';
@@ -85,7 +83,7 @@ export class PeerSync {
    */
   #unconfirmed: { readonly key: string; readonly next: number }[] = [];
 
-  constructor(peer: Peer, clock: Pick<Clock, 'after' | 'nowMs'>, logs: SentLogs) {
+  constructor(peer: Peer, clock: Pick<Clock, 'after'>, logs: SentLogs) {
     this.peer = peer;
     this.#clock = clock;
     this.#logs = logs;
@@ -149,7 +147,7 @@ export class PeerSync {
 
   /** [CLI-22] Sends the loose records of these logs that the device lacks. `sentByIt` need not go back. */
   sendLoose(keys: Iterable<string>, sentByIt: readonly HeldRecord[] = []): void {
-    if (!this.isReady || !knows(this.peer, 'recordRequests')) return;
+    if (!this.isReady) return;
     for (const record of sentByIt) this.#sharedLoose.add(record);
     for (const key of keys) this.#queuedLoose.add(key);
     if (this.#queuedLoose.size > 0) this.pump();
@@ -228,10 +226,10 @@ export class PeerSync {
   async #readPage(key: string, from: number): Promise<readonly WireRecord[]> {
     const middle = from + RECORDS_PER_SHORT_READ;
     const first = await this.#logs.read(key, from, middle);
-    const page = this.#pageOf(first);
+    const page = firstPage(first);
     if (page.length < RECORDS_PER_SHORT_READ || !this.#hasRoom) return page;
     const others = await this.#logs.read(key, middle, from + RECORDS_PER_FRAME_MAX);
-    return this.#pageOf([...first, ...others]);
+    return firstPage([...first, ...others]);
   }
 
   /** Whether too many frames are unconfirmed to send more. */
@@ -252,9 +250,9 @@ export class PeerSync {
     this.#askedBodies.clear();
   }
 
-  /** Asks for some of these bodies that it was not asked for yet, if it can answer. Returns their ids. */
+  /** Asks for some of these bodies that it was not asked for yet. Returns their ids. */
   askForBodies(missing: readonly Bytes[]): readonly Bytes[] {
-    if (!knows(this.peer, 'recordRequests') || !this.isReady) return [];
+    if (!this.isReady) return [];
     const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
     const next = ids.slice(0, RECORDS_PER_FRAME_MAX);
     for (const id of next) this.#askedBodies.add(toHex(id));
@@ -265,7 +263,7 @@ export class PeerSync {
   /** [CLI-21] Tells the device which bodies this one awaits, if that has changed. */
   tellAwaited(): void {
     const [before, now] = [this.#awaitedTold, this.#logs.awaited()];
-    if (now === before || !knows(this.peer, 'recordRequests')) return;
+    if (now === before) return;
     this.#awaitedTold = now;
     if (now.size === before.size && [...now].every(([key, seq]) => before.get(key) === seq)) return;
     const logs = [...now].map(([key, seq]): VectorEntry => [...logIdOf(key), seq]);
@@ -295,16 +293,15 @@ export class PeerSync {
     }
   }
 
-  /** Asks for the newest page of a log, or the one before a seq. False if the device cannot answer. */
+  /** Asks for the newest page of a log, or the one before a seq. False if the connection is closed. */
   askForPage(key: string, page: { readonly before?: number }): boolean {
-    if (!knows(this.peer, 'recordRequests')) return false;
     const [device, incarnation] = logIdOf(key);
     return this.peer.send({ type: 'page', device, incarnation, ...page });
   }
 
   /** Queues a page that the device asked for. It is sent before all other history. */
   onPageWanted(key: string, before = Number.POSITIVE_INFINITY): void {
-    if (!knows(this.peer, 'recordRequests') || this.#wantedPages.size >= PAGES_ASKED_MAX) return;
+    if (this.#wantedPages.size >= PAGES_ASKED_MAX) return;
     this.#wantedPages.set(key, before);
     this.pump();
   }
@@ -327,7 +324,7 @@ export class PeerSync {
       this.#wantedPages.delete(key);
       const end = Math.min(before, this.#logs.lengthOf(key));
       const records = await this.#logs.read(key, Math.max(0, end - RECORDS_PER_FRAME_MAX), end);
-      const page = this.#pageOf(records.toReversed()).toReversed();
+      const page = firstPage(records.toReversed()).toReversed();
       if (page.length > 0) this.peer.send({ type: 'early', records: page });
     }
     while (this.#wantedBodies.length > 0 && this.#hasRoom) {
@@ -339,7 +336,7 @@ export class PeerSync {
           this.#unanswered.add(toHex(id));
       }
       let rest = found.flatMap((record) => (record && this.#isAnswer(record) ? [record] : []));
-      for (let page = this.#pageOf(rest); page.length > 0; page = this.#pageOf(rest)) {
+      for (let page = firstPage(rest); page.length > 0; page = firstPage(rest)) {
         if (!this.peer.send({ type: 'records', records: page })) return;
         rest = rest.slice(page.length);
       }
@@ -365,12 +362,6 @@ export class PeerSync {
     }
   }
 
-  /** Devices of level 1 refuse records that are far ahead, and would ask for them again and again. */
-  #pageOf(records: readonly HeldRecord[]): readonly WireRecord[] {
-    if (knows(this.peer, 'secondLogs')) return firstPage(records);
-    const ahead = records.findIndex(({ header }) => isFarAhead(header, this.#clock.nowMs()));
-    return firstPage(ahead === -1 ? records : records.slice(0, ahead));
-  }
 }
 
 /** Leaves out records that cannot be decoded. */

@@ -12,13 +12,11 @@ import {
 import type { Clock } from '../../base/ports.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   BODIES_ANSWER_MS,
   BODIES_PAUSE_MS,
   CONTROL_BUFFER_HIGH_BYTES,
-  FORWARD_DELAY_MS,
   INBOX_FRAMES_MAX,
   VECTOR_DELAY_MS,
 } from '../limits.ts';
@@ -45,8 +43,6 @@ export interface PoolSyncHost {
   /** Tells the servers' time. Its timers are those of the scope. */
   readonly clock: Clock;
   readonly log: PoolLogs;
-  /** Whether a device of this level can read the log. */
-  isReadable(log: DeviceLog, level: number): boolean;
   /** The records as a device (hex) gets them: some may be without their bodies. */
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
@@ -68,7 +64,6 @@ const RETRY_REFUSED_MS = 5_000;
 export class PoolSync {
   readonly #host: PoolSyncHost;
   readonly #peers = new Map<Peer, PeerSync>();
-  /** Only devices of level 2 are watched. Devices of level 1 hold records back for reasons that this device cannot know. */
   readonly #silences = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;
@@ -113,10 +108,7 @@ export class PoolSync {
   addPeer(peer: Peer): void {
     const { log: logs, clock, sentTo } = this.#host;
     const sync = new PeerSync(peer, clock, {
-      lengthOf: (key) => {
-        const log = logs.log(key);
-        return log && this.#host.isReadable(log, peer.level) ? logs.confirmedLength(key) : 0;
-      },
+lengthOf: (key) => logs.confirmedLength(key),
       storedLength: (key) => logs.log(key)?.length ?? 0,
       awaited: () => logs.missingBodies.firstAwaited(),
       looseOf: (key) => logs.confirmedLooseOf(key),
@@ -136,8 +128,8 @@ export class PoolSync {
       },
     });
     this.#peers.set(peer, sync);
-    if (knows(peer, 'recordRequests')) this.#silences.set(peer, this.#watchSilence(sync));
-    sync.sendVector(this.#entriesFor(peer, this.#newestFirst()));
+     this.#silences.set(peer, this.#watchSilence(sync));
+    sync.sendVector(this.#entriesOf(this.#newestFirst()));
   }
 
   #watchSilence(sync: PeerSync): SilenceWatch {
@@ -275,17 +267,15 @@ export class PoolSync {
   }
 
   #sendLengths(logs: readonly DeviceLog[]): void {
-    for (const [peer, sync] of this.#peers) {
-      const entries = this.#entriesFor(peer, logs);
+    const entries = this.#entriesOf(logs);
+for (const sync of this.#peers.values()) {
       if (entries.length > 0) sync.sendVector(entries);
       else sync.tellAwaited();
     }
   }
 
-  /** The lengths of those logs that the device can read. */
-  #entriesFor({ level }: Peer, logs: Iterable<DeviceLog>): readonly VectorEntry[] {
-    const readable = [...logs].filter((log) => this.#host.isReadable(log, level));
-    return readable.map(({ key, device, incarnation }) => {
+  #entriesOf(logs: readonly DeviceLog[]): readonly VectorEntry[] {
+return logs.map(({ key, device, incarnation }) => {
       return [device, incarnation, this.#host.log.confirmedLength(key)];
     });
   }
@@ -316,9 +306,9 @@ export class PoolSync {
     this.#wanted.ask(ahead);
     if (ahead.length > 0) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
-    if (first) sync.sendLoose(this.#host.log.logsWithLoose());
-    if (first) this.#showAuthorItsLogs(sync);
-    else this.#forwardSoon([sync], keys);
+    if (!first) return;
+sync.sendLoose(this.#host.log.logsWithLoose());
+this.#showAuthorItsLogs(sync);
   }
 
   /**
@@ -336,7 +326,7 @@ export class PoolSync {
         ? [{ record: newest.wire.record }]
         : [];
     });
-    if (!knows(peer, 'recordRequests') || records.length === 0) return;
+    if ( records.length === 0) return;
     peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
   }
 
@@ -453,7 +443,6 @@ export class PoolSync {
     const keys = new Set(stored.map((record) => record.logKey));
     this.#askingForBodies.request();
     this.#announceSoon(keys);
-    this.#forwardSoon(this.#peers.values(), keys);
     this.#pages.ask(keys);
     this.#wanted.ask(keys);
   }
@@ -476,14 +465,6 @@ export class PoolSync {
     this.#announcing.request();
   }
 
-  /** Devices of level 1 do not ask. If they still lack records after a delay, they probably have no connection to the author. */
-  #forwardSoon(peers: Iterable<PeerSync>, keys: Iterable<string>): void {
-    const older = [...peers].filter(({ peer }) => !knows(peer, 'recordRequests'));
-    if (older.length === 0) return;
-    this.#host.clock.after(FORWARD_DELAY_MS, () => {
-      for (const sync of older) sync.sendLogs(keys);
-    });
-  }
 
   /** Requests again the records that could not be validated, by repeating the lengths of their logs. */
   #requestLater(sync: PeerSync, records: readonly WireRecord[]): void {

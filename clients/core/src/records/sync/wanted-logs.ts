@@ -2,7 +2,6 @@
 // record comes once, however many neighbours have it.
 
 import type { Scope } from '../../base/scope.ts';
-import { knows } from '../../net/mesh/levels.ts';
 import { WANT_TIMEOUT_MS } from '../limits.ts';
 import { deviceOf } from '../logs/device-log.ts';
 import type { PeerSync } from './peer-sync.ts';
@@ -54,7 +53,7 @@ export class WantedLogs {
    */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
     const untried = [...this.#host.peers()].filter(
-      ({ peer, wantedAt }) => knows(peer, 'recordRequests') && wantedAt.get(key) !== length,
+      ({ wantedAt }) => wantedAt.get(key) !== length,
     );
     const holders = untried.filter((sync) => sync.heldLength(key) > length);
     if (holders.length === 0) return undefined;

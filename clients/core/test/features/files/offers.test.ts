@@ -56,7 +56,6 @@ function peerIn(pool: string) {
     pool,
     device: randomBytes(32).toString('hex'),
     user: randomBytes(32).toString('hex'),
-    level: 2,
     send: (frame) => frames.push(frame) > 0,
     controlBufferedBytes: 0,
     sendBulk: (frame) => blocks.push(frame) > 0,

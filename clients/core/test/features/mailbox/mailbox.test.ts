@@ -261,12 +261,11 @@ t.test('[BOX-18] a removal keeps what the removed had left a moment before', asy
   t.same(await textsAt(b), ['My last word']);
 });
 
-t.test('a released device gets from a current one what that has from the mailbox', async (t) => {
+t.test('a device without the mailbox gets what another one has from the mailbox', async (t) => {
   const { world, a, b, c } = await threeApart();
   await visit(a, (client) => say(client, 'Passed on'));
   await visit(b);
   world.cluster.mailbox.state = 'none';
-  c.level = 1;
   t.same(await visit(b, () => textsAt(c)), ['Passed on']);
 });
 

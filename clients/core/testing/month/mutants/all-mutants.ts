@@ -11,7 +11,7 @@ const NO_GRANTS = [
 const VOID_RULES = ['pool/rules/rules.ts', 'isCautious(it.rule, before)', 'false'] as const;
 const NOTHING_PRIVATE = [
   'pool/rules/keeping.ts',
-  'return ms < opened.timeMs || firstLogsCite() >= opened.seq;',
+  'return opened !== undefined && poolSeq < opened.seq;',
   'return false;',
 ] as const;
 const OPEN_CHAT =

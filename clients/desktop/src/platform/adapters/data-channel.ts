@@ -9,7 +9,6 @@ const BUFFERED_LOW_BYTES = 256 * 1024;
 
 export class NativeChannel implements Channel {
   readonly label: string;
-  readonly protocol: string;
   readonly #native: DataChannel;
   #events: ChannelEvents | undefined;
   #ended = false;
@@ -17,7 +16,6 @@ export class NativeChannel implements Channel {
   constructor(native: DataChannel) {
     this.#native = native;
     this.label = native.getLabel();
-    this.protocol = native.getProtocol();
     // Every channel needs this handler, even one that nobody listens to, because it prevents garbage collection until the
     // channel has closed. Otherwise the library's cleanup() would access freed memory.
     native.onClosed(() => {

@@ -174,11 +174,11 @@ class NativeConnection implements PeerConnection {
     this.#native.addRemoteCandidate(candidate, mid);
   }
 
-  createChannel(label: string, events: ChannelEvents, sent?: 'once', protocol = ''): Channel {
+  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel {
     if (this.#closed) throw new Error('the connection is closed');
     const delivery = sent === 'once' ? { unordered: true, maxRetransmits: 0 } : {};
     const channel = new NativeChannel(
-      this.#native.createDataChannel(label, { ...delivery, protocol }),
+      this.#native.createDataChannel(label, delivery),
     );
     this.#channels.push(channel);
     channel.listen(events);

@@ -50,9 +50,9 @@ export const browserPeers: PeerConnectionPort = {
       get signalingState() {
         return narrowSignalingState(connection.signalingState);
       },
-      createChannel(label, channelEvents, sent, protocol = '') {
+      createChannel(label, channelEvents, sent) {
         const delivery = sent === 'once' ? { ordered: false, maxRetransmits: 0 } : {};
-        const channel = connection.createDataChannel(label, { ...delivery, protocol });
+        const channel = connection.createDataChannel(label, delivery);
         connectEvents(channel, channelEvents);
         return wrapChannel(connection, channel);
       },
@@ -131,7 +131,6 @@ function connectEvents(channel: RTCDataChannel, events: ChannelEvents): void {
 function wrapChannel(connection: RTCPeerConnection, channel: RTCDataChannel): Channel {
   return {
     label: channel.label,
-    protocol: channel.protocol,
     get bufferedBytes() {
       return channel.bufferedAmount;
     },

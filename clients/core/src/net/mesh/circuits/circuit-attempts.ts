@@ -128,7 +128,7 @@ export class CircuitAttempts {
   #create(id: Bytes, relay: Peer, isOwn: boolean): Circuit {
     const { mesh, pool, self, remote, score, circuits } = this.#host;
     const circuit = new Circuit(id, {
-      ...{ platform: mesh.platform, pool: pool[1], poolHead: mesh.poolHead(pool, 2) },
+      ...{ platform: mesh.platform, pool: pool[1], poolHead: mesh.poolHead(pool) },
       ...{ self, remote, score, relay },
       onOpen: (opened, head) => this.#onOpen(opened, head),
       onClosed: (closed, fault) => this.#onClosed(closed, fault),

@@ -5,7 +5,6 @@ import {
   type ChannelFrame,
   encodeCbor,
   type Head,
-  PEER_LEVEL,
   readChannelFrame,
   toHex,
 } from '@rockpool/protocol';
@@ -23,7 +22,6 @@ import {
   CIRCUIT_SILENCE_MS,
   CONTROL_BUFFER_MAX_BYTES,
 } from '../../limits.ts';
-import { commonLevel, FEATURE_LEVELS } from '../levels.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
 import type { Score } from '../scores.ts';
 import { type Agreement, answerOffer, type Ends, makeOffer } from './handshake.ts';
@@ -54,8 +52,6 @@ export class Circuit implements Peer {
   readonly user: string;
   readonly through: string;
   readonly score: Score;
-  /** The other end names its level in its pings, because a relay drops the fields of a handshake that it does not know. */
-  level: number = FEATURE_LEVELS.routing;
   roundTripMs: number | undefined;
   bulkMovedMs = 0;
   readonly #host: CircuitHost;
@@ -242,7 +238,6 @@ export class Circuit implements Peer {
 
   #handleFrame(frame: ChannelFrame): void {
     if (frame.type === 'ping') {
-      this.level = Math.max(this.level, commonLevel(frame.level ?? this.level));
       this.#bulkFramesAnnounced = frame.bulk ?? 0;
       if (this.#bulkFramesAnnounced > (this.#receivers?.bulk.frames ?? 0))
         this.bulkMovedMs = this.#host.platform.clock.nowMs();
@@ -278,6 +273,6 @@ export class Circuit implements Peer {
     const { clock } = this.#host.platform;
     this.#cancelTimer = clock.after(CIRCUIT_PING_MS, () => this.#ping());
     const bulk = this.#senders?.bulk.frames ?? 0;
-    this.send({ type: 'ping', time: clock.nowMs(), bulk, level: PEER_LEVEL });
+    this.send({ type: 'ping', time: clock.nowMs(), bulk });
   }
 }

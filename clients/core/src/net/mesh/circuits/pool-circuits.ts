@@ -13,7 +13,7 @@ export interface PoolCircuitsHost {
   readonly self: string;
   readonly relay: Relay;
   readonly usedIds: RecentIds;
-  /** The direct connection with a device (hex) of level 2. */
+  /** The direct connection with a device (hex). */
   directTo(device: string): Peer | undefined;
   /** Answers an offer to this device. False if it is refused. */
   onOffer(relay: Peer, offer: CircuitOffer): boolean;
