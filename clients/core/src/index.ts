@@ -207,7 +207,6 @@ export { deliveryInWords } from './view/delivery-in-words.ts';
 export {
   deviceInWords,
   findMemberDevice,
-  gainedByUpdate,
   type MemberDevice,
 } from './view/device-in-words.ts';
 export type {

@@ -6,17 +6,14 @@ import type { PoolRoom } from '../src/pool/pool-room.ts';
 import { threeInAPool } from './conversation.ts';
 import type { TestClient } from './test-client.ts';
 
-/** [CHAT-3] Until the test ends, each device seems to lack an ability. The month has the real releases. */
-export function takeAllForReleased(
-  test: { teardown(undo: () => void): void },
-  lacked: 'chats' | 'notifications' = 'chats',
-): void {
-  const { has } = Programs.prototype;
-  Programs.prototype.has = function (device, ability) {
-    return ability !== lacked && has.call(this, device, ability);
+/** [CHAT-3] Until the test ends, each device seems to be set to join no chat by itself. */
+export function takeAllForJoiningOnRequest(test: { teardown(undo: () => void): void }): void {
+  const { view } = Programs.prototype;
+  Programs.prototype.view = function (device) {
+    return { ...view.call(this, device), lacks: ['chats'] };
   };
   test.teardown(() => {
-    Programs.prototype.has = has;
+    Programs.prototype.view = view;
   });
 }
 

@@ -28,8 +28,6 @@ export const members: readonly MemberView[] = [
         isThis: false,
         path: 'direct',
         roundTripMs: 3,
-        isOlder: true,
-        lacks: ['mailbox', 'removals'],
       },
       { deviceId: 'd3', kind: 'phone', isThis: false, path: 'connecting' },
     ],

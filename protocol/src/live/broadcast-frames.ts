@@ -76,7 +76,7 @@ const packetShape = map(
     time: uint(),
     pieces: array(pieceShape, PIECES_PER_PACKET_MAX),
   },
-  /** The packet's number in its lane. A source of b3f8dd52 names neither, and mixes both tracks. */
+  /** The packet's number in its lane. It has one of the two. */
   { sound: uint(), picture: uint() },
 );
 export type Packet = ShapeType<typeof packetShape>;
@@ -95,8 +95,8 @@ export const frameShape = union('type', {
     time: uint(),
     loss: uint(100),
   }),
-  /** Asks for the packets after `after`, which is 0 at first. A child that names its newest `picture` lets sound overtake. */
-  join: map({ type: oneOf('join'), id, slots, after: uint() }, { ticket: sig, picture: uint() }),
+  /** Asks for the sound after the seq `after`, and the pictures after the number `picture`. Both are 0 at first. */
+  join: map({ type: oneOf('join'), id, slots, after: uint(), picture: uint() }, { ticket: sig }),
   /** From a parent or a child. `instead` has taken the child's place, and can be its parent. */
   leave: map({ type: oneOf('leave'), id }, { instead: bytes(32) }),
   /** `body` is a Packet. `depth`, `delay` (ms) and `loss` (percent) describe the way from the source to the sender. */

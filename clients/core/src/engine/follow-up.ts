@@ -11,7 +11,7 @@ import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { mixedEntry, withKeptEnd } from '../pool/removal/end-names.ts';
+import { mixedEntry } from '../pool/removal/end-names.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
 import { LogEndWaits } from './log-end-waits.ts';
@@ -159,7 +159,7 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;
 }
 
-/** [POOL-9] Older devices know no rulings, so the chain repeats them where it can. */
+/** [POOL-9] The chain repeats rulings where it can, so that they outlast the logs that have them. */
 function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   const statement = room.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
@@ -167,11 +167,8 @@ function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   // The same statement would remove somebody who has joined again, and one about a device would end all invites.
   const hasEffect = device === undefined ? room.members.has(user) : room.view().invites.length > 0;
   const kept = [...(room.review.keptEnds().get(subject) ?? [])];
-  let { logs } = statement;
-  for (const [logKey, end] of kept)
-    logs = withKeptEnd(logs, logKey, room.chainEnds.nameOf(logKey), end);
-  // Statements add up, so those about a member go on where the last one had no room.
-  if (logs.length > LOG_ENDS_MAX && !device) logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
-  if (hasEffect || kept.length === 0 || logs.length > LOG_ENDS_MAX) return undefined;
-  return { kind: 'pool.end', user, ...(device && { device }), logs };
+  if (hasEffect || kept.length === 0) return undefined;
+// Statements add up, so the next one goes on where this one has no room.
+const logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
+return { kind: 'pool.end', user, ...(device && { device }), logs };
 }

@@ -100,7 +100,6 @@ export class OwnNames {
     if (room.isMember && !room.isSendingPaused) await this.#shareDevice(room);
   }
 
-  /** [REC-17] It comes before the names, so that a name without it shows a released program. */
   async #shareProgram(room: PoolRoom): Promise<void> {
     const program = ownProgram(this.#host.platform);
     if (room.programs.isNamedAs(room.deviceId, program)) return;
@@ -128,9 +127,8 @@ export class OwnNames {
   }
 
   /**
-   * The pools to which names are written. Those with the newest names come first: devices of level 1 do not write to
-   * the person's own pool, and an always-on device
-   * learns nothing in pools that it does not keep.
+   * The pools to which names are written. Those with the newest names come first: an always-on device learns
+   * nothing in pools that it does not keep.
    */
   writtenRooms(): readonly PoolRoom[] {
     const rank = ({ isOwn, values }: PoolRoom): number => (isOwn ? 1 : values.isKept ? 0 : 2);

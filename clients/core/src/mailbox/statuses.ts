@@ -141,7 +141,6 @@ export class Statuses {
     });
     const author = members.device(device);
     if (author === undefined || !equalBytes(author.user[1], stream.account)) return undefined;
-    this.#room.programs.onShown(device, 'mailbox');
     const [content, sig] =
       decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusShape) ?? [];
     const status = decoded(content, statusShape);
@@ -323,9 +322,9 @@ export class Statuses {
     };
   }
 
-  /** [BOX-22] Released devices upload whatever a status does not name, so old logs are named for them as far as there is room. */
+  /** [BOX-22] Old logs are named by one sum for each person. */
   #entriesAt(ms: number): Status['logs'] {
-    const { logs, members, programs } = this.#room;
+    const { logs } = this.#room;
     const awaited = logs.missingBodies.firstAwaited();
     const old = [...oldLogsOf(this.#room, oldBeforeMs(ms), tagOf)];
     const oldKeys = new Set(old.flatMap(([, it]) => it.logs.map(({ key }) => key)));
@@ -337,13 +336,9 @@ export class Statuses {
       const readable = Math.min(logs.confirmedLength(key), awaited.get(key) ?? length);
       return [tagOf(key), length, head.slice(0, TAG_BYTES), readable] as const;
     };
-    const hasReleased = [...members.all().values()]
-      .flatMap(({ devices }) => [...devices.keys()])
-      .some((id) => members.isInUse(id, ms) && programs.isUpTo040(id));
     return [
       ...old.map(([user, { total, digest }]) => [tagOf(user), total, digest, 0] as const),
       ...held.filter((log) => !isSummed(log)).map(entryOf),
-      ...(hasReleased ? held.filter(isSummed).map(entryOf) : []),
     ].slice(0, STATUS_LOGS_MAX);
   }
 }

@@ -18,7 +18,7 @@ export const say = textsOf({
   'otherBlocked.help': 'The other device has to use another network, such as a phone’s hotspot.',
   'noAnswer.reason': 'The other device does not answer.',
   'noAnswer.help':
-    'It may be asleep, or run an older version that does not know your device. Rockpool tries again by itself.',
+    'It may be asleep. Rockpool tries again by itself.',
   'strictRouters.reason':
     'The routers of your two networks do not let the devices find each other.',
   'strictRouters.help':

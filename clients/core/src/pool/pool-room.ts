@@ -157,7 +157,6 @@ export class PoolRoom {
       changed: (_, device) => deviceChanged(device),
     });
     this.programs = this.#createPrograms(deviceChanged);
-    this.#readers.push(this.programs);
     this.entries = new PoolEntries({
       ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
       ...{ swarm, entriesShown, entriesUnshown: () => this.#entriesUnshown },

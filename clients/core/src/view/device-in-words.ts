@@ -2,7 +2,7 @@
 
 import type { DeviceKind } from './account.ts';
 import type { Id } from './entries.ts';
-import type { Ability, DeviceView, MemberView } from './pool.ts';
+import type {  MemberView } from './pool.ts';
 
 export interface MemberDevice {
   readonly deviceId: Id;
@@ -43,13 +43,3 @@ export function deviceInWords(device: MemberDevice | undefined): string {
   return device.isMine ? `your ${name}` : `${device.person.name} (${name})`;
 }
 
-/**
- * What an update would let these devices do. One that names its version lacks `chats` only by its person's choice.
- * @internal
- */
-export function gainedByUpdate(devices: readonly DeviceView[]): readonly Ability[] {
-  const gained = devices.flatMap(({ lacks = [], version }) =>
-    lacks.filter((it) => it !== 'chats' || version === undefined),
-  );
-  return [...new Set(gained)];
-}

@@ -26,19 +26,6 @@ export interface PathTrouble extends Worded<'reason' | 'help'> {
   readonly help: string;
 }
 
-/**
- * What other devices need to know that a device can do.
- * - `mailbox`: it fetches what waits in a pool's mailbox.
- * - `removals`: it erases and hides nothing because somebody was removed, has left or has lost a device.
- * - `keepers`: it deletes no file that other devices rely on without a question.
- * - `notifications`: it reads pushes that name their subject, such as ten photos.
- * - `chats`: it joins a private chat by itself, and fetches its first messages there.
- * @internal
- */
-export const ABILITIES = ['mailbox', 'removals', 'keepers', 'notifications', 'chats'] as const;
-/** @internal */
-export type Ability = (typeof ABILITIES)[number];
-
 export interface DeviceView {
   readonly deviceId: Id;
   /** Omitted while it is not known. */
@@ -49,14 +36,12 @@ export interface DeviceView {
   /** The device of a member that relays, if `path` is `relayed`. Without it, a TURN server does. */
   readonly throughDeviceId?: Id;
   readonly roundTripMs?: number;
-  /** The device runs an older version, which cannot show everything. */
-  readonly isOlder?: boolean;
   /** It is connected, and has lately not sent most of the files that it offered to this device. */
   readonly isSilent?: true;
-  /** As the device has named it, also while it is away. Releases up to 0.3.0 name none. */
+  /** As the device has named it, also while it is away.  */
   readonly version?: string;
-  /** What the device is not known to do until it is updated. Omitted if it lacks nothing, or has not been heard of yet. */
-  readonly lacks?: readonly Ability[];
+  /** Present if the device is set to join no private chat by itself. */
+  readonly lacks?: readonly 'chats'[];
   /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
   readonly trouble?: PathTrouble;
 }

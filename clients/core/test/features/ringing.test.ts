@@ -11,7 +11,7 @@ import { RING_MS, RINGS_MAX } from '../../src/features/ringing/limits.ts';
 import { FEATURES } from '../../src/features.ts';
 import type { CallEvents, Rockpool } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
-import { chatOf, open, takeAllForReleased } from '../../testing/chats.ts';
+import { chatOf, open, takeAllForJoiningOnRequest } from '../../testing/chats.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../testing/conversation.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
 import {
@@ -223,7 +223,7 @@ t.test('[RING-3] somebody who calls again and again stops ringing', async (t) =>
 });
 
 t.test('[RING-3] a private chat rings once its request is accepted', async (t) => {
-  takeAllForReleased(t);
+  takeAllForJoiningOnRequest(t);
   const { world, a, b } = await twoInAPool();
   const shared = a.pool.id;
   const { poolId } = await a.succeeds(a.rockpool.startChat(shared, userOf(b)));

@@ -4,7 +4,7 @@ import t from 'tap';
 import { logKeys, poolPrefixes, rowKeys } from '../../src/base/store/row-keys.ts';
 import { createRockpool, type StorePort, unsentIn } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
-import { takeAllForReleased } from '../../testing/chats.ts';
+import { takeAllForJoiningOnRequest } from '../../testing/chats.ts';
 import { act, say, storedText, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../testing/files.ts';
 import { furtherDevice, reopen, stopAll, textsOf } from '../../testing/own-devices.ts';
@@ -174,7 +174,7 @@ t.test('leaving erases what the device knew of the mailbox', async (t) => {
 t.test(
   '[CLI-32] the whispers of a chat stay until they are copied, and nothing else',
   async (t) => {
-    takeAllForReleased(t);
+    takeAllForJoiningOnRequest(t);
     const { world, a, b, phone, placeA, placeB, poolId } = await withHistory();
     await phone.stop();
     const chat = await a.succeeds(a.rockpool.startChat(poolId, userOf(b)));
@@ -203,7 +203,7 @@ t.test(
 );
 
 t.test('joining again while whispers are kept brings the rest back', async (t) => {
-  takeAllForReleased(t);
+  takeAllForJoiningOnRequest(t);
   const { world, a, b, phone, placeA, poolId } = await withHistory();
   await phone.stop();
   const chat = await a.succeeds(a.rockpool.startChat(poolId, userOf(b)));

@@ -306,16 +306,6 @@ async function withRenewedKeys() {
   return pool;
 }
 
-/** The logs of a former member that b3f8dd52 would cut. It ends all logs of an incarnation at the first entry of that name. */
-function cutByReleased({ room }: TestClient, former: TestClient): readonly string[] {
-  const entries = room.chainEnds.newest(userOf(former))?.logs ?? [];
-  const countOf = (name: Uint8Array) => entries.find(([it]) => toHex(it) === toHex(name))?.[1] ?? 0;
-  return [...room.logs.logs()]
-    .filter(({ device }) => room.authors.userOf(toHex(device)) === userOf(former))
-    .flatMap(({ key, incarnation }) =>
-      room.logs.confirmedLength(key) > countOf(incarnation) ? key : [],
-    );
-}
 
 const SEASONS = ['in spring', 'in summer', 'and again', 'in autumn'];
 
@@ -328,7 +318,6 @@ t.test('[POOL-15] what a former member wrote with each of their keys stays', asy
     await settle(newcomer);
     for (const client of [a, b, newcomer]) t.same(shown(client), SEASONS);
     t.equal(a.pool.unconfirmed, undefined);
-    t.same(cutByReleased(a, c), []);
     await stopAll(a, b, c, newcomer);
   }
 });
@@ -385,7 +374,6 @@ t.test(
     await settle(newcomer);
     for (const client of [owner, witness, newcomer])
       t.same(shown(client), [...SEASONS, 'in winter']);
-    t.same(cutByReleased(witness, c), []);
     await stopAll(owner, witness, newcomer);
   },
 );
@@ -405,7 +393,6 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   const owner = await reopen(placeA);
   await settle(owner);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same(cutByReleased(owner, c), []);
   const witness = await reopen(placeB);
   await settle(witness);
   t.same(shown(witness), ['one', 'two', 'three', 'four ?']);
@@ -414,7 +401,6 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await settle(newcomer);
   for (const client of [owner, witness, newcomer])
     t.same(shown(client), ['one', 'two', 'three', 'four']);
-  t.same(cutByReleased(witness, c), []);
   await stopAll(owner, witness, newcomer);
 });
 

@@ -58,9 +58,8 @@ t.test('[REC-8] a message cites the newest link, of whatever kind', async (t) =>
   const { clients } = await poolOf(new TestWorld(), 2);
   const [a, b] = clients as [TestClient, TestClient];
   await a.succeeds(a.rockpool.setRole(a.pool.id, b.view.me?.userId ?? '', 'owner'));
-  const record = await a.world.time.settled(a.room.write('text', { v: 1, text: 'after' }));
+  const record = await a.world.time.settled(a.room.logs.write('text', { v: 1, text: 'after' }));
   t.equal(record.header.poolSeq, a.room.head[0]);
-  await b.until('it has come', () => b.texts.includes('after'));
   for (const client of clients) await client.stop();
 });
 

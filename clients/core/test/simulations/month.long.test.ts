@@ -18,7 +18,7 @@ t.test('people who come at different times for 120 days break no property', asyn
     for (const verb of Object.keys(counts)) done.add(verb);
   }
   const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
-  for (const verb of [...verbs, 'update', 'chat', 'small-disk']) t.ok(done.has(verb), verb);
+  for (const verb of [...verbs,  'chat', 'small-disk']) t.ok(done.has(verb), verb);
 });
 
 t.test(
@@ -55,20 +55,9 @@ t.test('devices that never meet differ without the mailbox', async (t) => {
   t.same([await run('a1 go'), await run('a1 go; mailbox empty')], [[['m1']], [[]]]);
 });
 
-t.test('[CON-8] a whisper of 0.2.0 reaches a device that its author did not know of', async (t) => {
-  const start = 'install 0.2.0; a1 invite i0 1; install today; b1 join i0';
-  const whisper = 'a1 go; b1 go; b2 sign-in browser; b2 go; a1 whisper m1 b';
-  for (const middle of [
-    `meet; ${whisper}; a1 update`,
-    `a2 sign-in browser; meet; a2 go; ${whisper}; a2 come; meet; a1 go`,
-  ]) {
-    const plan = `${start}; ${middle}; b2 come; meet; b2 shows m1`;
-    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined, middle);
-  }
-});
 
-t.test('[POOL-15] both renewals of a backup keep their logs when 0.2.0 leaves', async (t) => {
-  const plan = `install 0.2.0; a1 invite i0 2; b1 join i0; install today; c1 join i0; a1 update
+t.test('[POOL-15] both renewals of a backup keep their logs when their person leaves', async (t) => {
+  const plan = ` a1 invite i0 2; b1 join i0; c1 join i0
     a1 send m1; meet; b1 copy; c1 go; hours 1500
     b1 come; seconds 10; b1 react m1 on; b1 react m1 off; b1 react m1 on; meet
     b1 restore; b1 come; seconds 10; meet; b1 remove b; meet; c1 come; meet`;
@@ -130,7 +119,7 @@ t.test(
 );
 
 t.test('a whisper gets a grant if its writer knew only expired keys of a device', async (t) => {
-  const plan = `install 0.2.0; a1 invite i0 1; b1 join i0; meet; a2 sign-in phone; meet; a1 go; a2 go
+  const plan = ` a1 invite i0 1; b1 join i0; meet; a2 sign-in phone; meet; a1 go; a2 go
     b1 go; hours 1500; a2 come; b1 come; meet; b1 go; a2 sign-out; a1 come; seconds 10
     a1 go; hours 800; b1 whisper m1 a; gather`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
@@ -154,16 +143,6 @@ t.test(
   },
 );
 
-t.test(
-  'a third person in a chat awaits none of its private messages after an update',
-  async (t) => {
-    const plan = `use-mailbox apart; a1 create; in team; a1 invite i0 1; b1 join i0; a1 come; seconds 15
-    a1 chat b; in chat; a1 send m1; seconds 15; b1 come; seconds 15; a1 come; seconds 15
-    install 0.3.0; a2 sign-in browser; seconds 60; a2 send m2; a2 invite i3 1; a2 update; c1 join i3
-    seconds 60; a1 come; seconds 15; a1 send m4; seconds 15; c1 come; seconds 60; gather`;
-    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-  },
-);
 
 t.test('the history of files keeps no name of a moved file that was deleted', async (t) => {
   const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; a1 send m1; meet; b1 go; a1 restore
@@ -212,10 +191,10 @@ t.test(
   },
 );
 
-t.test('a place that 0.3.0 has stored as vacated stays unread after the update', async (t) => {
-  const plan = `install 0.3.0; a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 go; a1 copy
+t.test('a place that was vacated stays unread after a restart', async (t) => {
+  const plan = ` a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 go; a1 copy
     a1 send m1; meet; c1 go; a1 restore; a1 send m2; b1 come; meet; b1 read all; seconds 5
-    c1 come; meet; meet; b1 update; meet; b1 restart; b1 read all; meet; b1 restart`;
+    c1 come; meet; meet; b1 restart; meet; b1 restart; b1 read all; meet; b1 restart`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 

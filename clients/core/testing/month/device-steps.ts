@@ -42,8 +42,7 @@ export const ARRIVAL_STEPS = {
   },
   find: async (scene, name, label) => {
     const invite = scene.invites.get(label);
-    const { facts, released } = invite?.pool ?? scene.pool;
-    if (invite && released.withOpenInvites.has(invite.device)) return false;
+    const { facts } = invite?.pool ?? scene.pool;
     const removal =
       invite && facts.removals.find((it) => !it.isOver && facts.covers(it, invite.device));
     // A device that signs out takes nothing back, so its invites stay open.
@@ -57,7 +56,6 @@ export const ARRIVAL_STEPS = {
     const isRemoved = scene.facts.removals.some(({ of }) => of === origin);
     if (backup === undefined || !isRemoved || scene.devices.has(name)) return false;
     const device = new Device(scene.world, name, kind);
-    device.version = scene.devices.get(origin)?.version ?? 'today';
     device.disk = await copyOf(backup);
     scene.devices.set(name, device);
     for (const facts of scene.allFacts) facts.addDevice(name, origin).isStolen = true;
@@ -71,13 +69,6 @@ export const DEVICE_STEPS = {
   go: (scene, device) => scene.stop(device).then(() => true),
   crash: (scene, device) => scene.stop(device, 'powerFailure').then(() => true),
   restart,
-  update: async (scene, device) => {
-    if (device.version === 'today') return false;
-    await scene.stop(device);
-    device.version = 'today';
-    await scene.start(device);
-    return true;
-  },
   'lose-server': async (scene, device) => {
     await scene.start(device);
     device.loseServer();
@@ -126,13 +117,8 @@ export const DEVICE_STEPS = {
       .filter(({ deviceId, formerIds = [] }) => [deviceId, ...formerIds].some((id) => ids?.has(id)))
       .map(({ deviceId }) => deviceId);
     if (listed === undefined) return false;
-    // 0.2.0 takes one entry of the list at a time.
-    for (const id of device.version === '0.2.0' ? [listed, ...others] : [listed]) {
-      if (!(await scene.attempt(device.rockpool.shutOutDevice(id, undefined, others))))
-        return false;
-    }
-    for (const { facts, released } of Object.values(scene.pools)) {
-      if (device.version === '0.2.0') released.withOpenInvites.add(name);
+    if (!(await scene.attempt(device.rockpool.shutOutDevice(listed, undefined, others)))) return false;
+for (const { facts } of Object.values(scene.pools)) {
       facts.device(name).isStolen = true;
       facts.remove(device.name, name, heldBy(facts, device.name));
     }
@@ -166,7 +152,7 @@ async function restart(scene: Scene, device: Device): Promise<boolean> {
     const after = scene.screenOf(device, pool);
     if (after === undefined)
       throw new Violation('restart', `${device.name} shows the ${pool.name} no more`);
-    if (device.version !== '0.2.0') checkRestart(pool.facts, device.name, before, after);
+     checkRestart(pool.facts, device.name, before, after);
   }
   device.regainServer();
   return true;

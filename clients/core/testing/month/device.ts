@@ -1,15 +1,16 @@
 // One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
 
+import { Engine } from '../../src/engine/engine.ts';
+import { ENTRIES_SHOWN } from '../../src/engine/limits.ts';
+import { rockpoolOf } from '../../src/rockpool.ts';
 import type { Platform, Rockpool } from '../../src/index.ts';
-import { SUMMARY_ROWS } from '../../src/index.ts';
 import { FAKE_ORIGIN } from '../fake-cluster.ts';
 import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
 import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { type StoredKeys, seededCryptoPort, seededKeyPort } from '../seeded-crypto.ts';
-import { engineOf } from './engines.ts';
-import { isEarly, personOf, type Version } from './steps.ts';
+import { personOf } from './steps.ts';
 import type { World } from './world.ts';
 
 export interface Disk {
@@ -32,8 +33,6 @@ export class Device {
     ids: new Set(),
   };
   backup: Disk | undefined;
-  /** What it runs from its next start on. A backup has only the data. */
-  version: Version;
   /** These two last until it stops. */
   clockAheadMs = 0;
   isCutOff = false;
@@ -46,7 +45,6 @@ export class Device {
   constructor(world: World, name: string, kind: Platform['deviceKind']) {
     this.name = name;
     this.kind = kind;
-    this.version = world.version;
     this.#world = world;
     this.#dice = world.dice(name);
   }
@@ -65,13 +63,9 @@ export class Device {
     await this.#world.beforeStart();
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
-    // A browser's store does this at the next start of today's version.
-    if (isEarly(this.version)) {
-      const { store } = this.disk;
-      await store.write((await store.list(SUMMARY_ROWS)).map(([key]) => [key, undefined]));
-    }
-    const rockpool = engineOf(this.version)(this.#platform(fragment));
-    this.#rockpool = rockpool;
+    // The model judges whole histories, also of pools that were never on the screen.
+const rockpool = rockpoolOf(new Engine(this.#platform(fragment), ENTRIES_SHOWN, ENTRIES_SHOWN));
+this.#rockpool = rockpool;
     await this.#world.time.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = rockpool.view();
       return stage !== 'starting' && [...pools, ownPool].every((it) => it?.isReading !== true);

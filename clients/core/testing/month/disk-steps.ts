@@ -1,10 +1,9 @@
-// The steps in which a device is short of room. The releases drop last copies, so only updated devices take them.
+// The steps in which a device is short of room. 
 
 import { contentOfFile } from './labels.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
 import { find } from './model/screen.ts';
 import type { DeviceVerb } from './steps.ts';
-import { isEarly } from './steps.ts';
 
 const FILE_BYTES_MAX = contentOfFile('m999').length;
 
@@ -32,7 +31,6 @@ export const DISK_STEPS = {
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
 function becomeShort({ scene, device }: InPool): boolean {
-  if (isEarly(device.version)) return false;
   for (const facts of scene.allFacts) facts.device(device.name).isShortOfRoom = true;
   return true;
 }

@@ -1,5 +1,6 @@
 // The steps in which devices stay together until they are in step, and the checks that hold then.
 
+import { checkSame } from './model/same.ts';
 import type { Device } from './device.ts';
 import { tracesInExport, tracesInLists, tracesOnDisk } from './find-traces.ts';
 import { contentOfFile, labelsIn } from './labels.ts';
@@ -14,11 +15,11 @@ import { Violation } from './model/violation.ts';
 import type { Pool } from './pool.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
-import { FOUNDER, isEarly, MAILBOX_MODES, personOf } from './steps.ts';
+import { FOUNDER,  MAILBOX_MODES, personOf } from './steps.ts';
 
 type Meeting = ReadonlyMap<Pool, Screens>;
 
-/** A released phone looks into a pool every 48 seconds, and may have just missed its turn. */
+/** The time that devices get to connect and to exchange all that they have. */
 const IN_STEP_MS = 60_000;
 /** In the end, a larger pool meets in groups of so many people, each with the first person. */
 const PEOPLE_PER_GROUP = 6;
@@ -41,10 +42,10 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
   await scene.succeed(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
 }
 
-/** The club gets a backup. The founder, and whoever signs up with 0.4.0 or later, can restore an empty device. */
+/** The club gets a backup. The founder, and whoever signs up later, can restore an empty device. */
 export async function useBackup(scene: Scene): Promise<void> {
   const founder = scene.devices.get(FOUNDER);
-  if (!founder || isEarly(founder.version) || !scene.mailboxMode) return;
+  if (!founder  || !scene.mailboxMode) return;
   scene.hasBackup = true;
   await scene.succeed(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
   await scene.succeed(founder.rockpool.setRestorable(true));
@@ -79,7 +80,7 @@ export async function meet(scene: Scene): Promise<Meeting> {
 }
 
 function meetIn(scene: Scene, pool: Pool, present: readonly Device[]): Screens {
-  const { facts, released } = pool;
+  const { facts } = pool;
   const met = new Map<string, Screen>();
   for (const device of present.filter(({ name }) => facts.remains(name))) {
     const screen = scene.screenOf(device, pool);
@@ -91,12 +92,11 @@ function meetIn(scene: Scene, pool: Pool, present: readonly Device[]): Screens {
   shareActs(facts, [...met.keys()]);
   shareLimits(facts, [...met.keys()]);
   for (const device of present) if (scene.hasMailbox(device, pool)) mailLimits(facts, device.name);
-  released.checkSame(met);
+  checkSame(facts, met);
   return met;
 }
 
 function checkGoneIn(meeting: Meeting, device: Device, traces: Traces, check = checkGone): void {
-  if (device.version === '0.2.0') return;
   for (const [{ facts }, met] of meeting) {
     if (met.has(device.name)) check(facts, device.name, met, traces);
   }
@@ -109,13 +109,12 @@ export async function checkExport(scene: Scene, device: Device): Promise<boolean
   return true;
 }
 
-/** All remaining devices are updated, meet, and keep what they are asked about. Afterwards each has everything. */
+/** All remaining devices meet, and keep what they are asked about. Afterwards each has everything. */
 export async function gather(scene: Scene): Promise<void> {
   const { world } = scene;
   for (const device of scene.running) await scene.stop(device);
   world.cluster.startAll();
   const remaining = [...scene.devices.values()].filter(({ name }) => scene.isInUse(name));
-  for (const device of remaining) device.version = 'today';
   if (scene.mailboxMode === 'apart') return takeTurns(scene, remaining);
   const [hub = [], ...others] = Map.groupBy(remaining, ({ name }) => personOf(name)).values();
   const groups = [others.splice(0, PEOPLE_PER_GROUP).flat()];
@@ -151,9 +150,9 @@ async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void
       if (turn === TURNS) await checkFiles(scene, device);
     }
   }
-  for (const [{ facts, released }, last] of lastScreens) {
+  for (const [{ facts }, last] of lastScreens) {
     facts.mend();
-    released.checkSame(last, 'apart');
+    checkSame(facts, last, 'apart');
     // The first sync of a new device is about those values, so it goes on waiting.
     for (const [name, screen] of last)
       checkNothingWaits(facts, name, { ...screen, isNew: false }, 'apart');

@@ -8,7 +8,7 @@ import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
 import { find, type Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
-import { type DeviceVerb, isEarly, personOf } from './steps.ts';
+import { type DeviceVerb,  personOf } from './steps.ts';
 
 /** A running device that shows the pool. */
 export interface InPool {
@@ -27,9 +27,6 @@ export const MESSAGE_STEPS = {
     const { scene, device, pool } = at;
     if (pool.draft !== drafted(label)) return true;
     await scene.succeed(device.rockpool.shareDraft(pool.id, ''));
-    // For 0.2.0, the emptied draft is the newest one.
-    if (device.version === '0.2.0')
-      scene.facts.drafts.push({ ...scene.facts.act(device.name), label });
     return true;
   },
   reply: async (at, label, to) => {
@@ -79,27 +76,20 @@ export const MESSAGE_STEPS = {
   },
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
-    // 0.2.0 counts all of a pool as read that is on the screen.
-    const isWhole = device.version === '0.2.0';
     const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
       return (
         !facts.message(label).isNote &&
-        (isWhole || which === 'all' || which.split(',').includes(label))
+        ( which === 'all' || which.split(',').includes(label))
       );
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
-    if (isWhole) device.rockpool.setActivePool(undefined);
-    else if (which === 'all' && device.version === 'today') skipAll({ scene, device, pool }, shown);
+    if (which === 'all') skipAll({ scene, device, pool }, shown);
     else
       device.rockpool.markShown(
         pool.id,
         shown.map(({ id }) => id),
       );
-    if (isEarly(device.version)) {
-      const labels = shown.map(({ label }) => label);
-      scene.pool.released.read(device.name, labels, await tracesOnDisk(device.disk));
-    }
     for (const { label } of shown) {
       facts.message(label).readBy.add(personOf(device.name));
       facts.device(device.name).read.add(label);

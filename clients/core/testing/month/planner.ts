@@ -7,16 +7,12 @@ import type { Screen } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
 import {
-  EARLY_RELEASES,
   FOUNDER,
-  isEarly,
   MAILBOX_EVENTS,
   type MailboxMode,
   type PoolName,
   parseStep,
   personOf,
-  RELEASES,
-  type Release,
   type Step,
 } from './steps.ts';
 
@@ -51,8 +47,6 @@ class Planner {
   readonly #dice: Dice;
   /** A time limit soon deletes most of what the other checks are about, so only some pools get one. */
   readonly #hasTimeLimits: boolean;
-  /** Most devices begin with one of these, and are updated one by one. */
-  readonly #releases: readonly Release[];
   /** A second pool with other members, of whom two have a private chat. */
   readonly #hasTeam: boolean;
   /** More files are sent, and most devices have room for one or two. */
@@ -66,24 +60,17 @@ class Planner {
     this.#dice = scene.world.dice('the plan');
     this.#hasTimeLimits = this.#dice.chance(0.3);
     const dice = scene.world.dice('the ingredients');
-    const releases: readonly Release[] = options.backup ? RELEASES : EARLY_RELEASES;
-    this.#releases = dice.chance(0.4) ? dice.pick([...releases.map((it) => [it]), releases]) : [];
     this.#hasTeam = dice.chance(0.35);
     this.#hasSmallDisks = dice.chance(0.3);
   }
 
   *steps(): Steps {
     const { people, days, mailbox, backup } = this.#options;
-    // The founder turns the mailbox on, which 0.2.0 cannot, and the backup, which 0.3.0 cannot either.
-    yield* this.#install(
-      this.#releases.filter((it) => (backup ? !isEarly(it) : !mailbox || it !== '0.2.0')),
-    );
     if (mailbox) yield `use-mailbox ${mailbox}`;
     if (backup) yield 'use-backup';
     yield `${FOUNDER} invite i0 ${people - 1}`;
     while (this.#people < people) {
       const device = this.#newPerson();
-      yield* this.#install();
       yield* [`${device} join i0`, `${device} go`];
     }
     yield* [`a2 sign-in ${this.#dice.pick(KINDS)}`, `${FOUNDER} role b owner`];
@@ -96,7 +83,6 @@ class Planner {
       yield* this.#leave();
       yield `hours ${Math.ceil(pause * hoursEach)}`;
       if (mailbox) yield* this.#changeMailbox();
-      yield* this.#install();
       yield* this.#visit();
       if (mailbox) yield* this.#changeMailbox();
       // Only a meeting of everybody shows whether a device that was set back has mended its logs.
@@ -118,7 +104,7 @@ class Planner {
   *#startChat(): Steps {
     const { team } = this.#scene.pools;
     const able = this.#inUse().filter(
-      (it) => team.facts.remains(it) && this.#scene.devices.get(it)?.version !== '0.2.0',
+      (it) => team.facts.remains(it) ,
     );
     const two = this.#dice.chance(0.5) ? CHATTING : CHATTING.toReversed();
     const [first, second] = two.map((person) => able.findLast((it) => personOf(it) === person));
@@ -133,11 +119,6 @@ class Planner {
     if (this.#scene.pool.name !== pool) yield `in ${pool}`;
   }
 
-  *#install(releases = this.#releases): Steps {
-    const isOld = releases.length > 0 && this.#dice.chance(0.6);
-    const version = isOld ? this.#dice.pick(releases) : 'today';
-    if (version !== this.#scene.world.version) yield `install ${version}`;
-  }
 
   *#changeMailbox(): Steps {
     const isUp = this.#scene.world.cluster.mailbox.state === 'up';
@@ -153,8 +134,7 @@ class Planner {
       yield* this.#startChat();
     for (let count = dice.pick(DEVICES_TOGETHER); count > 0; count--) {
       const name = dice.pick(dice.chance(0.1) ? this.#unaware() : this.#inUse());
-      const isOld = this.#scene.devices.get(name)?.version !== 'today';
-      yield `${name} ${isOld && dice.chance(0.12) ? 'update' : 'come'}`;
+      yield `${name} come`;
     }
     if (dice.chance(0.7)) yield 'seconds 2';
     for (let count = dice.between(2, 7); count > 0; count--) {
@@ -194,10 +174,7 @@ class Planner {
     else if (roll <= 81) yield this.#trouble(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
-    const isOld = isEarly(this.#scene.devices.get(device)?.version);
-    if (this.#scene.pool.name === 'chat' && isOld && !isThief && this.#dice.chance(0.2))
-      yield* this.#addToChat(device);
-  }
+    }
 
   *#useDisk(device: string, { messages }: Screen): Steps {
     const dice = this.#dice;
@@ -361,14 +338,13 @@ class Planner {
     else yield `${device} picture ${dice.between(0, 255)}`;
   }
 
-  /** Only an early release makes the invite. Mostly it has been updated when the third person comes. */
+  /** [CHAT-7] The engine must refuse the invite. If it does not, a third person joins. */
   *#addToChat(device: string): Steps {
     const { facts, invites } = this.#scene;
     if (facts.members.size !== 2 || !facts.remains(device)) return;
     const invite = this.#label('i');
     yield `${device} invite ${invite} 1`;
     if (!invites.has(invite)) return;
-    if (this.#dice.chance(0.7)) yield `${device} update`;
     yield* [`${this.#newPerson()} join ${invite}`, 'meet'];
   }
 

@@ -11,7 +11,7 @@ import { loseMail } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import { Scene } from './scene.ts';
-import { type DeviceVerb, FOUNDER, POOLS, type Step, VERSIONS, type WorldVerb } from './steps.ts';
+import { type DeviceVerb, FOUNDER, POOLS, type Step,  type WorldVerb } from './steps.ts';
 
 /** Long enough for a view to be published, and so short that the next step may come while devices still connect. */
 const STEP_MS = 50;
@@ -29,12 +29,6 @@ export interface Outcome {
 export type Watcher = (step: Step, wasPossible: boolean, scene: Scene) => void;
 
 const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown> = {
-  install: ({ world }, named) => {
-    const version = VERSIONS.find((it) => it === named);
-    if (version === undefined) throw new Error(`the versions are: ${VERSIONS.join(', ')}`);
-    world.version = version;
-    world.hasReleases ||= version !== 'today';
-  },
   in: (scene, named) => {
     const name = POOLS.find((it) => it === named);
     if (name === undefined) throw new Error(`the pools are: ${POOLS.join(', ')}`);

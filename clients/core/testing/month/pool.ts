@@ -4,22 +4,19 @@ import type { PoolView } from '../../src/index.ts';
 import type { Device } from './device.ts';
 import { Facts } from './model/facts.ts';
 import { Copies } from './model/kept.ts';
-import { ReleasedFaults } from './model/released.ts';
-import type { PoolName, Version } from './steps.ts';
+import type { PoolName } from './steps.ts';
 
 export class Pool {
   readonly name: PoolName;
   readonly facts: Facts;
-  readonly released: ReleasedFaults;
   readonly copies: Copies;
   /** Undefined until somebody has made it. */
   id: string | undefined;
 
-  constructor(name: PoolName, nowMs: () => number, versionOf: (device: string) => Version) {
+  constructor(name: PoolName, nowMs: () => number) {
     this.name = name;
     this.facts = new Facts(nowMs);
     this.copies = new Copies(this.facts);
-    this.released = new ReleasedFaults(this.facts, versionOf);
   }
 
   viewOn(device: Device): PoolView | undefined {

@@ -4,7 +4,6 @@ import { type ClientView, type Entry, isUnread, type PoolView } from '../../src/
 import { labelsIn } from './labels.ts';
 import type { Screen, Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
-import type { Version } from './steps.ts';
 
 type PersonOf = (userId: string) => string;
 
@@ -16,16 +15,13 @@ export function readScreen(
   view: ClientView,
   { id, name, facts }: Pool,
   personOf: PersonOf,
-  version: Version,
 ): Screen | undefined {
   const { pools, ownPool, me } = view;
   const pool = pools.find((it) => it.id === id);
   if (pool === undefined) return undefined;
-  // 0.2.0 does not say which messages are unread, so none is known to be read.
   const shownIn = (it: PoolView, entries = it.entries) =>
     entries
-      .flatMap((entry) => shownOf(it, entry, personOf))
-      .map((shown) => (version === '0.2.0' ? { ...shown, isUnread: true } : shown));
+      .flatMap((entry) => shownOf(it, entry, personOf));
   const isGuest = (entry: Entry) => 'isInChat' in entry;
   const isElsewhere = (entry: Entry) => isGuest(entry) || 'isChatInvite' in entry;
   const guests = pools

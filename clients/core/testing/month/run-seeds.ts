@@ -59,8 +59,7 @@ function tracer(print: Print): Watcher {
         (pool) =>
           scene.screenOf(device, pool)?.messages.map(marked).join(' ') ?? `(no ${pool.name})`,
       );
-      const release = device.version === 'today' ? '' : ` (${device.version})`;
-      print(`    ${device.name}${release}: ${pools.join(' | ')}`);
+      print(`    ${device.name}: ${pools.join(' | ')}`);
     }
   };
 }

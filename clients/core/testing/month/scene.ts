@@ -50,7 +50,7 @@ export class Scene {
       new Pool(
         name,
         () => this.world.time.nowMs(),
-        (device) => this.devices.get(device)?.version ?? 'today',
+        
       );
     this.pools = { club: poolOf('club'), team: poolOf('team'), chat: poolOf('chat') };
     this.pool = this.pools.club;
@@ -78,11 +78,11 @@ export class Scene {
     return this.allFacts.some((facts) => facts.remains(device));
   }
 
-  /** Whether the pool's mailbox works for this device. No release waits for it before it deletes by a time limit. */
+  /** Whether the pool's mailbox works for this device.  */
   hasMailbox(device: Device, pool: Pool): boolean {
     const { hasServers, cluster } = this.world;
     const isReached = hasServers && !device.isCutOff && cluster.mailbox.state === 'up';
-    return isReached && device.version === 'today' && pool.viewOn(device)?.mailbox?.isOn === true;
+    return isReached  && pool.viewOn(device)?.mailbox?.isOn === true;
   }
 
   get running(): readonly Device[] {
@@ -134,7 +134,6 @@ export class Scene {
     if (!device.isOn) return;
     await this.#publish([device]);
     this.#see(device);
-    await this.#noteLeaks();
     await device.stop(how);
   }
 
@@ -155,7 +154,7 @@ export class Scene {
     const view = device.rockpool.view();
     const screens = this.#screens.get(view) ?? new Map<Pool, Screen | undefined>();
     this.#screens.set(view, screens);
-    if (!screens.has(pool)) screens.set(pool, readScreen(view, pool, personOfUser, device.version));
+    if (!screens.has(pool)) screens.set(pool, readScreen(view, pool, personOfUser));
     return screens.get(pool);
   }
 
@@ -180,12 +179,10 @@ export class Scene {
       for (const [name, screen] of this.screensIn(pool)) {
         checkStays(pool.facts, name, screen);
         checkStaysDeleted(pool.facts, name, screen);
-        if (this.devices.get(name)?.version === '0.2.0') continue;
         const isChat = pool.name === 'chat';
         checkUnread(pool.facts, name, screen, isChat);
-        if (!isChat && !this.world.hasReleases) checkHistoryRead(pool.facts, name, screen);
-        const counted = isChat ? pool.released.withKnownCopies(name, screen) : screen;
-        checkDelivered(pool.facts, name, counted);
+        if (!isChat ) checkHistoryRead(pool.facts, name, screen);
+        checkDelivered(pool.facts, name, screen);
         checkDraftEnds(pool.facts, name, screen);
       }
     }
@@ -198,32 +195,15 @@ export class Scene {
     if (closed.length === 0 && !isThird) return;
     const onDisk: Traces = isOn ? await tracesOnDisk(disk) : new Map();
     const traces = new Map([...this.mailbox.tracesFor(disk), ...onDisk]);
-    for (const { facts, released } of closed) {
-      checkRemoved(facts, name, released.withoutLeaked(traces));
+    for (const { facts } of closed) {
+      checkRemoved(facts, name, traces);
       // [CHAT-10] A chat is written for its partner from the start.
       const isPartner = facts === chat.facts && personOf(name) === this.chatPartner;
       checkOutsider(facts, name, isPartner ? onDisk : traces);
     }
-    if (isThird) checkThirdPerson(chat.facts, name, chat.released.withoutLeaked(traces));
+    if (isThird) checkThirdPerson(chat.facts, name, traces);
   }
 
-  async #noteLeaks(): Promise<void> {
-    const { running, pools } = this;
-    const { facts, released } = pools.chat;
-    const names = running.map(({ name }) => name);
-    const hasThird = names.some((name) => thirdPersons(facts).includes(personOf(name)));
-    for (const { name, disk, version } of running) {
-      const leaking = this.madePools.filter((pool) =>
-        names.some((other) => pool.released.mayServe(name, other, names)),
-      );
-      if (released.mayOpenChat(name)) {
-        if (hasThird) leaking.push(pools.chat);
-        // It grants the keys of the mailbox, whether or not the third person is there.
-        if (this.mailboxMode && version === '0.3.0') released.leak(facts.texts.keys());
-      }
-      for (const pool of leaking) pool.released.leak((await tracesOnDisk(disk)).keys());
-    }
-  }
 
   #see(device: Device): void {
     const id = device.rockpool.view().me?.deviceId;
@@ -243,7 +223,6 @@ export class Scene {
       if (isPartner && pool.facts.members.size === 1) pool.facts.join(device.name);
       checkBelongs(pool.facts, device.name, screen);
       pool.facts.see(device.name, screen);
-      pool.released.see(device.name, screen);
       seeLimit(pool.facts, device.name, screen.keptDays);
       const reach = pool.viewOn(device)?.backup?.isOn ? 'backup' : 'mail';
       seeMail(pool.facts, device.name, this.hasMailbox(device, pool) ? reach : 'nothing');

@@ -7,7 +7,6 @@ export const DEVICE_VERBS = {
   go: '',
   crash: '',
   restart: '',
-  update: '',
   'lose-server': '',
   'wrong-clock': 'DAYS',
   'sign-in': 'KIND',
@@ -52,7 +51,6 @@ export const DEVICE_VERBS = {
 } as const;
 
 export const WORLD_VERBS = {
-  install: 'VERSION',
   in: 'POOL',
   hours: 'NUMBER',
   seconds: 'NUMBER',
@@ -78,13 +76,6 @@ export const DEFAULTS = { mailbox: 'together', backup: true } as const;
 export const POOLS = ['club', 'team', 'chat'] as const;
 export type PoolName = (typeof POOLS)[number];
 
-/** They have neither backups nor sleeping pools, and have the faults in `model/released.ts`. */
-export const EARLY_RELEASES = ['0.2.0', '0.3.0'] as const;
-export const RELEASES = [...EARLY_RELEASES, '0.4.0'] as const;
-export type Release = (typeof RELEASES)[number];
-export const VERSIONS = [...RELEASES, 'today'] as const;
-export type Version = (typeof VERSIONS)[number];
-
 export const MAILBOX_EVENTS = ['up', 'down', 'full', 'silent', 'empty', 'copy', 'restore'] as const;
 
 export type DeviceVerb = keyof typeof DEVICE_VERBS;
@@ -96,9 +87,6 @@ export type Step =
 
 export const FOUNDER = 'a1';
 
-export function isEarly(version: Version | undefined): boolean {
-  return EARLY_RELEASES.some((it) => it === version);
-}
 
 export function personOf(device: string): string {
   return device.replace(/\d+$/, '');

@@ -7,16 +7,11 @@ import { FakePeerNetwork } from '../fake-peers.ts';
 import { Dice } from '../mesh/dice.ts';
 import { seededFakeCrypto } from '../seeded-crypto.ts';
 import { VirtualTime } from '../virtual-time.ts';
-import type { Version } from './steps.ts';
 
 export class World {
   readonly time = new VirtualTime();
   readonly cluster: FakeCluster;
   readonly peers: FakePeerNetwork;
-  /** What new devices run. */
-  version: Version = 'today';
-  /** Whether any device of this run has begun with a released version. */
-  hasReleases = false;
   /** Runs before any device starts. */
   beforeStart = async (): Promise<void> => {};
   readonly #seed: number;

@@ -10,7 +10,6 @@ import type {
 } from '@rockpool/client-core';
 import {
   findMemberDevice,
-  gainedByUpdate,
   mayLackOwnMessages,
   unsentIn,
 } from '@rockpool/client-core';
@@ -54,7 +53,7 @@ export interface PoolMembers {
     readonly invite?: string;
     /** Omitted if there are none. */
     readonly connections?: readonly Connection[];
-    /** What some device of theirs is not known to do until it is updated. Omitted if there is nothing. */
+    /** `chats` if some device of theirs is set to join no private chat by itself. Omitted otherwise. */
     readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
@@ -138,10 +137,8 @@ export function poolMembers(pool: PoolView): PoolMembers {
     members: pool.members.map((member) => {
       const { userId: id, name, role, isMe, online, inviteId } = member;
       const connections = connectionsOf(member, pool);
-      const lacks = gainedByUpdate(member.devices).filter(
-        (ability) => ability !== 'mailbox' || pool.mailbox?.isOn,
-      );
-      return {
+      const lacks = [...new Set(member.devices.flatMap((it) => it.lacks ?? []))];
+return {
         id,
         name,
         role,

@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol/live';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
-import { type Feed, LaneFeed, OrderedFeed } from './feeds.ts';
+import { Feed } from './feed.ts';
 import { InFlight } from './in-flight.ts';
 import {
   CACHE_BYTES_MAX,
@@ -194,10 +194,8 @@ export class Children {
 
   #feedFor({ after, picture }: Frame<'join'>, inFlight: InFlight) {
     const { cache } = this;
-    if (picture === undefined || cache.newest?.lane === 'both')
-      return { feed: new OrderedFeed(inFlight), cached: cache.after(after) };
     const waitMs = this.#host.broadcast.film ? FILM_PICTURE_WAIT_MS : PICTURE_WAIT_MS;
-    return { feed: new LaneFeed(inFlight, waitMs), cached: cache.afterInLanes(after, picture) };
+    return { feed: new Feed(inFlight, waitMs), cached: cache.after(after, picture) };
   }
 
   /**

@@ -45,7 +45,7 @@ export const CHILD_SILENCE_MS = 800;
 export const CHILD_GONE_MS = 5_000;
 /** How often one device may become the child of another in a minute. */
 export const JOINS_PER_MINUTE_MAX = 12;
-/** A child that is this far behind gets no sound either, and no packets with both tracks. */
+/** A child that is this far behind gets no sound either. */
 export const CHILD_LAG_MS = 2_000;
 /** Sound and messages wait about this long behind the pictures that a connection has been handed. */
 export const CONNECTION_QUEUE_MS = 150;
@@ -57,8 +57,6 @@ export const PICTURE_WAIT_MS = 500;
 export const FILM_PICTURE_WAIT_MS = 1_000;
 /** A child counts as lagging for this long after it has missed pictures. It spans the usual time between key frames. */
 export const LAGGING_KEPT_MS = 2_500;
-/** For a child that takes packets only in order, sound is held back at most this long for pictures that it has overtaken. */
-export const REORDER_MS = 2_000;
 /** The time over which a device measures what its children get. */
 export const UPLINK_WINDOW_MS = 2_000;
 /** How long a measured limit of the uplink holds, before the device tries more children again. */

@@ -47,7 +47,6 @@ export class Listener {
   readonly #joiners = {
     sound: new ChunkJoiner(),
     picture: new ChunkJoiner(),
-    both: new ChunkJoiner(),
   };
   readonly #children: Children;
   readonly #parent: Parent;

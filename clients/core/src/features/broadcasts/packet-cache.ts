@@ -27,15 +27,9 @@ export class PacketCache {
     }
   }
 
-  /** The packets after `seq`, if the next one is cached. Otherwise those from the newest key frame on, or else the newest one. */
-  after(seq: number): readonly SignedPacket[] {
-    const later = this.#packets.filter((packet) => packet.seq > seq);
-    if (seq > 0 && later[0]?.seq === seq + 1) return later;
-    return later.slice(later.findLastIndex(({ isKey }) => isKey));
-  }
 
-  /** The same for a child that takes each lane by itself. A new listener gets no old sound, which it would not play. */
-  afterInLanes(seq: number, picture: number): readonly SignedPacket[] {
+  /** What a child lacks in each lane, with pictures from a key frame on. A new listener gets no old sound, which it would not play. */
+  after(seq: number, picture: number): readonly SignedPacket[] {
     const since = (this.newest?.time ?? 0) - CACHE_MS;
     const sounds = this.#packets.filter(
       (it) => it.lane === 'sound' && it.seq > seq && it.time >= since,

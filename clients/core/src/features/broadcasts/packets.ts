@@ -14,8 +14,7 @@ import { PICTURE_PACKET_BYTES } from './limits.ts';
 const KEY_START = CHUNK_FLAGS.video | CHUNK_FLAGS.key | CHUNK_FLAGS.first;
 const PARTS_MAX = BROADCAST_CHUNK_BYTES_MAX / BROADCAST_PACKET_BYTES_MAX + 1;
 
-/** `both` is the lane of a source of b3f8dd52, whose packets mix the tracks. */
-export type Lane = 'sound' | 'picture' | 'both';
+export type Lane = 'sound' | 'picture' ;
 
 /** A packet as it is passed on, with what a parent needs to know for choosing among packets. */
 export interface SignedPacket {
@@ -40,7 +39,7 @@ export function signedPacket(
   const kinds = pieces.map(([flags]) => flags & KEY_START);
   return {
     ...{ seq, time, body: signed.body, sig: signed.sig },
-    lane: picture !== undefined ? 'picture' : sound !== undefined ? 'sound' : 'both',
+    lane: picture !== undefined ? 'picture' : 'sound',
     index: picture ?? sound ?? seq,
     isKey: !hasVideo || kinds.includes(KEY_START),
     isRestOfKey: kinds[0] === (CHUNK_FLAGS.video | CHUNK_FLAGS.key),

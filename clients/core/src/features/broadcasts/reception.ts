@@ -7,7 +7,7 @@ export class Reception {
   seq = 0;
   time = 0;
   /** The index of the newest packet in each lane. */
-  readonly newest: Record<Lane, number> = { sound: 0, picture: 0, both: 0 };
+  readonly newest: Record<Lane, number> = { sound: 0, picture: 0 };
   /** When the last packet arrived. */
   arrivedMs = Number.NEGATIVE_INFINITY;
   /** The number of connections from the source to this device. */

@@ -8,7 +8,7 @@ import type { ChatView } from './api.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
 import { ChatRoom } from './chat-room.ts';
 import { type Invite, inviteIn } from './invites.ts';
-import { type Thread, threadsIn } from './released/threads.ts';
+import { type Thread, threadsIn } from './by-whisper/threads.ts';
 
 export interface Chat<Pool = ChatPool> {
   readonly partner: Id;

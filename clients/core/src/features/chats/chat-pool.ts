@@ -3,7 +3,7 @@
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { ListedPool } from '../../pool/room.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
-import type { Copy } from './released/copies.ts';
+import type { Copy } from './by-whisper/copies.ts';
 
 export interface ChatMemo {
   /** Undefined unless the pool is a private chat. */

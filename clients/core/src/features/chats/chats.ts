@@ -23,8 +23,8 @@ import {
   takeOverMailbox,
   whisperInvite,
 } from './membership.ts';
-import { Resender } from './released/resender.ts';
-import { asWhisper, uncopiedIn } from './released/whispered.ts';
+import { Resender } from './by-whisper/resender.ts';
+import { asWhisper, uncopiedIn } from './by-whisper/whispered.ts';
 import { ShownChats } from './shown-chats.ts';
 
 /** The actions that send a message. Their second argument is a `SendOptions`. */

@@ -27,8 +27,8 @@ import {
   unusedOf,
   whisperInvite,
 } from './membership.ts';
-import { nextStep } from './released/next-step.ts';
-import { copiesOfRead } from './released/whispered.ts';
+import { nextStep } from './by-whisper/next-step.ts';
+import { copiesOfRead } from './by-whisper/whispered.ts';
 import { SeveralPools } from './several-pools.ts';
 
 /** Wakes the pool only if one of the entries is unread there. */

@@ -10,10 +10,10 @@ import type { MemberView, PoolView } from '../../view/pool.ts';
 import { sharesNameWith, withFingerprint } from '../../view/shared-names.ts';
 import type { ChatRequest, ChatView } from './api.ts';
 import type { Invite } from './invites.ts';
-import { type Copy, copyOf } from './released/copies.ts';
-import { ShownWhispers } from './released/shown-whispers.ts';
-import type { Thread } from './released/threads.ts';
-import { isReleased } from './released/whispered.ts';
+import { type Copy, copyOf } from './by-whisper/copies.ts';
+import { ShownWhispers } from './by-whisper/shown-whispers.ts';
+import type { Thread } from './by-whisper/threads.ts';
+import { joinsOnRequest } from './by-whisper/whispered.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
@@ -203,7 +203,7 @@ export class ShownChats {
         state,
         replaces,
         ...(awaitsFirst && { awaitsFirst }),
-        ...(state === 'starting' && isReleased(known) && { needsAccepting: true as const }),
+        ...(state === 'starting' && joinsOnRequest(known) && { needsAccepting: true as const }),
       }),
     };
   }

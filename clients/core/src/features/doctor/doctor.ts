@@ -86,7 +86,7 @@ function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
     const pool = room.view();
     for (const { name, hue, devices } of pool.members) {
       for (const device of devices) {
-        const { deviceId, kind, isThis, path, trouble, isOlder, throughDeviceId } = device;
+        const { deviceId, kind, isThis, path, trouble, throughDeviceId } = device;
         if (isThis || path === 'offline') continue;
         const held = peers.get(deviceId);
         const pools = [...(held?.pools ?? []), pool.name];
@@ -96,7 +96,6 @@ function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
           person: { name, hue },
           path,
           ...optional('trouble', trouble),
-          ...optional('isOlder', isOlder),
           ...optional('through', findMemberDevice(pool.members, throughDeviceId)),
           ...optional('roundTripMs', device.roundTripMs),
         };

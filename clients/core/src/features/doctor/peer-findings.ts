@@ -19,8 +19,6 @@ export interface MeasuredPeer {
   /** The member's device that relays. Such a path has no measurements but `roundTripMs`. */
   readonly through?: MemberDevice;
   readonly roundTripMs?: number;
-  /** The device runs an older version. */
-  readonly isOlder?: boolean;
   readonly before?: PathMeasurement;
   readonly after?: PathMeasurement;
   /** Share of small messages that did not come back, from 0 to 1. */
@@ -58,7 +56,7 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   if (path === 'unreachable') {
     const words = trouble ? textIn(trouble, 'reason') : say('peer.unreachable');
     const help = trouble && textIn(trouble, 'help');
-    return { ...base, tone: 'bad', ...worded({ words, help }), relayed: false };
+    return { ...base, tone: 'bad', ...worded({ words }), relayed: false };
   }
   if (path === 'indirect') {
     const words = say('peer.indirect');
@@ -67,11 +65,10 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   if (through !== undefined) {
     const words = say('peer.through', { device: deviceInWords(through) });
     const figures = roundTripMs === undefined ? {} : { roundTripMs };
-    const help = helpFor(false, peer.isOlder);
     return {
       ...base,
       tone: 'fair',
-      ...worded({ words, help }),
+      ...worded({ words }),
       relayed: true,
       through,
       ...figures,
@@ -93,7 +90,7 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
     tone: relayed || hasHighLoss ? 'fair' : 'good',
     ...worded({
       words: relayed ? say('peer.relayed') : directWay(after),
-      help: helpFor(hasHighLoss, peer.isOlder),
+      help: hasHighLoss ? say('peer.lossy') : undefined,
     }),
     relayed,
     ...(after.roundTripMs === undefined ? {} : { roundTripMs: after.roundTripMs }),
@@ -103,10 +100,6 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   };
 }
 
-function helpFor(hasHighLoss: boolean, isOlder = false): Text | undefined {
-  if (hasHighLoss) return say('peer.lossy');
-  return isOlder ? say('peer.older') : undefined;
-}
 
 function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text {
   if (ipv6 === true) return say('peer.directIpv6');

@@ -99,6 +99,5 @@ export const say = textsOf({
   'peer.directLocal': 'Direct, without a router in between',
   'peer.directInternet': 'Direct, over the internet',
   'peer.lossy': 'Many packets get lost. Use a cable, or move closer to the Wi-Fi router.',
-  'peer.older': 'It runs an older version, which cannot show everything.',
   'peer.through': 'Connected through {device}',
 });

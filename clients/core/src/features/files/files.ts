@@ -74,7 +74,6 @@ function poolPart(
   return {
     marker: previewMarker,
     summary: () => ({ memos: { files: { hasOffers: [...room.files.all()].length > 0 } } }),
-    readers: [{ add: ({ header }) => header.kind === 'program' && cache.onDevicesChanged() }],
     onMembersChanged: () => cache.onDevicesChanged(),
     onPublished: ({ backup }) => {
       if (backup?.files !== backedUp) cache.checkSoon();

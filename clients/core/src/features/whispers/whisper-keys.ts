@@ -245,10 +245,10 @@ export class WhisperKeys {
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const links = authors.chainOf(other)?.links ?? [];
     const writer = members.newestId(toHex(header.device));
-    // An updated writer sends the grants for its earlier whispers by itself.
+    // A writer that has named its program sends the grants for the whispers that it stored under 0.2.0 by itself.
     const mayBeOldest =
       authors.userOf(writer) === userId &&
-      (writer === deviceId || !programs.has(writer, 'mailbox'));
+      (writer === deviceId || programs.view(writer).version === undefined);
     const seqAt = (ms: number) => links.findLastIndex(({ time }) => time <= ms);
     const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - UNHEARD_DEVICE_MS));
     return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };

@@ -168,7 +168,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
   copiesOf(position: Position, to: string): number {
-    const { host, authors, members, peers, entries, programs } = this.#room;
+    const { host, authors, members, peers, entries } = this.#room;
     const { holders } = entries;
     const deviceInUse = (device: string) => members.deviceInUse(device, host.session.nowMs());
     const seals = this.#keys.readers
@@ -179,14 +179,11 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const former = members.device(holding[0] ?? '')?.user;
     const chain = authors.chainOf(to) ?? (former && host.chains.user(former));
     if (chain === undefined) return 0;
-    // 0.2.0 reads no grants. They came with the release that brought the mailbox.
-    const reads = (device: string, seal: Seal) =>
-      seal === seals[0] || programs.has(device, 'mailbox');
     const readers = holding.filter((device) =>
       seals.some(
         (seal) =>
           opens(chain, device, seal) &&
-          reads(device, seal) &&
+          
           holders.has(device, ...seal.position),
       ),
     );
@@ -196,7 +193,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const isOnAny = seals.some(
       (seal) =>
         peers.isDelivered(to, seal.position) &&
-        inUse.every((it) => wasThere(chain, it, seal) && reads(it, seal)),
+        inUse.every((it) => wasThere(chain, it, seal) ),
     );
     const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
     return Math.max(

@@ -172,16 +172,9 @@ export class BackupInPool implements PoolPart, Visitor {
   spareFiles(): readonly Id[] {
     const { isUsable, trouble, files } = this.#visit;
     const isReliable = this.parts.setting.isOn && isUsable && trouble !== 'down';
-    return isReliable && !this.#hasOlderOwner() ? files.spare() : [];
+    return isReliable  ? files.spare() : [];
   }
 
-  /** Such a device tells an owner who turns the backup off that the devices keep their copies. */
-  #hasOlderOwner(): boolean {
-    const { members, programs, host } = this.parts.room;
-    return [...members.all().values()]
-      .flatMap(({ entry, devices }) => (entry.role === 'owner' ? [...devices.keys()] : []))
-      .some((id) => members.isInUse(id, host.session.nowMs()) && programs.isUpTo040(id));
-  }
 
   async readBack(entryId: Id): Promise<boolean> {
     const isWhole = await this.#visit.files.readBack(entryId);

@@ -19,10 +19,8 @@ export interface DeliveryMark {
   readonly awaited: readonly Id[];
   /** No recipient is missing from `reached`. */
   readonly isWithAll: boolean;
-  /** All of it is in the mailbox, also if some have it already. False if nobody for whom it waits can fetch it there. */
+  /** All of it is in the mailbox, also if some have it already.  */
   readonly isLeft: boolean;
-  /** Those in `awaited` whose devices all need an update to fetch from the pool's mailbox. Omitted if there are none. */
-  readonly outdated?: readonly Id[];
   /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
   readonly isUnpushed?: true;
   /** The number of other devices that are known to have all of it, including the person's own. */
@@ -46,9 +44,7 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const ofRecord = recordReach(entry, pool);
   const { isDelivered, all, ...reach } =
     entry.kind === 'file' ? contentReach(entry, pool, ofRecord) : ofRecord;
-  const outdated = pool.mailbox?.isOn ? cannotFetch(reach.awaited, pool) : [];
-  const isForNobody = outdated.length > 0 && outdated.length === reach.awaited.length;
-  const isLeft = !isForNobody && isInMailbox(entry, pool);
+  const isLeft =  isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
   if (!isDelivered && !isLeft && (!isKnown || mayBeRestored(entry, pool))) return undefined;
   // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
@@ -56,11 +52,7 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
   const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
-  return {
-    ...{ state, ...reach, isWithAll, isLeft },
-    ...(outdated.length > 0 && { outdated }),
-    ...(isUnpushed && { isUnpushed }),
-  };
+  return { state, ...reach, isWithAll, isLeft, ...(isUnpushed && { isUnpushed }) };
 }
 
 /** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */
@@ -75,15 +67,6 @@ function mayBeRestored(
   );
 }
 
-/** The recipients, members or devices, to whom the mailbox brings nothing. */
-function cannotFetch(recipients: readonly Id[], { members }: Pool): readonly Id[] {
-  if (recipients.length === 0) return [];
-  const outdated = members.flatMap(({ userId, devices }) => {
-    const ids = devices.flatMap((it) => (it.lacks?.includes('mailbox') ? it.deviceId : []));
-    return ids.length > 0 && ids.length === devices.length ? [userId, ...ids] : ids;
-  });
-  return recipients.filter((id) => outdated.includes(id));
-}
 
 /** Who has the text with its newest edit, or the card of the file. */
 function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {

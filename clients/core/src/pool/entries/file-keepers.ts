@@ -61,16 +61,16 @@ function holdersOf(room: Room, entryId: string, fileId: string): readonly string
     .filter((device) => mayHave(room, entryId, device));
 }
 
-/** The full devices in use that keep files by these rules. */
+/** The full devices in use. */
 function candidatesIn(room: Room): ReadonlySet<string> {
-  const { members, programs, host, self, deviceId } = room;
+  const { members, host, self, deviceId } = room;
   const nowMs = host.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
-  // This device keeps its place before it has named its abilities, and after its sign-in has expired.
+  // This device keeps its place after its sign-in has expired.
   const isCandidate = (device: string) =>
     device === deviceId
       ? !members.isTemporary(self.device)
-      : programs.has(device, 'keepers') && members.deviceInUse(device, nowMs) === device;
+      :  members.deviceInUse(device, nowMs) === device;
   return new Set(devices.filter(isCandidate).map((device) => firstId(room, device)));
 }
 

@@ -1,4 +1,4 @@
-// Where the pool's chain ends the logs of former members and of devices that were shut out, and who has the say on what lies
+// Reads the `pool.end` statements of all releases: where the pool's chain ends the logs of former members and of devices that were shut out, and who has the say on what lies
 // beyond. Whoever holds such a device's key could go on writing with old dates, so `pool.end` says which records count.
 
 import {
@@ -9,7 +9,7 @@ import {
   type StoredLink,
   toHex,
 } from '@rockpool/protocol';
-import { deviceOf, logIdOf } from '../../records/logs/device-log.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
 import { type End, NOTHING } from '../../records/logs/log-ends.ts';
 import { endsByName, mixedName } from './end-names.ts';
 
@@ -25,7 +25,7 @@ export interface ChainEndsHost {
 interface Ended {
   readonly firstSeq: number;
   newest: PoolEnd;
-  /** By name (hex), from the newest statement that has it. Only b3f8dd52 gives several ends one name. */
+  /** By name (hex), from the newest statement that has it. Statements of 0.2.0 give several ends one name. */
   readonly logs: Map<string, readonly End[]>;
   /** The ids (hex) of the rulings that they name. */
   readonly rulings: Set<string>;
@@ -111,7 +111,7 @@ export class ChainEnds {
   }
 
   /**
-   * If several ends share a name, takes the one that matches the last record held here. Until then, the newest keys have the
+   * Reads the statements of 0.2.0 too: if several ends share a name, takes the one that matches the last record held here. Until then, the newest keys have the
    * first, and a log of replaced keys may reach the longest.
    */
   #endIn(ended: Ended | undefined, logKey: string): End | undefined {
@@ -125,13 +125,6 @@ export class ChainEnds {
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }
 
-  /** The name under which a correction must give a log's end. */
-  nameOf(logKey: string): Bytes {
-    const isReplaced = this.#host.isReplaced(deviceOf(logKey));
-    const [subject, mixed] = [this.subjectOf(logKey), mixedName(logKey)];
-    const isMixed = isReplaced || this.#ended.get(subject?.id ?? '')?.logs.has(toHex(mixed));
-    return isMixed && !subject?.isDevice ? mixed : logIdOf(logKey)[1];
-  }
 
   /** Undefined unless a statement is about the log's device or its user. */
   subjectOf(logKey: string): Subject | undefined {

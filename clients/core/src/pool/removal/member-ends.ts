@@ -6,26 +6,16 @@ import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import { logIdOf } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import type { Room } from '../room.ts';
-import { entriesFor, mixedEntry, rulingEntry } from './end-names.ts';
+import {  mixedEntry, rulingEntry } from './end-names.ts';
 
-/** The newest keys come first. */
-function heldOf({ members, logs }: Room, user: string) {
-  const devices = [...(members.all().get(user)?.devices.keys() ?? [])].reverse();
-  return devices.map((device) => ({
-    device,
-    renewedAs: members.renewedAs(device),
-    ends: logs.endsOf(device),
-  }));
-}
-
-/** This device's logs come first, because its rulings count only for those who accept the log that has them. */
+/** 
+ * This device's logs come first, because its rulings count only for those who accept the log that has them. Those of the newest
+ * keys follow.
+ */
 function endsOf(room: Room, user: string): readonly (readonly [logKey: string, End])[] {
-  const isOwn = ({ device }: { readonly device: string }) => Number(device === room.deviceId);
-  return heldOf(room, user)
-    .sort((a, b) => isOwn(b) - isOwn(a))
-    .flatMap(({ device, ends }) =>
-      ends.map(([log, count, id]) => [`${device}/${toHex(log)}`, { count, id }] as const),
-    );
+  const isOwn = (device: string) => Number(device === room.deviceId);
+return [...(room.members.all().get(user)?.devices.keys() ?? [])].reverse().sort((a, b) => isOwn(b) - isOwn(a))
+.flatMap((device) => room.logs.endsOf(device).map(([log, count, id]) => [`${device}/${toHex(log)}`, { count, id }] as const));
 }
 
 /** Lists the ends of this person's logs in rulings, unless a statement has room for them. Resolves with the rulings' ids. */
@@ -44,8 +34,6 @@ export async function ruleOnOwnLogs(room: Room): Promise<readonly Bytes[]> {
 
 /** `user` is hex. */
 export function entriesOfMember(room: Room, user: string, rulings: readonly Bytes[]): LogEnd[] {
-  const entries = entriesFor(heldOf(room, user), room.chainEnds.newest(user)?.logs ?? []);
-  if (entries.length <= LOG_ENDS_MAX) return entries;
   const named = endsOf(room, user).slice(0, LOG_ENDS_MAX - rulings.length);
   return [...named.map(mixedEntry), ...rulings.map(rulingEntry)];
 }

@@ -117,27 +117,3 @@ t.test('[CAST-13] the source learns what a listener behind another one plays', a
   t.has(film.status, { listeners: 4, withGaps: 1, withFewerPictures: 0 });
 });
 
-t.test('[CAST-11] a child that takes packets only in order gets them so', async (t) => {
-  const { film, listeners } = await SimulatedFilm.start(1, [{}, WEAK, LEAF, LEAF]);
-  const [[weak], [late]] = [listeners, await film.world.add(1, () => LEAF)];
-  if (weak === undefined || late === undefined) throw new Error('devices are missing');
-  changeFrames(late, (frame) => {
-    if (frame.type !== 'join') return frame;
-    const { picture: _, ...released } = frame;
-    return released;
-  });
-  const seqs: number[] = [];
-  changeFrames(weak, (frame) => {
-    const read = frame.type === 'packet' ? readPacket(frame.body) : undefined;
-    if (read?.ok) seqs.push(read.value.seq);
-    return frame;
-  });
-  film.listen(late);
-  await film.world.clock.pass(8_000);
-  const [, , , got] = await film.measure(10_000);
-  t.ok(got && got.sound.percent > 90 && got.picture.percent > 0, JSON.stringify(got));
-  t.same(
-    seqs,
-    seqs.toSorted((a, b) => a - b),
-  );
-});

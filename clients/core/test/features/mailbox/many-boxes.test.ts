@@ -10,7 +10,7 @@ import { twoInAPool } from '../../../testing/index.ts';
 withoutDefaults(t);
 
 /** A service with 500 pools that only note their looks. The engine's own one has found no mailbox, and rests. */
-async function withBoxes(t: Test, isReleased = false) {
+async function withBoxes(t: Test, joinsOnRequest = false) {
   const {
     world: { cluster, time },
     a,
@@ -19,7 +19,7 @@ async function withBoxes(t: Test, isReleased = false) {
   await b.stop();
   const { mailbox } = cluster;
   mailbox.state = 'up';
-  if (isReleased) mailbox.lists = undefined;
+  if (joinsOnRequest) mailbox.lists = undefined;
   cluster.isMember = () => true;
   cluster.seen.length = 0;
   const scope = new OwnScope(a.engine.platform);

@@ -55,8 +55,6 @@ export interface Message {
   readonly times: Set<number>;
   /** The devices that have ever listed it, by `lifeOf`. */
   readonly shownOn: Map<string, string>;
-  /** The devices that may have said under 0.2.0 that they have it, when they had only its header. */
-  readonly claimedBy: Set<string>;
   /** The people who have had it on a screen, or have skipped it. */
   readonly readBy: Set<string>;
 }
@@ -180,7 +178,6 @@ export class Facts {
       ids: new Set(),
       times: new Set(),
       shownOn: new Map(),
-      claimedBy: new Set(),
       readBy: new Set([author]),
     };
     this.messages.set(label, message);

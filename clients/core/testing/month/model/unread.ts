@@ -32,7 +32,6 @@ export function checkUnread(facts: Facts, device: string, screen: Screen, isChat
   }
 }
 
-/** For runs without released versions, because those count history as unread. */
 export function checkHistoryRead(facts: Facts, device: string, screen: Screen): void {
   const first = facts.absences.find(({ person }) => person === personOf(device));
   for (const { label, isUnread } of screen.messages) {

@@ -134,24 +134,6 @@ export const MUTANTS: readonly Mutant[] = [
     violates: 'private',
   },
   {
-    id: 'opened-chat',
-    mistake: 'updated devices give the past of a chat to a third person whom a release has invited',
-    edits: [NOTHING_PRIVATE],
-    seed: 1,
-    steps: `${OPEN_CHAT}; install 0.3.0; b2 sign-in browser; meet; b2 invite i2 1; b2 go; install today; c1 join i2; meet`,
-    violates: 'private',
-  },
-  {
-    id: 'first-end',
-    mistake:
-      'after a removal by 0.2.0, a new device ends the logs of all keys where the newest ends',
-    edits: [['pool/removal/chain-ends.ts', 'if (held || ends.length < 2 ||', 'if (true ||']],
-    seed: 1,
-    steps:
-      'install 0.2.0; a1 invite i0 1; b1 join i0; b1 send m1; b1 send m2; b1 send m3; b1 send m4; meet; a1 go; b1 go; hours 1470; a1 come; b1 come; meet; b1 send m5; meet; b1 go; a1 remove b; a1 update; install today; a2 sign-in browser; meet',
-    violates: 'same',
-  },
-  {
     id: 'same-oldest',
     mistake: 'all devices make room by dropping the same oldest files',
     edits: [

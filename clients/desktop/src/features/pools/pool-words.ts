@@ -57,20 +57,5 @@ export function leavingWarnings({ leaving }: PoolMembers, use?: StorageUse): rea
   ].filter((warning) => typeof warning === 'string');
 }
 
-const ABILITY_WORDS: Readonly<Record<string, string>> = {
-  mailbox: 'use the mailbox',
-  removals: 'keep messages after a removal',
-  keepers: 'keep last copies of files',
-  notifications: 'name photos and voice messages in notifications',
-};
 
-export function updateInWords(lacks: readonly string[]): string {
-  return `must update to ${lacks.map((it) => ABILITY_WORDS[it] ?? it).join(', ')}`;
-}
 
-export function mayEraseInWords(members: readonly { readonly name: string }[]): string {
-  const names = members.map(({ name }) => name).join(', ');
-  return plainLine(
-    `Devices of ${names} have an older version, which may hide or erase earlier messages after a removal. Ask them to update.`,
-  );
-}

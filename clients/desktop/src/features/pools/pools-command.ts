@@ -31,9 +31,7 @@ import {
   connectionRow,
   faultInWords,
   leavingWarnings,
-  mayEraseInWords,
-  updateInWords,
-} from './pool-words.ts';
+  } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
 /** A question would stop scripts that run in a terminal, so the person gets this long to press Ctrl-C instead. */
@@ -255,10 +253,9 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     }
     const people = members.map((member) => {
       const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
-      const update = member.lacks ? `, ${updateInWords(member.lacks)}` : '';
       const untilMs = member.role === 'member' ? untilOf(member.invite) : undefined;
       const until = untilMs ? `, until ${localTime(untilMs)}` : '';
-      return [member.name, shortId(member.id), member.role, state + update + until];
+      return [member.name, shortId(member.id), member.role, state + until];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
     const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
@@ -347,8 +344,6 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       choice,
     );
     await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
-    const erasing = members.filter((it) => it !== person && it.lacks?.includes('removals'));
-    if (erasing.length > 0) use.terminal.error(mayEraseInWords(erasing));
     const withdrawn = options['keep-invites'] === true ? [] : invites;
     for (const { id: invite } of withdrawn) {
       await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });

@@ -10,7 +10,6 @@ import { withCommas } from '../../ui/words.ts';
 import { OnlyCopies } from '../shared-folders/on-use.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { listedDevices } from './listed-devices.ts';
-import { mayErase } from './may-erase.ts';
 import { t } from './texts.ts';
 import { useAccountChange } from './use-account-change.tsx';
 
@@ -38,7 +37,6 @@ export function RemoveDevice(props: {
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
   const isComputer = device.kind !== 'browser' && device.kind !== 'phone';
-  const erasing = mayErase(pools, device.deviceId);
   const lost = removesPasskey ? passkey : undefined;
   const needsPaper = me?.passkeys.every((it) => it === lost);
   const remove = () =>
@@ -68,7 +66,6 @@ export function RemoveDevice(props: {
           })}
         </p>
       )}
-      {erasing !== undefined && <p>{erasing}</p>}
       <AddedDevices device={device} chosenIds={alsoIds} onChange={setAlsoIds} />
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">

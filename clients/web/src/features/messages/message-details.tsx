@@ -99,8 +99,7 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
   if (pool === undefined) return null;
   const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);
   const mark = slowestPart(entry, pool, unfinished)?.mark;
-  const { reached = [], outdated = [], copies = entry.heldByOthers } = mark ?? {};
-  const awaited = mark?.awaited.filter((id) => !outdated.includes(id)) ?? [];
+  const { reached = [], awaited = [], copies = entry.heldByOthers } = mark ?? {};
   return (
     <>
       {mark && (
@@ -115,9 +114,6 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
         <Fact name={t(mark?.isLeft ? 'details.leftFor' : 'details.awaited')}>
           {namesOf(awaited, awaited.length)}
         </Fact>
-      )}
-      {outdated.length > 0 && (
-        <Fact name={t('details.outdated')}>{namesOf(outdated, outdated.length)}</Fact>
       )}
       <Fact name={t('details.delivery')}>{t('details.copies', { count: copies })}</Fact>
     </>

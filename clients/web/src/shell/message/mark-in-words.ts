@@ -9,16 +9,11 @@ export function markInWords(
   upload: string | undefined,
   namesOf: (ids: readonly Id[]) => string,
 ): string {
-  const { state, reached, awaited, outdated = [], isLeft } = mark;
+  const { state, reached, awaited,  isLeft } = mark;
   if (mark.isUnpushed && state === 'left') return t('mark.notifying');
-  const others = awaited.filter((id) => !outdated.includes(id));
-  const names = namesOf(others);
-  const update = outdated.length > 0 && t('mark.restOutdated', { names: namesOf(outdated) });
-  if (state === 'left') {
-    const left = others.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
-    return update ? `${left} · ${update}` : left;
-  }
-  const rest = others.length > 0 && t(isLeft ? 'mark.restLeft' : 'mark.restWaits', { names });
+  const names = namesOf(awaited);
+  if (state === 'left') return awaited.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
+const rest = awaited.length > 0 && t(isLeft ? 'mark.restLeft' : 'mark.restWaits', { names });
   const first =
     state === 'here'
       ? hereInWords(entry, mark)
@@ -29,7 +24,7 @@ export function markInWords(
           : t('mark.delivered');
   const hasAll = state !== 'here' && awaited.length === 0;
   const notifying = state !== 'here' && mark.isUnpushed && t('mark.restUnpushed');
-  return [first, rest, update, notifying, !hasAll && upload].filter(Boolean).join(' · ');
+  return [first, rest, notifying, !hasAll && upload].filter(Boolean).join(' · ');
 }
 
 function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark): string {

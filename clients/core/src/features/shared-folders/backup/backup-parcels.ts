@@ -151,10 +151,6 @@ export class BackupParcels implements RecordReader {
     if (fresh.length > 0) this.#backup.visit.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
-  /** [FOLD-26] Whether the device (hex) runs a release that reads no parcel from the backup. */
-  isTooOld(device: string): boolean {
-    return this.#room.programs.isUpTo040(this.#room.members.newestId(device));
-  }
 
   add(record: HeldRecord): void {
     const body = record.header.kind === 'backupParcel' ? secondBodyOf(record) : undefined;

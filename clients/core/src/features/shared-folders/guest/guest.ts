@@ -79,7 +79,7 @@ export class Guest implements Part {
     this.#records = new FolderRecords(room, changed);
     this.#parcels = new Parcels(room, this.#records, changed);
     this.#parcels.isGuest = true;
-    this.#parcels.isCovered = (parcel, device) => this.#isCovered(parcel, device);
+    this.#parcels.isCovered = (parcel) => this.#isCovered(parcel);
     this.#backup = new BackupParcels(room, this.#records, changed);
     this.#changed = changed;
     this.readers = [this.#parcels, this.#backup];
@@ -229,27 +229,24 @@ export class Guest implements Part {
     });
   }
 
-  /** [FOLD-26] Whether the computer (hex) gets the parcel's changes from the backup. */
-  #isCovered({ folder }: Parcel, device: string): boolean {
-    const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
+  /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
+  #isCovered({ folder }: Parcel): boolean {
+const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
     return (
-      this.#records.isBackedUp(folder) && trouble === undefined && !this.#backup.isTooOld(device)
+      this.#records.isBackedUp(folder) && trouble === undefined 
     );
   }
 
-  /** [FOLD-25] A parcel stays until the backup has it, if that can take it. A computer that reads no backup must take it too. */
+  /** [FOLD-25] A parcel stays until the backup has it, if that can take it.  */
   #needless(own: readonly Parcel[]): readonly Parcel[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
       const saved = backup?.saved();
       const isSaving = this.#records.isBackedUp(id) && backup?.state()?.trouble === undefined;
-      const hasOld = this.#records
-        .computersOf(id)
-        .some((it) => it.writes && this.#backup.isTooOld(it.device));
       return all.filter((it) =>
         this.#parcels.receiptsOf(it).size > 0
           ? !isSaving || saved?.has(it)
-          : !hasOld && saved?.has(it),
+          :  saved?.has(it),
       );
     });
   }

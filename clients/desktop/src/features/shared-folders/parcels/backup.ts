@@ -132,7 +132,7 @@ class UploadTurn {
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#host;
     const uploads = (device: string) =>
-      device === topic.self || !(mail.parcels.isAway(device) || mail.backup.isTooOld(device));
+      device === topic.self || !mail.parcels.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
     return ids.filter((id) => {

@@ -40,10 +40,7 @@ export class GuestParcelSender {
     const { folder, mail } = this.#host;
     const { parcels } = mail;
     const bytesMax = mail.fileBytesMax();
-    const needsParcels = (device: string) =>
-      !this.#backup.isOn ||
-      (mail.backup.isTooOld(device) && mail.room.device(device) !== undefined);
-    const isWanted = bytesMax !== undefined && mail.guests().some(needsParcels);
+    const isWanted = bytesMax !== undefined && !this.#backup.isOn && mail.guests().length > 0;
     const current = new Set(isWanted ? this.#listed(bytesMax || Infinity) : []);
     const all = parcels.forGuests(folder.settings.id);
     const own = all.filter((it) => parcels.isOwn(it));

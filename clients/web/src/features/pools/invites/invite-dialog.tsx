@@ -8,7 +8,6 @@ import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { Button } from '../../../ui/button.tsx';
-import { Caution } from '../../../ui/caution.tsx';
 import { copyText } from '../../../ui/copy-text.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -20,7 +19,6 @@ import { canShare, share } from '../../../ui/share-sheet.ts';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
-import { updateFirst } from '../members/older-versions.ts';
 import type { MadeInvite } from './use-made-invite.ts';
 import './open-invites.css';
 
@@ -29,16 +27,11 @@ const t = texts('invite', english);
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
 
-/**
- * After a link for several people, the first release can neither follow nor join the pool. So the dialog makes one unasked only on
- * servers with a mailbox, and while no member's device may have that release.
- */
-function useDefaultUses({ members, mailbox }: PoolView): number {
+/** The dialog makes a link for several people unasked only on servers with a mailbox. */
+function useDefaultUses({ mailbox }: PoolView): number {
   const { me, server } = useView();
   const hasMailbox = me?.mailbox !== undefined || mailbox?.isOn;
-  const devices = members.flatMap((it) => it.devices);
-  const mayBeOld = devices.some(({ isOlder, lacks }) => isOlder || lacks?.includes('mailbox'));
-  return hasMailbox && server.level !== 1 && !mayBeOld ? Math.max(...GROUPS) : 1;
+  return hasMailbox && server.level !== 1  ? Math.max(...GROUPS) : 1;
 }
 
 /** Shows the last link while it works. Otherwise it creates one when it opens. */
@@ -76,7 +69,6 @@ export function InviteDialog(props: {
     if (!asked.current && isOnline) void ask();
   });
   const newcomer = useNewcomer(props.pool, invite?.id);
-  const caution = updateFirst(props.pool, 'invite');
   const isSpent = invite === undefined && error === undefined && asked.current && !busy;
   return (
     <Dialog title={t('title', { pool: poolName(props.pool) })} onClose={props.onClose}>
@@ -113,7 +105,6 @@ export function InviteDialog(props: {
           <Button look={uses === invite.uses ? 'plain' : 'primary'} busy={busy} onClick={ask}>
             {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
           </Button>
-          {caution !== undefined && <Caution>{caution}</Caution>}
         </>
       )}
       <OtherChoices pool={props.pool} />

@@ -10,7 +10,6 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { mayEraseAtOnce } from '../../account/may-erase.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
@@ -26,7 +25,6 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const mayLoseFiles = others.length > 0 && (pool.files.length > 0 || pool.isReading === true);
   const [isCounted, setCounted] = useState(false);
   const me = pool.members.find(({ isMe }) => isMe);
-  const erasing = mayEraseAtOnce(pool, me?.userId ?? '');
   const leave = async () => {
     if (needsOwner && !(await run(() => rockpool.setRole(pool.id, heir, 'owner'))).ok) return;
     const left = await run(() => rockpool.endMembership(pool.id, me?.userId ?? ''));
@@ -54,7 +52,6 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         />
       )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
-      {erasing !== undefined && <Caution>{erasing}</Caution>}
       {needsOwner && (
         <SelectField
           label={t('leaving.successor')}

@@ -3,17 +3,14 @@ import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { Avatar } from '../../../ui/avatar.tsx';
 import { Button } from '../../../ui/button.tsx';
-import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { withCommas } from '../../../ui/words.ts';
-import { mayEraseAtOnce } from '../../account/may-erase.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
-import { updateFirst } from './older-versions.ts';
 import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
 
@@ -61,11 +58,6 @@ function OwnerChoices(props: {
   const { busy, error, run } = useAction();
   const [withdraws, setWithdraws] = useState(true);
   const { userId, name, role, isRemovable } = member;
-  const older = pool.members
-    .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
-    .map(shownName);
-  const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
-  const erasing = mayEraseAtOnce(pool, userId);
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
   const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const change = async (to: 'owner' | 'member') => {
@@ -82,7 +74,6 @@ function OwnerChoices(props: {
   };
   return (
     <>
-      {caution !== undefined && <Caution>{caution}</Caution>}
       {role === 'member' && (
         <Choice title={t('role.title')} text={t('role.ownerRights')}>
           <Button busy={busy} onClick={() => change('owner')}>
@@ -110,10 +101,6 @@ function OwnerChoices(props: {
               {t('removal.withdraw', { count: pool.invites.length })}
             </label>
           )}
-          {older.length > 0 && (
-            <p className="small">{t('removal.older', { names: withCommas(older), name })}</p>
-          )}
-          {erasing !== undefined && <Caution>{erasing}</Caution>}
           <Button look="danger" busy={busy} onClick={remove}>
             {t('removal.action')}
           </Button>

@@ -15,7 +15,6 @@ import { OperatorContact } from '../../../ui/operator.tsx';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
 import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
-import { needsUpdate } from './older-versions.ts';
 import { presenceInWords, t } from './texts.ts';
 import '../../../ui/two-lines.css';
 
@@ -42,7 +41,6 @@ export function MemberList({ pool }: PoolProps) {
               hasDevices={hasDevices}
               isOwner={pool.role === 'owner' && pool.chat === undefined}
               hasRoles={pool.chat === undefined}
-              hasMailbox={pool.mailbox?.isOn === true}
               relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
             />
           ))}
@@ -91,7 +89,6 @@ const Member = memo(function Member({
   member,
   hasDevices,
   hasRoles,
-  hasMailbox,
   isOwner,
   relays,
 }: {
@@ -99,14 +96,12 @@ const Member = memo(function Member({
   readonly member: MemberView;
   readonly hasDevices: boolean;
   readonly hasRoles: boolean;
-  readonly hasMailbox: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
   /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
-  const update = needsUpdate(member, hasMailbox);
   const { memberButtons } = useSlots();
   return (
     <li className="details-member">
@@ -125,7 +120,6 @@ const Member = memo(function Member({
         <p className={presence === 'offline' && !hasDevices ? 'visually-hidden' : 'soft small'}>
           {presenceInWords(presence)}
         </p>
-        {update !== undefined && <p className="soft small">{update}</p>}
         <ul>
           {member.devices.map((device) => (
             <Device
@@ -160,7 +154,7 @@ function Device(props: {
 }) {
   const { device, path, trouble } = props;
   const { Icon, name } = DEVICE_KINDS[device.kind];
-  const version = device.version ?? ((device.isOlder || device.lacks) && t('olderVersion'));
+  const { version } = device;
   return (
     <li
       className="details-device small"

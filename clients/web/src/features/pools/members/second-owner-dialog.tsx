@@ -2,13 +2,11 @@ import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import type { DialogProps, PoolProps } from '../../../shell/feature.ts';
 import { Button } from '../../../ui/button.tsx';
-import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { updateFirst } from './older-versions.ts';
 import { t } from './texts.ts';
 
 /** Nobody is chosen in advance, because an owner can remove members. */
@@ -20,7 +18,6 @@ export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
     .filter(({ isMe }) => !isMe)
     .map((it) => ({ value: it.userId, text: shownName(it) }))
     .sort((a, b) => a.text.localeCompare(b.text));
-  const caution = updateFirst(pool, 'membership');
   const choose = async () => {
     if ((await run(() => rockpool.setRole(pool.id, userId, 'owner'))).ok) onClose();
   };
@@ -34,7 +31,6 @@ export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
         options={[{ value: '', text: t('second.nobody') }, ...people]}
         onChoose={setUserId}
       />
-      {caution !== undefined && <Caution>{caution}</Caution>}
       {error !== undefined && <Failure error={error} />}
       <Button look="primary" busy={busy} disabled={userId === ''} onClick={choose}>
         {t('role.makeOwner')}

@@ -23,17 +23,12 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
   const { rockpool } = useServices();
   const { poolSettings } = useSlots();
   const isOwner = pool.role === 'owner';
-  const older = pool.members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
   return (
     <Dialog title={t(props.pool.chat ? 'title.chat' : 'title')} onClose={props.onClose}>
       {isOwner && <PoolPicture pool={pool} />}
       <section className="dialog-form pool-settings">
         <h3>{t('forAll')}</h3>
         {isOwner ? <RuleFields pool={pool} /> : <RuleList pool={pool} />}
-        <p className="soft small">{t('olderVersions')}</p>
-        {older.length > 0 && (
-          <Caution>{t('olderHere', { names: listInWords(older.map(({ name }) => name)) })}</Caution>
-        )}
       </section>
       <Advanced>
         {isOwner && <ImportanceField pool={pool} />}

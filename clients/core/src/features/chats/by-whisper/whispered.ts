@@ -14,7 +14,7 @@ import { copyOf } from './copies.ts';
 
 type Whisper = Awaited<Acted<{ readonly poolId: Id; readonly options: SendOptions }>>;
 
-export function isReleased(partner: MemberView | undefined): boolean {
+export function joinsOnRequest(partner: MemberView | undefined): boolean {
   return partner?.devices.some(({ lacks }) => lacks?.includes('chats')) === true;
 }
 
@@ -26,7 +26,7 @@ export async function asWhisper(
 ): Promise<Whisper | undefined> {
   const shared = through?.room;
   const partner = shared?.view().members.find((it) => it.userId === userId);
-  if (!shared || !isReleased(partner)) return undefined;
+  if (!shared || !joinsOnRequest(partner)) return undefined;
   const thread = threads.find(({ poolId }) => poolId === shared.id);
   const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
   const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;

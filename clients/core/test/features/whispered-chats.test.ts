@@ -21,7 +21,7 @@ import {
   open,
   poolAt,
   roomOf,
-  takeAllForReleased,
+  takeAllForJoiningOnRequest,
   textsIn,
   write,
 } from '../../testing/chats.ts';
@@ -30,7 +30,7 @@ import { stopAll, type TestClient } from '../../testing/index.ts';
 import { changeSent } from '../../testing/relayed-pair.ts';
 import { fileOf } from '../../testing/test-client.ts';
 
-takeAllForReleased(t);
+takeAllForJoiningOnRequest(t);
 
 /** Resolves with the fragment of an invite to a chat, as released devices make one. */
 async function inviteAsReleased(client: TestClient, id: Id): Promise<string> {
