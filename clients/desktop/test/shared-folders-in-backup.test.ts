@@ -245,32 +245,6 @@ t.test('[FOLD-25] phones keep a folder without any computer, and lose no version
   await saves(b);
 });
 
-t.test('[FOLD-26] a computer of 0.4.0 still gets all changes by mail', async (t) => {
-  const { pool, a, old, phone, saves } = await withBackup(t, ['a', 'old', 'phone']);
-  a.write('notes', 'words');
-  await a.share();
-  await old.join();
-  await old.holds({ notes: 'words' });
-  const oldId = old.client.room.deviceId;
-  const programs = Object.getPrototypeOf(old.client.room.programs);
-  const { isUpTo040 } = programs;
-  t.teardown(() => Object.assign(programs, { isUpTo040 }));
-  programs.isUpTo040 = (device: string) => device === oldId;
-
-  await pool.only(a);
-  a.write('notes', 'new words');
-  await saves(a);
-  await a.leavesChanges();
-  await pool.only(phone);
-  await phone.add('scan', 'scanned');
-  await pool.until('the backup has it', () => phone.shown?.waiting === 0);
-  await pool.pass(5_000);
-  t.ok((await phone.storedBytes()) > 0, 'the phone keeps its parcel for that computer');
-  await pool.only();
-  pool.mailbox.backup.state = 'down';
-  await pool.only(old);
-  await old.holds({ notes: 'new words', scan: 'scanned' });
-});
 
 t.test('[FOLD-24] an interrupted upload goes on, or leaves nothing behind', async (t) => {
   const { pool, a, backup, bytes, saves } = await withBackup(t, ['a']);

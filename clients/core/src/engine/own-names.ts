@@ -127,8 +127,8 @@ export class OwnNames {
   }
 
   /**
-   * The pools to which names are written. Those with the newest names come first: an always-on device learns
-   * nothing in pools that it does not keep.
+   * The pools to which names are written. Those with the newest names come first, because an always-on device
+   * learns nothing in pools that it does not keep.
    */
   writtenRooms(): readonly PoolRoom[] {
     const rank = ({ isOwn, values }: PoolRoom): number => (isOwn ? 1 : values.isKept ? 0 : 2);

@@ -202,7 +202,7 @@ export interface PoolView extends Worded<'name'> {
   readonly mailbox?: PoolMailbox;
   /** Omitted until an owner has turned it on for the first time, or has turned the mailbox off. */
   readonly backup?: PoolBackup;
-  /** @internal While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
+  /** While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
   readonly mailEndedMs?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;

@@ -34,9 +34,6 @@ import { type Joining, SharedFolders } from '../../src/features/shared-folders/s
 import { Tree } from '../../src/features/shared-folders/tree.ts';
 import { waitingClock } from './waiting-clock.ts';
 
-/** The code that a device runs. */
-export const CURRENT = { SharedFolders, Tree, stateOf };
-export type FolderProgram = typeof CURRENT;
 
 const POOL = new Uint8Array(32).fill(9);
 export const TIMING: Timing = {
@@ -70,7 +67,6 @@ export class TestDevice {
   id: string;
   readonly user: Bytes;
   readonly root: string;
-  program: FolderProgram;
   /** By id, the former ones too. */
   readonly publicKeys = new Map<string, KeyObject>();
   readonly peers = new Map<string, LivePeer>();
@@ -99,8 +95,7 @@ export class TestDevice {
   #store = new MemoryStore();
   #running: { folders: SharedFolders; isKilled: boolean } | undefined;
 
-  constructor(network: TestNetwork, number: number, program: FolderProgram) {
-    this.program = program;
+  constructor(network: TestNetwork, number: number) {
     this.#network = network;
     this.user = new Uint8Array(32).fill(number + 1);
     this.id = toHex(this.user);
@@ -121,7 +116,7 @@ export class TestDevice {
   }
 
   get state() {
-    return this.program.stateOf(this.folders, this.folder);
+    return stateOf(this.folders, this.folder);
   }
 
   get isRunning(): boolean {
@@ -171,7 +166,7 @@ export class TestDevice {
       },
     };
     const openTree = (root: string, writer: number) => {
-      const tree = new this.program.Tree(root, writer);
+      const tree = new Tree(root, writer);
       const [at, freeBytes] = [tree.at.bind(tree), tree.freeBytes.bind(tree)];
       tree.freeBytes = () => this.freeBytes ?? freeBytes();
       tree.at = (path) => {
@@ -184,7 +179,7 @@ export class TestDevice {
     const network = {} as NetworkPort;
     const transferLimits = await TransferLimits.load({ clock: this.limitsClock, network, store });
     const dataDirectory = join(this.#network.directory, 'data');
-    const folders = await this.program.SharedFolders.load({
+    const folders = await SharedFolders.load({
       store,
       dataDirectory,
       timing: this.#network.timing,
@@ -350,8 +345,8 @@ export class TestNetwork {
   }
 
   /** A running device that has joined nothing. */
-  async add(program = CURRENT): Promise<TestDevice> {
-    const device = new TestDevice(this, this.devices.length, program);
+  async add(): Promise<TestDevice> {
+    const device = new TestDevice(this, this.devices.length);
     this.devices.push(device);
     await device.start();
     return device;

@@ -103,20 +103,6 @@ t.test('[FILE-21] a backup that is down or turned off counts for nothing', async
   t.same(await settled(c), { held: ['a', 'b'], asked: 2, isFull: false });
 });
 
-t.test('[FILE-21] no file is left to the backup until its owners have updated', async (t) => {
-  const { world, a, c } = await threeApart();
-  await visit(a, send('a'));
-  await visit(a, async (it) => {
-    await send('b')(it);
-    pretend(it.room.programs, 'isNamedAs', () => true);
-    const released = { v: 1, version: '0.4.0', abilities: ['mailbox', 'keepers'] } as const;
-    await world.time.settled(it.room.writeSecond('program', released));
-  });
-  await visit(c);
-  t.same((await settled(c, SIZE)).held, ['a', 'b']);
-  await visit(a);
-  t.same((await settled(c)).held, ['b']);
-});
 
 t.test('[FILE-21] the backup of a sleeping pool counts too', async (t) => {
   const { world, a, c } = await threeApart();

@@ -29,9 +29,8 @@ const GROUPS = [1, 5, 20, 100];
 
 /** The dialog makes a link for several people unasked only on servers with a mailbox. */
 function useDefaultUses({ mailbox }: PoolView): number {
-  const { me, server } = useView();
-  const hasMailbox = me?.mailbox !== undefined || mailbox?.isOn;
-  return hasMailbox && server.level !== 1  ? Math.max(...GROUPS) : 1;
+  const { me } = useView();
+  return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...GROUPS) : 1;
 }
 
 /** Shows the last link while it works. Otherwise it creates one when it opens. */
@@ -127,7 +126,7 @@ export function ShownLink(props: {
 }) {
   const { namedLink, usesLeft, expiryMs } = props.invite;
   const [hasNames, setHasNames] = useState(true);
-  const link = (hasNames && namedLink) || props.invite.link;
+  const link = hasNames ? namedLink : props.invite.link;
   const [copied, setCopied] = useState<boolean>();
   const copy = () => copyText(link).then(setCopied);
   const hasSheet = canShare({ url: link });
@@ -165,21 +164,19 @@ export function ShownLink(props: {
       >
         {copied === true ? t('copied') : t('copy')}
       </Button>
-      {namedLink !== undefined && (
-        <div>
-          <Switch
-            label={t('withNames')}
-            isOn={hasNames}
-            busy={false}
-            onChange={(isOn) => {
-              setHasNames(isOn);
-              setCopied(undefined);
-            }}
-          >
-            {t('withNamesHint')}
-          </Switch>
-        </div>
-      )}
+      <div>
+        <Switch
+          label={t('withNames')}
+          isOn={hasNames}
+          busy={false}
+          onChange={(isOn) => {
+            setHasNames(isOn);
+            setCopied(undefined);
+          }}
+        >
+          {t('withNamesHint')}
+        </Switch>
+      </div>
     </>
   );
 }
