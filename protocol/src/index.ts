@@ -348,7 +348,7 @@ export {
   type SecondKind,
   secondBodyShapes,
 } from './records/second-bodies.ts';
-export { CHANNEL_VERSION, LEVEL,  VERSION, WIRE_VERSION } from './version.ts';
+export { CHANNEL_VERSION, LEVEL, VERSION, WIRE_VERSION } from './version.ts';
 export {
   type AccountPage,
   type AdminRequest,

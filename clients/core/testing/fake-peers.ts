@@ -45,7 +45,7 @@ export class FakePeerNetwork {
   }
 
   /** Connections created through this port belong to `owner`. */
-port(owner: object = {}): PeerConnectionPort {
+  port(owner: object = {}): PeerConnectionPort {
     return {
       canRelay: (url) => url.startsWith('turn:'),
       create: (paths, events) => {
@@ -158,7 +158,7 @@ export class FakeConnection implements PeerConnection {
   }
 
   createChannel(label: string, events: ChannelEvents): Channel {
-    const channel = new FakeChannel(this.#network, this, label,  events);
+    const channel = new FakeChannel(this.#network, this, label, events);
     this.#channels.push(channel);
     if (this.#channels.length === 1) {
       this.#network.time.defer(() => {
@@ -273,7 +273,7 @@ export class FakeConnection implements PeerConnection {
 
   #addRemoteEnds(channels: readonly FakeChannel[], to: FakeConnection): void {
     for (const channel of channels) {
-      const remoteEnd = new FakeChannel(this.#network, to, channel.label,  undefined);
+      const remoteEnd = new FakeChannel(this.#network, to, channel.label, undefined);
       to.#channels.push(remoteEnd);
       channel.remoteEnd = remoteEnd;
       remoteEnd.remoteEnd = channel;

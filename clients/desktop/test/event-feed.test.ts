@@ -174,15 +174,15 @@ t.test('a file that its author was not allowed to send is marked, and not saved'
   const { ada, pool, settle, ask, list } = await adaAndAgent(t);
   const cem = ada.world.device().open(await ada.inviteFragment());
   await cem.succeeds(cem.rockpool.createAccount());
-await settle();
-ada.world.peers.isBlocked = true;
-ada.world.peers.closeAll();
-await ada.succeeds(ada.rockpool.setRules(pool, { writers: 'owners' }));
-await settle();
-// Without a connection, it has learnt nothing of the rule.
-await cem.succeeds(cem.rockpool.offerFile(pool, fileOf('a', new Uint8Array(9))));
-ada.world.peers.isBlocked = false;
-await ada.world.time.pass(60_000);
+  await settle();
+  ada.world.peers.isBlocked = true;
+  ada.world.peers.closeAll();
+  await ada.succeeds(ada.rockpool.setRules(pool, { writers: 'owners' }));
+  await settle();
+  // Without a connection, it has learnt nothing of the rule.
+  await cem.succeeds(cem.rockpool.offerFile(pool, fileOf('a', new Uint8Array(9))));
+  ada.world.peers.isBlocked = false;
+  await ada.world.time.pass(60_000);
   await settle();
   t.match(await list({}), [{ name: 'a', isUnpermitted: true }]);
   t.equal(await ask({ op: 'next', wait: false }), null);

@@ -245,7 +245,6 @@ t.test('[FOLD-25] phones keep a folder without any computer, and lose no version
   await saves(b);
 });
 
-
 t.test('[FOLD-24] an interrupted upload goes on, or leaves nothing behind', async (t) => {
   const { pool, a, backup, bytes, saves } = await withBackup(t, ['a']);
   const begins = async (name: string) => {

@@ -55,7 +55,6 @@ const ON_UNSTEADY = weighted(
   [1, commands.rewind],
 );
 
-
 /** The device gets a moment in which nothing else happens. */
 async function catchUp(step: Step): Promise<void> {
   const isWorking = (it: TestDevice) => it.hasFolder && it.state === 'working';
@@ -78,7 +77,7 @@ async function settle(run: Run, dice: Dice): Promise<boolean> {
   }
   for (const a of devices) for (const b of devices) run.network.connect(a, b);
   for (const step of steps) if (!step.device.hasFolder) await commands.attend(step);
-  for (const step of steps)  await commands.get(step, '');
+  for (const step of steps) await commands.get(step, '');
   let [last, sinceMs] = ['', 0];
   for (const endMs = performance.now() + SETTLING_MAX_MS; performance.now() < endMs; ) {
     await sleep(20);
@@ -114,7 +113,8 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     const { devices } = network;
     const [run, dice] = [new Run(network), new Dice(seed)];
     await settle(run, new Dice(seed));
-    for (const device of devices.filter((it) => it !== steady)) await accidents.backUp({ run, device, dice });
+    for (const device of devices.filter((it) => it !== steady))
+      await accidents.backUp({ run, device, dice });
     for (let count = 0; count < STEPS; count++) {
       const device = dice.pick(devices) as TestDevice;
       const action = dice.pick(device !== steady ? [...ON_ALL, ...ON_UNSTEADY] : ON_ALL);
@@ -143,4 +143,3 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     if (!t.passing()) t.comment(await run.story());
   });
 }
-

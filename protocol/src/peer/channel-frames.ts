@@ -88,16 +88,14 @@ export type SharedValue = ShapeType<typeof sharedValueShape>;
 
 export const channelFrameShape = union('type', {
   /** First frame of each side. Proves which device owns the connection, and names the pool chain's head that it knows. */
-  hello: map(
-    {
-      type: oneOf('hello'),
-      version: uint(),
-      device: bytes(32),
-      /** Signature over bindingSignInput. */
-      sig: bytes(64),
-      poolHead: headShape,
-    },
-    ),
+  hello: map({
+    type: oneOf('hello'),
+    version: uint(),
+    device: bytes(32),
+    /** Signature over bindingSignInput. */
+    sig: bytes(64),
+    poolHead: headShape,
+  }),
   /** The next record that this side needs of each device's log. Sent after hello and again on request. */
   vector: map({
     type: oneOf('vector'),

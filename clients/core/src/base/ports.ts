@@ -134,7 +134,7 @@ export interface PeerConnection {
   /** Rejects an invalid candidate, or one before a remote description. Neither affects the connection. */
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
-  /** `once` makes an unordered channel without retransmission.  */
+  /** `once` makes an unordered channel without retransmission. */
   createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel;
   /** Sets the servers for the next ICE restart. False if the platform cannot change them on an open connection. */
   takePaths(paths: IcePaths): boolean;

@@ -167,7 +167,7 @@ function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   const hasEffect = device === undefined ? room.members.has(user) : room.view().invites.length > 0;
   const kept = [...(room.review.keptEnds().get(subject) ?? [])];
   if (hasEffect || kept.length === 0) return undefined;
-// Statements add up, so the next one goes on where this one has no room.
-const logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
-return { kind: 'pool.end', user, ...(device && { device }), logs };
+  // Statements add up, so the next one goes on where this one has no room.
+  const logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
+  return { kind: 'pool.end', user, ...(device && { device }), logs };
 }

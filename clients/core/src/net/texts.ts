@@ -17,8 +17,7 @@ export const say = textsOf({
   'otherBlocked.reason': 'The other device’s network lets no direct connections out.',
   'otherBlocked.help': 'The other device has to use another network, such as a phone’s hotspot.',
   'noAnswer.reason': 'The other device does not answer.',
-  'noAnswer.help':
-    'It may be asleep. Rockpool tries again by itself.',
+  'noAnswer.help': 'It may be asleep. Rockpool tries again by itself.',
   'strictRouters.reason':
     'The routers of your two networks do not let the devices find each other.',
   'strictRouters.help':

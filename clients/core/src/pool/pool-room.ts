@@ -378,7 +378,6 @@ export class PoolRoom {
     return headOf(this.members.state);
   }
 
-
   get isSendingPaused(): boolean {
     return this.alarm.current()?.level === 'stop';
   }

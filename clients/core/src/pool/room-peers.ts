@@ -60,7 +60,7 @@ export class RoomPeers {
   #hasCaughtUp = false;
 
   constructor(room: PeersRoom) {
-    const { host, ref: pool, logs: log,  entries, recipients, changed } = room;
+    const { host, ref: pool, logs: log, entries, recipients, changed } = room;
     const { platform } = room.scope;
     const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
     this.#room = room;
@@ -168,7 +168,7 @@ export class RoomPeers {
     review.addPeer(peer);
     withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
     exchange.addPeer(peer);
-     topics.addPeer(peer);
+    topics.addPeer(peer);
     const ofParts = [...this.#room.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
     return {
       onFrame: (frame, via) => {

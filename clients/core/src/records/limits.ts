@@ -48,7 +48,7 @@ export const BODY_DAYS_MAX = 10_000;
 export const MISSING_BODIES_MAX = 4_096;
 /** Pause between two questions for missing bodies. */
 export const BODIES_PAUSE_MS = 1_000;
-/** A device that was asked for a body and stays silent for so long counts as lacking it.  */
+/** A device that was asked for a body and stays silent for so long counts as lacking it. */
 export const BODIES_ANSWER_MS = 20_000;
 
 /** How long the store keeps records after the end of a log, which an owner may correct. */

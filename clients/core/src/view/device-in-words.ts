@@ -2,7 +2,7 @@
 
 import type { DeviceKind } from './account.ts';
 import type { Id } from './entries.ts';
-import type {  MemberView } from './pool.ts';
+import type { MemberView } from './pool.ts';
 
 export interface MemberDevice {
   readonly deviceId: Id;
@@ -42,4 +42,3 @@ export function deviceInWords(device: MemberDevice | undefined): string {
   const name = device.name ?? KINDS[device.kind];
   return device.isMine ? `your ${name}` : `${device.person.name} (${name})`;
 }
-

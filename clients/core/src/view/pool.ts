@@ -38,7 +38,7 @@ export interface DeviceView {
   readonly roundTripMs?: number;
   /** It is connected, and has lately not sent most of the files that it offered to this device. */
   readonly isSilent?: true;
-  /** As the device has named it, also while it is away.  */
+  /** As the device has named it, also while it is away. */
   readonly version?: string;
   /** Present if the device is set to join no private chat by itself. */
   readonly lacks?: readonly 'chats'[];

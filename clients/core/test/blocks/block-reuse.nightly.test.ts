@@ -310,4 +310,3 @@ t.test(
     await stopAll(a, b);
   },
 );
-

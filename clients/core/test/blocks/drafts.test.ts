@@ -4,7 +4,7 @@ import { draftProofs } from '../../src/blocks/files/draft-blocks.ts';
 import { DRAFT_BYTES_MIN } from '../../src/blocks/limits.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../../testing/files.ts';
-import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { fileOf, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 
 const CONTENT = randomBytes(DRAFT_BYTES_MIN + 1234);
@@ -95,4 +95,3 @@ t.test('[FILE-10] only those get a draft who would get the file by itself', asyn
   await world.time.settled(offering);
   await stopAll(a, b, c);
 });
-

@@ -65,7 +65,6 @@ t.test('[EXT-2] with a hidden address neither side listens, dials or connects ag
   await stop();
 });
 
-
 t.test('[EXT-6] a long path gets three more connections, whoever asks', async (t) => {
   const { world, a, b, stop } = await twoPrograms(BROWSERS);
   for (const client of [a, b]) {

@@ -14,12 +14,23 @@ function programOf({ pool }: TestClient, user: string) {
 t.test('[REC-17] of the abilities that earlier releases stored, only chats counts', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   const stored = ['mailbox', 'removals', 'keepers', 'notifications', 'oldLogs'];
-  for (const [client, abilities] of [[b, stored], [c, [...stored, 'chats']]] as const)
-    await world.time.settled(client.room.writeSecond('program', { v: 1, version: '0.5.0', abilities }));
+  for (const [client, abilities] of [
+    [b, stored],
+    [c, [...stored, 'chats']],
+  ] as const)
+    await world.time.settled(
+      client.room.writeSecond('program', { v: 1, version: '0.5.0', abilities }),
+    );
   const users = [b, c].map(userOf);
   await world.time.pass(3_000);
   await stopAll(b, c);
-  t.same(users.flatMap((user) => programOf(a, user)), [{ version: '0.5.0', lacks: ['chats'] }, { version: '0.5.0', lacks: undefined }]);
+  t.same(
+    users.flatMap((user) => programOf(a, user)),
+    [
+      { version: '0.5.0', lacks: ['chats'] },
+      { version: '0.5.0', lacks: undefined },
+    ],
+  );
   await a.stop();
 });
 

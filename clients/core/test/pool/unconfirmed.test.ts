@@ -306,7 +306,6 @@ async function withRenewedKeys() {
   return pool;
 }
 
-
 const SEASONS = ['in spring', 'in summer', 'and again', 'in autumn'];
 
 t.test('[POOL-15] what a former member wrote with each of their keys stays', async (t) => {

@@ -1,3 +1,5 @@
+import { loadUnread } from '../../src/pool/unread/stored-unread.ts';
+import { MemoryStore } from '../../testing/memory-store.ts';
 import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { rowKeys } from '../../src/base/store/row-keys.ts';
@@ -69,7 +71,7 @@ t.test('in an open pool, only what was shown is read, on all own devices', async
     [0, undefined, undefined],
   );
   const [logKey, seq] = recordPlace(three);
-  t.equal(phone.room.values.readLength(logKey), seq + 1, 'released devices get the mark');
+  t.equal(phone.room.values.readLength(logKey), seq + 1, 'the mark is shared');
   await stopAll(again, phone, b);
 });
 
@@ -208,7 +210,7 @@ t.test('history from before joining is read, and no important part of it is seen
   await stopAll(a, b, c);
 });
 
-t.test('the counts of released versions become the messages that they stand for', async (t) => {
+t.test('the counts that releases up to 0.2.0 stored become the messages that they stand for', async (t) => {
   const { a, b, c, placeA } = await threeInAPool();
   await say(b, 'read');
   await say(b, 'by log');
@@ -363,4 +365,11 @@ t.test('[REC-11] nor does it hide a new one whose place was read on another devi
   await world.time.pass(60_000);
   for (const device of [first, laptop]) t.same(unreadTexts(device), ['new']);
   await stopAll(first, laptop, ...others);
+});
+
+t.test('the places that 0.3.0 stored as vacated are read', async (t) => {
+  const [store, pool] = [new MemoryStore(), new Uint8Array(32)];
+  const row = encodeCbor({ v: 1, logs: [], reused: [['log', [[2, 3]]]] });
+  await store.write([[rowKeys.unreadRuns(pool), row]]);
+  t.same((await loadUnread(store, pool)).reused, [['log', [[2, 3]]]]);
 });

@@ -209,7 +209,7 @@ t.test('[CLI-11] one device cannot use up the limit of logs in a pool', async (t
 t.test('claims of a peer about ever more logs use bounded memory', (t) => {
   const sync = new PeerSync(
     { send: () => true } as unknown as Peer,
-    { after: () => () => {}, nowMs: () => 1 },
+    { after: () => () => {} },
     { storedLength: (_: string) => 0 } as SentLogs,
   );
   const device = randomBytes(32);

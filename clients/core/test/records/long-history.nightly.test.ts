@@ -194,7 +194,7 @@ t.test('a short log does not wait for a long one', async (t) => {
   const sent: unknown[] = [];
   const send = ({ records }: { records: { body: unknown }[] }) =>
     sent.push(...records.map(({ body }) => body));
-  const peer = {  controlBufferedBytes: 0, send } as unknown as Peer;
+  const peer = { controlBufferedBytes: 0, send } as unknown as Peer;
   const clock = { nowMs: () => 1, after: () => () => {} };
   const sync = new PeerSync(peer, clock, sentLogs(logs));
   sync.onVector([]);

@@ -165,7 +165,6 @@ t.test('[CLI-16] who has seen the newest messages early has nothing unread later
   for (const client of [a, b]) await client.stop();
 });
 
-
 const LIES: Record<string, (frame: ChannelFrame & { type: 'early' }) => ChannelFrame | undefined> =
   {
     'a wrong signature': ({ records, ...frame }) => {
@@ -254,7 +253,7 @@ t.test('one device that answers nothing does not keep others from being asked', 
   const asked = [0, 0];
   const peers = asked.map((_, at) => {
     const send = () => ++asked[at]!;
-    return new PeerSync({  send } as unknown as Peer, time, {
+    return new PeerSync({ send } as unknown as Peer, time, {
       storedLength: (_: string) => 0,
     } as SentLogs);
   });

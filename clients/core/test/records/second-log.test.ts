@@ -74,7 +74,7 @@ t.test('[REC-7] a long name is whole, also after a restart', async (t) => {
   const nameOf = ({ pool }: TestClient) => pool.members.find(({ role }) => role === 'owner')?.name;
   await world.time.until('told', () => b.pool.name === pool && nameOf(b) === name);
   t.equal(a.pool.name, pool);
-t.equal(nameOf(a), name);
+  t.equal(nameOf(a), name);
   await b.stop();
   const again = places[1]!.open();
   await world.time.until('opened', () => again.view.pools.length === 1);

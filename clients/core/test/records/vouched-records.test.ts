@@ -128,18 +128,15 @@ t.test(
   },
 );
 
-  t.test(
-    '[CLI-40] a device gets no spoiled signature, and the log goes on',
-    async (t) => {
-      const { a, b, c, wires } = await withSpoiled();
-      const counts = countChecks(c, wires);
-      t.same(await meet(c, b), BEFORE);
-      const again = await visit(b, (client) => receive(client, spoil(wires).slice(0, 30)));
-      t.same([again.stored.length, again.missigned.length], [0, 1], 'it is not taken twice');
-      await meet(b, a);
-      t.same([await meet(c, b), counts.invalid], [TEXTS, 0]);
-    },
-  );
+t.test('[CLI-40] a device gets no spoiled signature, and the log goes on', async (t) => {
+  const { a, b, c, wires } = await withSpoiled();
+  const counts = countChecks(c, wires);
+  t.same(await meet(c, b), BEFORE);
+  const again = await visit(b, (client) => receive(client, spoil(wires).slice(0, 30)));
+  t.same([again.stored.length, again.missigned.length], [0, 1], 'it is not taken twice');
+  await meet(b, a);
+  t.same([await meet(c, b), counts.invalid], [TEXTS, 0]);
+});
 
 t.test('[CLI-40] no spoiled signature goes to the mailbox', async (t) => {
   const { world, mailbox, b, c, wires } = await withSpoiled();

@@ -18,7 +18,7 @@ t.test('people who come at different times for 120 days break no property', asyn
     for (const verb of Object.keys(counts)) done.add(verb);
   }
   const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
-  for (const verb of [...verbs,  'chat', 'small-disk']) t.ok(done.has(verb), verb);
+  for (const verb of [...verbs, 'chat', 'small-disk']) t.ok(done.has(verb), verb);
 });
 
 t.test(
@@ -55,14 +55,16 @@ t.test('devices that never meet differ without the mailbox', async (t) => {
   t.same([await run('a1 go'), await run('a1 go; mailbox empty')], [[['m1']], [[]]]);
 });
 
-
-t.test('[POOL-15] both renewals of a backup keep their logs when their person leaves', async (t) => {
-  const plan = ` a1 invite i0 2; b1 join i0; c1 join i0
+t.test(
+  '[POOL-15] both renewals of a backup keep their logs when their person leaves',
+  async (t) => {
+    const plan = ` a1 invite i0 2; b1 join i0; c1 join i0
     a1 send m1; meet; b1 copy; c1 go; hours 1500
     b1 come; seconds 10; b1 react m1 on; b1 react m1 off; b1 react m1 on; meet
     b1 restore; b1 come; seconds 10; meet; b1 remove b; meet; c1 come; meet`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
 
 t.test('[REC-16] a ruling holds while the phone that made it is being replaced', async (t) => {
   const plan = `a1 invite i0 2; b1 join i0; c1 join i0; meet; a1 go; c1 send m1; meet; b1 go; c1 go
@@ -142,7 +144,6 @@ t.test(
     t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
   },
 );
-
 
 t.test('the history of files keeps no name of a moved file that was deleted', async (t) => {
   const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; a1 send m1; meet; b1 go; a1 restore

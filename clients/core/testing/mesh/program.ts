@@ -66,7 +66,6 @@ export class Program implements Client {
       scope,
       clock: scope,
       log: this.logs,
-      isReadable: () => true,
       sentTo: async (_, records) => records,
       refreshChains: async () => {},
       isAuthor: () => false,

@@ -117,8 +117,9 @@ export const DEVICE_STEPS = {
       .filter(({ deviceId, formerIds = [] }) => [deviceId, ...formerIds].some((id) => ids?.has(id)))
       .map(({ deviceId }) => deviceId);
     if (listed === undefined) return false;
-    if (!(await scene.attempt(device.rockpool.shutOutDevice(listed, undefined, others)))) return false;
-for (const { facts } of Object.values(scene.pools)) {
+    if (!(await scene.attempt(device.rockpool.shutOutDevice(listed, undefined, others))))
+      return false;
+    for (const { facts } of Object.values(scene.pools)) {
       facts.device(name).isStolen = true;
       facts.remove(device.name, name, heldBy(facts, device.name));
     }
@@ -152,7 +153,7 @@ async function restart(scene: Scene, device: Device): Promise<boolean> {
     const after = scene.screenOf(device, pool);
     if (after === undefined)
       throw new Violation('restart', `${device.name} shows the ${pool.name} no more`);
-     checkRestart(pool.facts, device.name, before, after);
+    checkRestart(pool.facts, device.name, before, after);
   }
   device.regainServer();
   return true;

@@ -2,8 +2,8 @@
 
 import { Engine } from '../../src/engine/engine.ts';
 import { ENTRIES_SHOWN } from '../../src/engine/limits.ts';
-import { rockpoolOf } from '../../src/rockpool.ts';
 import type { Platform, Rockpool } from '../../src/index.ts';
+import { rockpoolOf } from '../../src/rockpool.ts';
 import { FAKE_ORIGIN } from '../fake-cluster.ts';
 import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
@@ -64,8 +64,8 @@ export class Device {
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
     // The model judges whole histories, also of pools that were never on the screen.
-const rockpool = rockpoolOf(new Engine(this.#platform(fragment), ENTRIES_SHOWN, ENTRIES_SHOWN));
-this.#rockpool = rockpool;
+    const rockpool = rockpoolOf(new Engine(this.#platform(fragment), ENTRIES_SHOWN, ENTRIES_SHOWN));
+    this.#rockpool = rockpool;
     await this.#world.time.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = rockpool.view();
       return stage !== 'starting' && [...pools, ownPool].every((it) => it?.isReading !== true);

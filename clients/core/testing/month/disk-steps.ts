@@ -1,4 +1,4 @@
-// The steps in which a device is short of room. 
+// The steps in which a device is short of room.
 
 import { contentOfFile } from './labels.ts';
 import type { InPool, PoolStep } from './message-steps.ts';

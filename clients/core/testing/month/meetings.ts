@@ -1,6 +1,5 @@
 // The steps in which devices stay together until they are in step, and the checks that hold then.
 
-import { checkSame } from './model/same.ts';
 import type { Device } from './device.ts';
 import { tracesInExport, tracesInLists, tracesOnDisk } from './find-traces.ts';
 import { contentOfFile, labelsIn } from './labels.ts';
@@ -9,13 +8,14 @@ import { checkNewestDraft } from './model/drafts.ts';
 import { checkGone, checkGoneFromDisk } from './model/gone.ts';
 import { shareActs } from './model/held.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
+import { checkSame } from './model/same.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
 import { mailLimits, shareLimits } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import type { Pool } from './pool.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
-import { FOUNDER,  MAILBOX_MODES, personOf } from './steps.ts';
+import { FOUNDER, MAILBOX_MODES, personOf } from './steps.ts';
 
 type Meeting = ReadonlyMap<Pool, Screens>;
 
@@ -45,7 +45,7 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
 /** The club gets a backup. The founder, and whoever signs up later, can restore an empty device. */
 export async function useBackup(scene: Scene): Promise<void> {
   const founder = scene.devices.get(FOUNDER);
-  if (!founder  || !scene.mailboxMode) return;
+  if (!founder || !scene.mailboxMode) return;
   scene.hasBackup = true;
   await scene.succeed(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
   await scene.succeed(founder.rockpool.setRestorable(true));

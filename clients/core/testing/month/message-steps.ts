@@ -3,12 +3,11 @@
 import type { ActionResult, PoolView, SendOptions } from '../../src/index.ts';
 import { fileOf } from '../test-client.ts';
 import type { Device } from './device.ts';
-import { tracesOnDisk } from './find-traces.ts';
 import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
 import { find, type Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
-import { type DeviceVerb,  personOf } from './steps.ts';
+import { type DeviceVerb, personOf } from './steps.ts';
 
 /** A running device that shows the pool. */
 export interface InPool {
@@ -77,10 +76,7 @@ export const MESSAGE_STEPS = {
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
     const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
-      return (
-        !facts.message(label).isNote &&
-        ( which === 'all' || which.split(',').includes(label))
-      );
+      return !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label));
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);

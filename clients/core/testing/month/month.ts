@@ -11,7 +11,9 @@ let isWarm = false;
 
 async function warmUp(): Promise<void> {
   if (isWarm) return;
-  const { violation } = await play(0, () => parsePlan(`use-mailbox together; use-backup; ${WARM_UP}`));
+  const { violation } = await play(0, () =>
+    parsePlan(`use-mailbox together; use-backup; ${WARM_UP}`),
+  );
   if (violation !== undefined) throw violation;
   isWarm = true;
 }

@@ -103,9 +103,7 @@ class Planner {
   /** The pauses leave time for the mailbox. */
   *#startChat(): Steps {
     const { team } = this.#scene.pools;
-    const able = this.#inUse().filter(
-      (it) => team.facts.remains(it) ,
-    );
+    const able = this.#inUse().filter((it) => team.facts.remains(it));
     const two = this.#dice.chance(0.5) ? CHATTING : CHATTING.toReversed();
     const [first, second] = two.map((person) => able.findLast((it) => personOf(it) === person));
     if (first === undefined || second === undefined) return;
@@ -118,7 +116,6 @@ class Planner {
   *#enter(pool: PoolName): Steps {
     if (this.#scene.pool.name !== pool) yield `in ${pool}`;
   }
-
 
   *#changeMailbox(): Steps {
     const isUp = this.#scene.world.cluster.mailbox.state === 'up';
@@ -174,7 +171,7 @@ class Planner {
     else if (roll <= 81) yield this.#trouble(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
-    }
+  }
 
   *#useDisk(device: string, { messages }: Screen): Steps {
     const dice = this.#dice;

@@ -11,7 +11,7 @@ import { loseMail } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import { Scene } from './scene.ts';
-import { type DeviceVerb, FOUNDER, POOLS, type Step,  type WorldVerb } from './steps.ts';
+import { type DeviceVerb, FOUNDER, POOLS, type Step, type WorldVerb } from './steps.ts';
 
 /** Long enough for a view to be published, and so short that the next step may come while devices still connect. */
 const STEP_MS = 50;
@@ -69,7 +69,7 @@ export async function play(
   let violation: Violation | undefined;
   try {
     for (const step of plan(scene)) {
-      if (scene.devices.size === 0 && step.verb !== 'install') await found(scene);
+      if (scene.devices.size === 0 ) await found(scene);
       steps.push(step);
       const wasPossible = await take(scene, step);
       if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;

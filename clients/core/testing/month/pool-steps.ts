@@ -7,7 +7,7 @@ import { heldBy } from './model/held.ts';
 import { checkLacks } from './model/private.ts';
 import { checkShown } from './model/stays.ts';
 import { seeLimit, setLimit } from './model/time-limits.ts';
-import { type DeviceVerb,  personOf } from './steps.ts';
+import { type DeviceVerb, personOf } from './steps.ts';
 
 const JPEG_START = [0xff, 0xd8, 0xff];
 /** Who accepts a request after its invite has expired starts a second chat, which is not simulated. */
@@ -16,12 +16,11 @@ const REQUEST_LIFE_MS = 6 * 24 * 3_600_000;
 export const POOL_STEPS = {
   create: async ({ scene, device: { name, rockpool } }) => {
     const { team } = scene.pools;
-    if (team.id !== undefined ) return false;
+    if (team.id !== undefined) return false;
     team.id = (await scene.succeed(rockpool.createPool('Team'))).poolId;
     team.facts.join(name);
     if (scene.mailboxMode) await scene.succeed(rockpool.setMailbox(team.id, true));
-    if (scene.hasBackup )
-      await scene.succeed(rockpool.setBackup(team.id, true));
+    if (scene.hasBackup) await scene.succeed(rockpool.setBackup(team.id, true));
     return true;
   },
   /** Starts the chat, or accepts the request for it. */
@@ -29,7 +28,7 @@ export const POOL_STEPS = {
     const [{ chat, team }, userId] = [scene.pools, scene.userIds.get(person)];
     const request = pool.chatRequests?.find(({ invite }) => invite.author.userId === userId);
     const isAsked = request && scene.world.time.nowMs() - request.invite.timeMs < REQUEST_LIFE_MS;
-    if (userId === undefined || pool.id !== team.id ) return false;
+    if (userId === undefined || pool.id !== team.id) return false;
     if (chat.id !== undefined && !isAsked) return false;
     const starting = device.rockpool.startChat(pool.id, userId);
     if (!(await scene.attempt(starting))) return false;

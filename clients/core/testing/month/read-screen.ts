@@ -20,8 +20,7 @@ export function readScreen(
   const pool = pools.find((it) => it.id === id);
   if (pool === undefined) return undefined;
   const shownIn = (it: PoolView, entries = it.entries) =>
-    entries
-      .flatMap((entry) => shownOf(it, entry, personOf));
+    entries.flatMap((entry) => shownOf(it, entry, personOf));
   const isGuest = (entry: Entry) => 'isInChat' in entry;
   const isElsewhere = (entry: Entry) => isGuest(entry) || 'isChatInvite' in entry;
   const guests = pools

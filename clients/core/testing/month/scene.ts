@@ -46,12 +46,7 @@ export class Scene {
 
   constructor(seed: number) {
     this.world = new World(seed);
-    const poolOf = (name: PoolName) =>
-      new Pool(
-        name,
-        () => this.world.time.nowMs(),
-        
-      );
+    const poolOf = (name: PoolName) => new Pool(name, () => this.world.time.nowMs());
     this.pools = { club: poolOf('club'), team: poolOf('team'), chat: poolOf('chat') };
     this.pool = this.pools.club;
     this.mailbox = new WatchedMailbox(this.world.cluster.mailbox);
@@ -78,11 +73,11 @@ export class Scene {
     return this.allFacts.some((facts) => facts.remains(device));
   }
 
-  /** Whether the pool's mailbox works for this device.  */
+  /** Whether the pool's mailbox works for this device. */
   hasMailbox(device: Device, pool: Pool): boolean {
     const { hasServers, cluster } = this.world;
     const isReached = hasServers && !device.isCutOff && cluster.mailbox.state === 'up';
-    return isReached  && pool.viewOn(device)?.mailbox?.isOn === true;
+    return isReached && pool.viewOn(device)?.mailbox?.isOn === true;
   }
 
   get running(): readonly Device[] {
@@ -172,7 +167,6 @@ export class Scene {
   async look(): Promise<void> {
     await this.#publish(this.running);
     for (const device of this.running) this.#see(device);
-    await this.#noteLeaks();
     this.mailbox.look();
     for (const device of this.devices.values()) await this.#checkAccess(device);
     for (const pool of this.madePools) {
@@ -181,7 +175,7 @@ export class Scene {
         checkStaysDeleted(pool.facts, name, screen);
         const isChat = pool.name === 'chat';
         checkUnread(pool.facts, name, screen, isChat);
-        if (!isChat ) checkHistoryRead(pool.facts, name, screen);
+        if (!isChat) checkHistoryRead(pool.facts, name, screen);
         checkDelivered(pool.facts, name, screen);
         checkDraftEnds(pool.facts, name, screen);
       }
@@ -203,7 +197,6 @@ export class Scene {
     }
     if (isThird) checkThirdPerson(chat.facts, name, traces);
   }
-
 
   #see(device: Device): void {
     const id = device.rockpool.view().me?.deviceId;

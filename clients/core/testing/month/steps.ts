@@ -87,7 +87,6 @@ export type Step =
 
 export const FOUNDER = 'a1';
 
-
 export function personOf(device: string): string {
   return device.replace(/\d+$/, '');
 }

@@ -8,11 +8,7 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import {
-  findMemberDevice,
-  mayLackOwnMessages,
-  unsentIn,
-} from '@rockpool/client-core';
+import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';
@@ -138,7 +134,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
       const { userId: id, name, role, isMe, online, inviteId } = member;
       const connections = connectionsOf(member, pool);
       const lacks = [...new Set(member.devices.flatMap((it) => it.lacks ?? []))];
-return {
+      return {
         id,
         name,
         role,

@@ -9,7 +9,7 @@ import {
   isWanted,
 } from '../../src/features/shared-folders/folder-settings.ts';
 import { type Contents, type Labels, labelsOf, nameIn } from './folder-contents.ts';
-import {  type TestDevice, type TestNetwork } from './folder-devices.ts';
+import type { TestDevice, TestNetwork } from './folder-devices.ts';
 
 /** A person has changed this path, or something below it. */
 interface Touch {

@@ -70,7 +70,7 @@ async function resume(step: Step, how: 'fetch' | 'delete'): Promise<void> {
     const [known, found] = [nameIn(run.contents.labelOf(held)), nameIn(labels[path])];
     // `--send` deletes what the disk has lost. `--fetch` moves to the bin what has overwritten files.
     if (how === 'delete' && !here.has(known)) run.contents.release(known);
-    const isUndone = how === 'fetch' && state === 'emptied' ;
+    const isUndone = how === 'fetch' && state === 'emptied';
     if (isUndone && found !== known) run.contents.release(found);
   }
   run.hasForgotten = true;

@@ -34,7 +34,6 @@ import { type Joining, SharedFolders } from '../../src/features/shared-folders/s
 import { Tree } from '../../src/features/shared-folders/tree.ts';
 import { waitingClock } from './waiting-clock.ts';
 
-
 const POOL = new Uint8Array(32).fill(9);
 export const TIMING: Timing = {
   gatherMs: 2,

@@ -56,7 +56,7 @@ export class BlockReuse {
   onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
     const { peer, has } = source;
     if (download.file !== file || file.blocks < REUSE_BLOCKS_MIN || !download.wantsAll) return;
-    if ( !has.full) return;
+    if (!has.full) return;
     const progress = this.#progress.get(download) ?? newProgress(file.blocks, block);
     this.#progress.set(download, progress);
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;

@@ -8,7 +8,7 @@ import { type FileState, lacksRoom } from './file-state.ts';
 export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
   if (!lacksRoom(fileState)) return;
   for (const peer of peers) {
-    if ( fileState.connectedHolders.has(peer))
+    if (fileState.connectedHolders.has(peer))
       peer.send({ type: 'noRoom', root: fileState.file.root });
   }
 }

@@ -31,7 +31,7 @@ export class BlockRequests {
     const { block, isAnyWelcome } = request;
     if (this.#limits?.take('down', blockLength(size, block)) === false) return undefined;
     const via = this.#leastBusy();
-    const any = isAnyWelcome  ? { any: 1 as const } : {};
+    const any = isAnyWelcome ? { any: 1 as const } : {};
     if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;
     this.#next = (this.#next + 1) % 2 ** 32;
     this.#open.set(transfer, { request, via });

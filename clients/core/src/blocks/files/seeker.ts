@@ -41,8 +41,7 @@ export class FileSeeker {
     const files = this.#hasEnoughDownloads() ? [] : this.#takePage();
     const roots = files.map(({ root }) => root);
     // [FILE-20] The device may have deleted its copy since the last connection.
-    const all =
-      files.some(({ id }) => this.#copies.has(id, this.#peer.device));
+    const all = files.some(({ id }) => this.#copies.has(id, this.#peer.device));
     if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots, ...(all && { all: 1 }) }))
       return;
     this.#pausing = true;

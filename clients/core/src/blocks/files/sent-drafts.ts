@@ -81,7 +81,7 @@ export class SentDrafts {
 
   #tell({ pools }: Draft, frame: ChannelFrame): void {
     for (const peer of this.#peers()) {
-      if ( audienceAmong(pools, peer)) peer.send(frame);
+      if (audienceAmong(pools, peer)) peer.send(frame);
     }
   }
 }

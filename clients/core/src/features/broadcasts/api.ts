@@ -58,7 +58,7 @@ export interface BroadcastView extends BroadcastTracks {
 export interface SourceStatus {
   readonly isEnded: boolean;
   readonly listeners: number;
-  /** The listeners whose sound has had gaps in the last seconds.  */
+  /** The listeners whose sound has had gaps in the last seconds. */
   readonly withGaps?: number;
   /** The listeners that have shown only some of the pictures. */
   readonly withFewerPictures?: number;

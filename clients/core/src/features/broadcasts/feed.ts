@@ -1,15 +1,8 @@
 // Chooses which packets a child gets, and when. Sound goes first; pictures get what is left of the path.
 
 import type { InFlight } from './in-flight.ts';
-import {
-  CACHE_BYTES_MAX,
-  CACHE_PACKETS_MAX,
-  CHILD_LAG_MS,
-  LAGGING_KEPT_MS,
-  PICTURE_WAIT_MS,
-} from './limits.ts';
+import { CACHE_BYTES_MAX, CACHE_PACKETS_MAX, CHILD_LAG_MS, LAGGING_KEPT_MS } from './limits.ts';
 import type { SignedPacket } from './packets.ts';
-
 
 interface Waiting {
   readonly packet: SignedPacket;
@@ -45,7 +38,7 @@ export class Feed {
   }
 
   /** The packet to send now, if any. The caller notes it as in flight before it asks again. */
-next(nowMs: number): SignedPacket | undefined {
+  next(nowMs: number): SignedPacket | undefined {
     if (this.#sounds.length > 0) return this.#sounds.shift();
     this.#skipToKey(nowMs);
     const isDue = this.#pictures.length > 0 && this.#inFlight.hasRoom(nowMs);
@@ -53,12 +46,12 @@ next(nowMs: number): SignedPacket | undefined {
   }
 
   /** Gives up the packets that still wait. */
-rest(): readonly SignedPacket[] {
+  rest(): readonly SignedPacket[] {
     return this.#pictures.splice(0).map(({ packet }) => packet);
   }
 
   /** The child's path does not carry the whole broadcast. */
-isLagging(nowMs: number): boolean {
+  isLagging(nowMs: number): boolean {
     return this.#isOverdue(nowMs) || Math.abs(nowMs - this.#skippedMs) < LAGGING_KEPT_MS;
   }
 
@@ -78,4 +71,3 @@ isLagging(nowMs: number): boolean {
     return Math.abs(nowMs - (this.#pictures[0]?.sinceMs ?? nowMs)) > this.#pictureWaitMs;
   }
 }
-

@@ -27,7 +27,6 @@ export class PacketCache {
     }
   }
 
-
   /** What a child lacks in each lane, with pictures from a key frame on. A new listener gets no old sound, which it would not play. */
   after(seq: number, picture: number): readonly SignedPacket[] {
     const since = (this.newest?.time ?? 0) - CACHE_MS;

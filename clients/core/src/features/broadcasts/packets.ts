@@ -14,7 +14,7 @@ import { PICTURE_PACKET_BYTES } from './limits.ts';
 const KEY_START = CHUNK_FLAGS.video | CHUNK_FLAGS.key | CHUNK_FLAGS.first;
 const PARTS_MAX = BROADCAST_CHUNK_BYTES_MAX / BROADCAST_PACKET_BYTES_MAX + 1;
 
-export type Lane = 'sound' | 'picture' ;
+export type Lane = 'sound' | 'picture';
 
 /** A packet as it is passed on, with what a parent needs to know for choosing among packets. */
 export interface SignedPacket {

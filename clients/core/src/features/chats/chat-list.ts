@@ -5,10 +5,10 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { ChatView } from './api.ts';
+import { type Thread, threadsIn } from './by-whisper/threads.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
 import { ChatRoom } from './chat-room.ts';
 import { type Invite, inviteIn } from './invites.ts';
-import { type Thread, threadsIn } from './by-whisper/threads.ts';
 
 export interface Chat<Pool = ChatPool> {
   readonly partner: Id;

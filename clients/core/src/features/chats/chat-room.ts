@@ -10,10 +10,10 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
-import type { ChatMemo, ChatPool } from './chat-pool.ts';
-import { inviteIn } from './invites.ts';
 import { type Copy, readCopies } from './by-whisper/copies.ts';
 import { threadsIn } from './by-whisper/threads.ts';
+import type { ChatMemo, ChatPool } from './chat-pool.ts';
+import { inviteIn } from './invites.ts';
 import { settingIn } from './setting-in.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */

@@ -10,6 +10,8 @@ import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import { acceptRequest, addMember, askToJoin, hasAdded } from './additions.ts';
 import { type chats, failed } from './api.ts';
+import { Resender } from './by-whisper/resender.ts';
+import { asWhisper, uncopiedIn } from './by-whisper/whispered.ts';
 import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
 import type { ChatRoom } from './chat-room.ts';
@@ -23,8 +25,6 @@ import {
   takeOverMailbox,
   whisperInvite,
 } from './membership.ts';
-import { Resender } from './by-whisper/resender.ts';
-import { asWhisper, uncopiedIn } from './by-whisper/whispered.ts';
 import { ShownChats } from './shown-chats.ts';
 
 /** The actions that send a message. Their second argument is a `SendOptions`. */

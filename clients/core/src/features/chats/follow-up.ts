@@ -9,6 +9,8 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
+import { nextStep } from './by-whisper/next-step.ts';
+import { copiesOfRead } from './by-whisper/whispered.ts';
 import type { Chat, ChatList, OpenChat } from './chat-list.ts';
 import type { ChatPool } from './chat-pool.ts';
 import { type Invite, type InviteKind, isFresh } from './invites.ts';
@@ -27,8 +29,6 @@ import {
   unusedOf,
   whisperInvite,
 } from './membership.ts';
-import { nextStep } from './by-whisper/next-step.ts';
-import { copiesOfRead } from './by-whisper/whispered.ts';
 import { SeveralPools } from './several-pools.ts';
 
 /** Wakes the pool only if one of the entries is unread there. */

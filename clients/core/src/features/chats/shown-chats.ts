@@ -9,11 +9,11 @@ import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
 import { sharesNameWith, withFingerprint } from '../../view/shared-names.ts';
 import type { ChatRequest, ChatView } from './api.ts';
-import type { Invite } from './invites.ts';
 import { type Copy, copyOf } from './by-whisper/copies.ts';
 import { ShownWhispers } from './by-whisper/shown-whispers.ts';
 import type { Thread } from './by-whisper/threads.ts';
 import { joinsOnRequest } from './by-whisper/whispered.ts';
+import type { Invite } from './invites.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;

@@ -55,7 +55,7 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   const base = { deviceId, kind, person, pools };
   if (path === 'unreachable') {
     const words = trouble ? textIn(trouble, 'reason') : say('peer.unreachable');
-    const help = trouble && textIn(trouble, 'help');
+    const _help = trouble && textIn(trouble, 'help');
     return { ...base, tone: 'bad', ...worded({ words }), relayed: false };
   }
   if (path === 'indirect') {
@@ -99,7 +99,6 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
     ...pairOf(after),
   };
 }
-
 
 function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text {
   if (ipv6 === true) return say('peer.directIpv6');

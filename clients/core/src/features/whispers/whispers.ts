@@ -19,7 +19,7 @@ import type { whispers } from './api.ts';
 import { GrantWriter, writeSealed } from './grant-writer.ts';
 import { PersonGrants } from './person-grants.ts';
 import { WhisperKeys } from './whisper-keys.ts';
-import { opens, type Seal, wasThere } from './whisper-readers.ts';
+import { opens, wasThere } from './whisper-readers.ts';
 
 export function start(): PartOf<typeof whispers> {
   return { pool: (room) => new Whispers(room) };
@@ -180,20 +180,14 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const chain = authors.chainOf(to) ?? (former && host.chains.user(former));
     if (chain === undefined) return 0;
     const readers = holding.filter((device) =>
-      seals.some(
-        (seal) =>
-          opens(chain, device, seal) &&
-          
-          holders.has(device, ...seal.position),
-      ),
+      seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),
     );
     // A third device does not say which of the recipient's devices has it, so all of them must have a key.
     const devices = newestState(chain).devices.map(({ id }) => toHex(id));
     const inUse = devices.filter((device) => deviceInUse(device) === device);
     const isOnAny = seals.some(
       (seal) =>
-        peers.isDelivered(to, seal.position) &&
-        inUse.every((it) => wasThere(chain, it, seal) ),
+        peers.isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
     );
     const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
     return Math.max(

@@ -172,9 +172,8 @@ export class BackupInPool implements PoolPart, Visitor {
   spareFiles(): readonly Id[] {
     const { isUsable, trouble, files } = this.#visit;
     const isReliable = this.parts.setting.isOn && isUsable && trouble !== 'down';
-    return isReliable  ? files.spare() : [];
+    return isReliable ? files.spare() : [];
   }
-
 
   async readBack(entryId: Id): Promise<boolean> {
     const isWhole = await this.#visit.files.readBack(entryId);

@@ -109,10 +109,7 @@ export class DeviceConnection implements Peer {
     });
     if (parties.initiator) {
       const [connection, control, bulk] = [this.#connection, this.#control, this.#bulk];
-      control.outlet = connection.createChannel(
-        'control',
-        control.events()
-      );
+      control.outlet = connection.createChannel('control', control.events());
       bulk.outlet = connection.createChannel('bulk', bulk.events());
       this.#probe.attach(connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
     }
@@ -280,7 +277,13 @@ export class DeviceConnection implements Peer {
       return;
     }
     const sig = await this.#host.sign(bindingSignInput(binding));
-    this.send({ type: 'hello', version: CHANNEL_VERSION, device: this.parties.self, sig, poolHead });
+    this.send({
+      type: 'hello',
+      version: CHANNEL_VERSION,
+      device: this.parties.self,
+      sig,
+      poolHead,
+    });
   }
 
   #receive(bytes: Bytes): void {
@@ -331,7 +334,7 @@ export class DeviceConnection implements Peer {
     if (this.closed) return;
     const handlers = this.#host.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
-     this.extra = this.#createExtra(handlers);
+    this.extra = this.#createExtra(handlers);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
     if (this.bulkOpen) this.#onReady(handlers);
     this.#ping();

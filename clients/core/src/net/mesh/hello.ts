@@ -5,7 +5,7 @@ import {
   type Bytes,
   bindingSignInput,
   CHANNEL_VERSION,
-type ChannelFrame,
+  type ChannelFrame,
   equalBytes,
   type Head,
 } from '@rockpool/protocol';

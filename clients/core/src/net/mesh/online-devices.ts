@@ -2,7 +2,7 @@
 // which neighbours are chosen; the others are unidentified until a chain lists them.
 
 import { type Bytes, fromHex, type Ref, toHex } from '@rockpool/protocol';
-import {  ONLINE_DEVICES_MAX } from '../limits.ts';
+import { ONLINE_DEVICES_MAX } from '../limits.ts';
 import { Ring } from './neighbours.ts';
 
 export interface OnlineDevice {
@@ -81,7 +81,6 @@ export class OnlineDevices {
     if (this.#unidentified.delete(device)) this.#ring.add(device);
   }
 
-
   /** Devices to connect to. Those that `isKnown` rejects become unidentified again. */
   neighbours(isKnown: (device: string) => boolean): readonly string[] {
     for (;;) {
@@ -106,5 +105,4 @@ export class OnlineDevices {
     if (!this.#unidentified.delete(device) && device !== this.#self) this.#ring.delete(device);
     return this.#users.delete(device);
   }
-
 }

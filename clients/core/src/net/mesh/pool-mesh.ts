@@ -213,7 +213,8 @@ export class PoolMesh {
   }
 
   get isInUse(): boolean {
-    const isUsed = ({ peer, isIdle }: Target) => !isIdle || (peer && this.#neighbourMap.isWantedBy(peer));
+    const isUsed = ({ peer, isIdle }: Target) =>
+      !isIdle || (peer && this.#neighbourMap.isWantedBy(peer));
     return this.#wanted.size > 0 || [...this.targets.values()].some(isUsed);
   }
 
@@ -230,7 +231,6 @@ export class PoolMesh {
     this.#remove(target);
     this.#updateLater();
   }
-
 
   /** After a network change, open connections look for new paths, and failed ones are retried at once. */
   networkChanged(): void {
@@ -299,9 +299,7 @@ export class PoolMesh {
   }
 
   #peers(): readonly Peer[] {
-    return [...this.targets.values()].flatMap(({ peer }) =>
-      peer ?? []
-    );
+    return [...this.targets.values()].flatMap(({ peer }) => peer ?? []);
   }
 
   /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
@@ -312,7 +310,8 @@ export class PoolMesh {
       const isThere = this.online.has(id) || direct.isIntroducedByPeer;
       return circuit.isOpening || (direct.pending !== undefined && isThere);
     }
-    if (this.#neighbourMap.isWantedBy(peer) || (this.#choice.has(id) && !target.isIdle)) target.neededMs = nowMs;
+    if (this.#neighbourMap.isWantedBy(peer) || (this.#choice.has(id) && !target.isIdle))
+      target.neededMs = nowMs;
     return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
   }
 
@@ -373,7 +372,7 @@ export class PoolMesh {
 
   #onChanged(target: Target): void {
     this.#removeIfIdle(target);
-this.#parts.mesh.onChanged(this.#pool, [target.id]);
+    this.#parts.mesh.onChanged(this.#pool, [target.id]);
   }
 
   #offerCircuits(): void {

@@ -9,7 +9,7 @@ import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
   DeviceView,
-  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble'  | 'isSilent'
+  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isSilent'
 >;
 
 export interface TargetHost

@@ -100,7 +100,7 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-     this.#listeners.set(peer, { told: new Map(), held: new Map() });
+    this.#listeners.set(peer, { told: new Map(), held: new Map() });
   }
 
   removePeer(peer: Peer): void {

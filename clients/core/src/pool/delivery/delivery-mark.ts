@@ -19,7 +19,7 @@ export interface DeliveryMark {
   readonly awaited: readonly Id[];
   /** No recipient is missing from `reached`. */
   readonly isWithAll: boolean;
-  /** All of it is in the mailbox, also if some have it already.  */
+  /** All of it is in the mailbox, also if some have it already. */
   readonly isLeft: boolean;
   /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
   readonly isUnpushed?: true;
@@ -44,7 +44,7 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const ofRecord = recordReach(entry, pool);
   const { isDelivered, all, ...reach } =
     entry.kind === 'file' ? contentReach(entry, pool, ofRecord) : ofRecord;
-  const isLeft =  isInMailbox(entry, pool);
+  const isLeft = isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
   if (!isDelivered && !isLeft && (!isKnown || mayBeRestored(entry, pool))) return undefined;
   // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
@@ -66,7 +66,6 @@ function mayBeRestored(
     members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId !== deviceId
   );
 }
-
 
 /** Who has the text with its newest edit, or the card of the file. */
 function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {

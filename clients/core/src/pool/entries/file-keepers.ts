@@ -70,7 +70,7 @@ function candidatesIn(room: Room): ReadonlySet<string> {
   const isCandidate = (device: string) =>
     device === deviceId
       ? !members.isTemporary(self.device)
-      :  members.deviceInUse(device, nowMs) === device;
+      : members.deviceInUse(device, nowMs) === device;
   return new Set(devices.filter(isCandidate).map((device) => firstId(room, device)));
 }
 

@@ -125,7 +125,6 @@ export class ChainEnds {
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }
 
-
   /** Undefined unless a statement is about the log's device or its user. */
   subjectOf(logKey: string): Subject | undefined {
     const device = deviceOf(logKey);

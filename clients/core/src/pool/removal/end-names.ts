@@ -1,10 +1,9 @@
 // [POOL-15] The names of logs in a `pool.end`. An entry has no field for the device, and a device keeps its incarnations when it
 // renews its keys. So the logs of a member get names that mix both.
 
-import { type Bytes,  type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
+import { type Bytes, type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import { logIdOf } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
-
 
 /** The incarnation XOR the first bytes of the device's id. */
 export function mixedName(logKey: string): Bytes {
@@ -17,7 +16,7 @@ export function mixedEntry([logKey, { count, id }]: readonly [string, End]): Log
   return [mixedName(logKey), count, id];
 }
 
-/** An entry that refers to a ruling by its id.  */
+/** An entry that refers to a ruling by its id. */
 export function rulingEntry(id: Bytes): LogEnd {
   return [id.slice(0, 16), 0, id];
 }

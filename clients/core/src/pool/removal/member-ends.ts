@@ -6,16 +6,22 @@ import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import { logIdOf } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import type { Room } from '../room.ts';
-import {  mixedEntry, rulingEntry } from './end-names.ts';
+import { mixedEntry, rulingEntry } from './end-names.ts';
 
-/** 
+/**
  * This device's logs come first, because its rulings count only for those who accept the log that has them. Those of the newest
  * keys follow.
  */
 function endsOf(room: Room, user: string): readonly (readonly [logKey: string, End])[] {
   const isOwn = (device: string) => Number(device === room.deviceId);
-return [...(room.members.all().get(user)?.devices.keys() ?? [])].reverse().sort((a, b) => isOwn(b) - isOwn(a))
-.flatMap((device) => room.logs.endsOf(device).map(([log, count, id]) => [`${device}/${toHex(log)}`, { count, id }] as const));
+  return [...(room.members.all().get(user)?.devices.keys() ?? [])]
+    .reverse()
+    .sort((a, b) => isOwn(b) - isOwn(a))
+    .flatMap((device) =>
+      room.logs
+        .endsOf(device)
+        .map(([log, count, id]) => [`${device}/${toHex(log)}`, { count, id }] as const),
+    );
 }
 
 /** Lists the ends of this person's logs in rulings, unless a statement has room for them. Resolves with the rulings' ids. */

@@ -8,7 +8,6 @@ import {
   equalBytes,
   FLAG_ROUTINE,
   fromHex,
-  type Head,
   isOfSecondLog,
   type LogEnd,
   MOVED_RECORDS_MAX,

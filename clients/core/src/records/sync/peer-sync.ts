@@ -361,7 +361,6 @@ export class PeerSync {
       this.peer.send({ type: 'vector', entries: entries.slice(at, at + VECTOR_ENTRIES_MAX) });
     }
   }
-
 }
 
 /** Leaves out records that cannot be decoded. */

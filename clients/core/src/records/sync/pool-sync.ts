@@ -108,7 +108,7 @@ export class PoolSync {
   addPeer(peer: Peer): void {
     const { log: logs, clock, sentTo } = this.#host;
     const sync = new PeerSync(peer, clock, {
-lengthOf: (key) => logs.confirmedLength(key),
+      lengthOf: (key) => logs.confirmedLength(key),
       storedLength: (key) => logs.log(key)?.length ?? 0,
       awaited: () => logs.missingBodies.firstAwaited(),
       looseOf: (key) => logs.confirmedLooseOf(key),
@@ -128,7 +128,7 @@ lengthOf: (key) => logs.confirmedLength(key),
       },
     });
     this.#peers.set(peer, sync);
-     this.#silences.set(peer, this.#watchSilence(sync));
+    this.#silences.set(peer, this.#watchSilence(sync));
     sync.sendVector(this.#entriesOf(this.#newestFirst()));
   }
 
@@ -268,14 +268,14 @@ lengthOf: (key) => logs.confirmedLength(key),
 
   #sendLengths(logs: readonly DeviceLog[]): void {
     const entries = this.#entriesOf(logs);
-for (const sync of this.#peers.values()) {
+    for (const sync of this.#peers.values()) {
       if (entries.length > 0) sync.sendVector(entries);
       else sync.tellAwaited();
     }
   }
 
   #entriesOf(logs: readonly DeviceLog[]): readonly VectorEntry[] {
-return logs.map(({ key, device, incarnation }) => {
+    return logs.map(({ key, device, incarnation }) => {
       return [device, incarnation, this.#host.log.confirmedLength(key)];
     });
   }
@@ -307,8 +307,8 @@ return logs.map(({ key, device, incarnation }) => {
     if (ahead.length > 0) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (!first) return;
-sync.sendLoose(this.#host.log.logsWithLoose());
-this.#showAuthorItsLogs(sync);
+    sync.sendLoose(this.#host.log.logsWithLoose());
+    this.#showAuthorItsLogs(sync);
   }
 
   /**
@@ -326,7 +326,7 @@ this.#showAuthorItsLogs(sync);
         ? [{ record: newest.wire.record }]
         : [];
     });
-    if ( records.length === 0) return;
+    if (records.length === 0) return;
     peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
   }
 
@@ -464,7 +464,6 @@ this.#showAuthorItsLogs(sync);
     for (const key of keys) this.#unannounced.add(key);
     this.#announcing.request();
   }
-
 
   /** Requests again the records that could not be validated, by repeating the lengths of their logs. */
   #requestLater(sync: PeerSync, records: readonly WireRecord[]): void {

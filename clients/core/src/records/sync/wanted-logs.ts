@@ -52,9 +52,7 @@ export class WantedLogs {
    * Prefers the device that was asked before, which may still be sending, and then the author, which sends new records unasked.
    */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
-    const untried = [...this.#host.peers()].filter(
-      ({ wantedAt }) => wantedAt.get(key) !== length,
-    );
+    const untried = [...this.#host.peers()].filter(({ wantedAt }) => wantedAt.get(key) !== length);
     const holders = untried.filter((sync) => sync.heldLength(key) > length);
     if (holders.length === 0) return undefined;
     const author = untried.find(({ peer }) => peer.device === deviceOf(key));

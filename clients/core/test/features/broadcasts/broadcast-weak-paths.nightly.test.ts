@@ -1,5 +1,3 @@
-// A film of 1.5 Mbit/s in a simulated mesh, where some paths carry less and lose packets.
-import { readPacket } from '@rockpool/protocol/live';
 import t, { type Test } from 'tap';
 import { changeFrames } from '../../../testing/live/simulated-broadcast.ts';
 import { SimulatedFilm } from '../../../testing/live/simulated-film.ts';
@@ -116,4 +114,3 @@ t.test('[CAST-13] the source learns what a listener behind another one plays', a
   await film.world.clock.pass(2_000);
   t.has(film.status, { listeners: 4, withGaps: 1, withFewerPictures: 0 });
 });
-

@@ -4,7 +4,6 @@ import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../../testing/files.ts';
-import { pretend } from '../../../testing/pretend.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
@@ -102,7 +101,6 @@ t.test('[FILE-21] a backup that is down or turned off counts for nothing', async
   await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
   t.same(await settled(c), { held: ['a', 'b'], asked: 2, isFull: false });
 });
-
 
 t.test('[FILE-21] the backup of a sleeping pool counts too', async (t) => {
   const { world, a, c } = await threeApart();

@@ -68,7 +68,6 @@ t.test(
   },
 );
 
-
 t.test('the lengths of replaced keys are dropped, and old messages stay delivered', async (t) => {
   const { world, a, b, userB } = await threeApart();
   const ids = await visit(a, async (it) => [

@@ -24,7 +24,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
     );
     // A device that was set back still counts for what it had then, also under the keys that it has renewed since.
     const setBack = readers.filter(([life, other]) => life !== facts.lifeOf(other));
-    const further = new Set(setBack.map(([, other]) => other)).size ;
+    const further = new Set(setBack.map(([, other]) => other)).size;
     if (copies <= readers.length + further) continue;
     const truth = `only ${readers.length} have shown it`;
     throw new Violation(

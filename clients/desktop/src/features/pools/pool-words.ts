@@ -56,6 +56,3 @@ export function leavingWarnings({ leaving }: PoolMembers, use?: StorageUse): rea
       'This device may lack messages of yours, if you have used another one or restored a backup. An owner then has to decide whether everybody gets them.',
   ].filter((warning) => typeof warning === 'string');
 }
-
-
-

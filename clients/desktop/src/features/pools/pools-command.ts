@@ -27,11 +27,7 @@ import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
 import { DATE_FORM, parseUntil } from '../paid-access/access-end.ts';
 import { extend, PAID_ACCESS } from '../paid-access/requests.ts';
-import {
-  connectionRow,
-  faultInWords,
-  leavingWarnings,
-  } from './pool-words.ts';
+import { connectionRow, faultInWords, leavingWarnings } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
 /** A question would stop scripts that run in a terminal, so the person gets this long to press Ctrl-C instead. */

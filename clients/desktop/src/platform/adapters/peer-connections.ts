@@ -177,9 +177,7 @@ class NativeConnection implements PeerConnection {
   createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel {
     if (this.#closed) throw new Error('the connection is closed');
     const delivery = sent === 'once' ? { unordered: true, maxRetransmits: 0 } : {};
-    const channel = new NativeChannel(
-      this.#native.createDataChannel(label, delivery),
-    );
+    const channel = new NativeChannel(this.#native.createDataChannel(label, delivery));
     this.#channels.push(channel);
     channel.listen(events);
     this.#requestNegotiation();

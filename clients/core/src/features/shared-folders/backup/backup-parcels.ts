@@ -151,7 +151,6 @@ export class BackupParcels implements RecordReader {
     if (fresh.length > 0) this.#backup.visit.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
-
   add(record: HeldRecord): void {
     const body = record.header.kind === 'backupParcel' ? secondBodyOf(record) : undefined;
     const user = body && this.#room.authors.authorOf(record);

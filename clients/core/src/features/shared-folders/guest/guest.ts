@@ -231,22 +231,18 @@ export class Guest implements Part {
 
   /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
   #isCovered({ folder }: Parcel): boolean {
-const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
-    return (
-      this.#records.isBackedUp(folder) && trouble === undefined 
-    );
+    const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
+    return this.#records.isBackedUp(folder) && trouble === undefined;
   }
 
-  /** [FOLD-25] A parcel stays until the backup has it, if that can take it.  */
+  /** [FOLD-25] A parcel stays until the backup has it, if that can take it. */
   #needless(own: readonly Parcel[]): readonly Parcel[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
       const saved = backup?.saved();
       const isSaving = this.#records.isBackedUp(id) && backup?.state()?.trouble === undefined;
       return all.filter((it) =>
-        this.#parcels.receiptsOf(it).size > 0
-          ? !isSaving || saved?.has(it)
-          :  saved?.has(it),
+        this.#parcels.receiptsOf(it).size > 0 ? !isSaving || saved?.has(it) : saved?.has(it),
       );
     });
   }

@@ -131,8 +131,7 @@ class UploadTurn {
   /** A batch is left to its author while that is on, and otherwise to the computer with the lowest number. */
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#host;
-    const uploads = (device: string) =>
-      device === topic.self || !mail.parcels.isAway(device);
+    const uploads = (device: string) => device === topic.self || !mail.parcels.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
     return ids.filter((id) => {

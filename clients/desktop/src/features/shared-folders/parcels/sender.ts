@@ -84,7 +84,7 @@ export class ParcelSender {
     }
     for (const [id, it] of all)
       if (it === 'left' && this.tooLargeFiles(id) > 0) all.set(id, 'tooLarge');
-    if (!this.#backup.isOn ) return all;
+    if (!this.#backup.isOn) return all;
     const [lacked, covers] = [this.#backup.lacked(), this.#backup.covers()];
     for (const [id, it] of all) {
       if (lacked?.has(id) === false) all.set(id, 'left');
@@ -232,7 +232,7 @@ export class ParcelSender {
     const left = current.filter((it) => mail.parcels.isLeft(it));
     const waits = ({ number }: Computer) => {
       const brought = new Set(this.#addressedTo(number, left).flatMap((it) => it.batches));
-      const lacked =  this.#backup.lacked();
+      const lacked = this.#backup.lacked();
       const owed = folder.parts.ledger.owed.to(number);
       return !(lacked ? owed.intersection(lacked) : owed).isSubsetOf(brought);
     };
@@ -263,7 +263,7 @@ export class ParcelSender {
       const { device, number } = computer;
       if (owed.to(number).size === 0 || !mail.parcels.isAway(device)) return [];
       const sent = new Set(this.#addressedTo(number, current).flatMap((it) => it.batches));
-      const covers =  this.#backup.covers();
+      const covers = this.#backup.covers();
       const ids = [...owed.to(number)].filter(
         (id) => !sent.has(id) && batches.isStored(id) && !covers?.(id),
       );

@@ -8,6 +8,7 @@ import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
 import { copyText } from '../../../ui/copy-text.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';

@@ -8,7 +8,6 @@ import { shownName } from '../../../ui/distinct-name.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
-import { withCommas } from '../../../ui/words.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
 import { presenceInWords, t } from './texts.ts';

@@ -5,7 +5,13 @@ import t from 'tap';
 import { deliveryMark, isStoreBefore040 } from '../../../src/index.ts';
 import { messageAt, say, userOf } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
-import { reopen, stopAll, type TestClient, type TestDevice, TestWorld } from '../../../testing/index.ts';
+import {
+  reopen,
+  stopAll,
+  type TestClient,
+  type TestDevice,
+  TestWorld,
+} from '../../../testing/index.ts';
 
 withoutDefaults(t);
 
@@ -65,12 +71,12 @@ t.test('[CON-8] a whisper of 0.2.0 reaches a device that its author did not know
   await first.succeeds(first.rockpool.signIn());
   await first.stop();
   world.time.jump(3 * 24 * 3_600_000);
-  for (const node of world.cluster.nodes) node.stop();
+  world.cluster.stopAll();
   const offline = await reopen(placeA);
   await say(offline, 'a secret', { whisperTo: to });
   await offline.stop();
   // 0.2.0 did not note for which link of the chain it sealed.
-  const notes = await placeA.store.list('SEALEDFOR');
+  const notes = await placeA.store.list('sealedFor/');
   t.equal(notes.length, 1);
   await placeA.store.write(notes.map(([key]) => [key, undefined]));
   world.cluster.startAll();
