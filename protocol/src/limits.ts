@@ -202,8 +202,6 @@ export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
 
 /** A person's devices share values in named sections. The read marks of each pool, also of a former one, take one section. */
 export const SHARED_SECTIONS_MAX = 1200;
-/** The same on devices up to version 0.3.0. */
-export const RELEASED_SECTIONS_MAX = 512;
 export const SHARED_SECTION_NAME_BYTES_MAX = 32;
 /** Values in one section. Above this, those with the lowest versions are dropped. */
 export const SHARED_SECTION_VALUES_MAX = 1000;

@@ -67,7 +67,7 @@ const TRACK = {} as MediaStreamTrack;
 const partner = (link: string, more: Partial<Partner> = {}): Partner => ({
   ...{ link, userId: link, deviceId: link, isOffering: false, phase: 'connected' },
   ...{ hasMicrophone: true, hasCamera: false, hasScreen: false },
-  ...{ isSpeaking: false, isUnanswered: false, tracks: { camera: TRACK, screen: TRACK } },
+  ...{ isSpeaking: false, isSilent: false, tracks: { camera: TRACK, screen: TRACK } },
   ...more,
 });
 
@@ -96,8 +96,6 @@ t.test('the speaker changes only after a pause, and never to a muted person', as
 t.test('a partner is gone only if neither its sound nor its engine arrives', async (t) => {
   const isShown = (more: Partial<Partner>) => tilesOf([partner('ada', more)], TRACK).length === 2;
   t.ok(isShown({ isSilent: true }));
-  t.ok(isShown({ phase: 'reconnecting', isSilent: false, isUnanswered: true }));
+  t.ok(isShown({ phase: 'reconnecting', isSilent: false }));
   t.notOk(isShown({ phase: 'reconnecting', isSilent: true }));
-  t.ok(isShown({ phase: 'reconnecting' }), 'a released page that answers');
-  t.notOk(isShown({ phase: 'reconnecting', isUnanswered: true }), 'and one that does not');
 });

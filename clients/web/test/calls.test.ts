@@ -121,20 +121,6 @@ t.test('a connection that breaks is reconnecting, and after 20 s has no path', a
   t.equal(await phaseAfter(250, 'connected'), 'connected');
 });
 
-t.test('a broken connection is unanswered until the other side sends a signal', async (t) => {
-  const { link, after, hears } = newLink(t, true);
-  const isUnansweredAfter = async (ms: number, connectionState: string) => {
-    for (const connection of FakeConnection.made) connection.connectionState = connectionState;
-    await after(ms);
-    return link.state.get().isUnanswered;
-  };
-  t.equal(await isUnansweredAfter(5_000, 'new'), false, 'it has never worked');
-  await isUnansweredAfter(250, 'connected');
-  t.equal(await isUnansweredAfter(250, 'disconnected'), false);
-  t.equal(await isUnansweredAfter(1_750, 'disconnected'), true);
-  await hears('request', 1);
-  t.equal(await isUnansweredAfter(250, 'disconnected'), false);
-});
 
 t.test('a device that may not show its address makes no connection', async (t) => {
   t.capture(console, 'warn');

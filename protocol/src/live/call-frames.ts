@@ -11,10 +11,9 @@ import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } f
 const session = bytes(16);
 const flag = oneOf(0, 1);
 
-/** `beat` counts up while the device is there. Devices of b3f8dd52 send none. */
+/** `beat` counts up while the device is there.  */
 const callerShape = map(
-  { session, since: uint(), microphone: flag, camera: flag, screen: flag },
-  { beat: uint() },
+  { session, since: uint(), microphone: flag, camera: flag, screen: flag, beat: uint() }
 );
 export type AnnouncedCaller = ShapeType<typeof callerShape>;
 

@@ -46,8 +46,7 @@ export function readKnownFolders(body: Bytes): {
 
 const flag = oneOf(0, 1);
 export const frameShape = union('type', {
-  /** With `reports`, the sender also knows `progress`, `recall` and `recalled`. */
-  list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: flag }, { reports: flag }),
+  list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: flag }),
   ids: map(
     {
       type: oneOf('ids'),

@@ -37,7 +37,6 @@ import {
   RECORD_BODY_BYTES_MAX,
   RECORD_HEADER_BYTES_MAX,
   RECORDS_PER_FRAME_MAX,
-  RELEASED_SECTIONS_MAX,
   RULING_LOGS_MAX,
   SHARED_KEY_BYTES_MAX,
   SHARED_SECTION_NAME_BYTES_MAX,
@@ -152,15 +151,8 @@ export const channelFrameShape = union('type', {
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** In a user's own pool: a hash of each section of the shared values that this side has. */
-  digests: map(
-    {
-      type: oneOf('digests'),
-      sections: array(tuple(section, bytes(16)), RELEASED_SECTIONS_MAX),
-    },
-    /** The other sections. A device that sends no such list has no room for any. */
-    { further: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX - RELEASED_SECTIONS_MAX) },
-  ),
-  /** In a user's own pool: shared values that the other side may lack. */
+  digests: map({ type: oneOf('digests'), sections: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX) }),
+/** In a user's own pool: shared values that the other side may lack. */
   values: map({
     type: oneOf('values'),
     section,

@@ -1,7 +1,6 @@
-// Every device keeps two append-only logs of records per pool. A record's header has its position in the log and a
-// hash of its salt and body; the signature covers the header. Salt and body can therefore be deleted while the log
-// can still be verified. The first log has only kinds that the first release knows, because its readers stop at any
-// other; the second log has all later kinds.
+// Every device keeps two append-only logs of records per pool. A record's header has its position in the log and a hash of its
+// salt and body; the signature covers the header. Salt and body can therefore be deleted while the log can still be verified.
+// The first log has the kinds that 0.1.0 signed; the second log has all later kinds.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';

@@ -66,8 +66,8 @@ export function whisperContext(pool: Bytes, device: Bytes): Bytes {
 }
 
 /**
- * Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview stands between the two, where released versions do not
- * look. It is written in base64url, because they take the last 0x80 for the end of the content.
+ * Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview stands between the two. It is written in base64url, because
+ * the last 0x80 is the end of the content.
  */
 export function encodeWhisperContent(whole: WhisperContent | GrantContent): Bytes {
   const { preview, ...content }: { readonly v: 1; readonly preview?: Preview } = whole;

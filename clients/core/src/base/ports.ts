@@ -383,11 +383,11 @@ export interface Platform {
    */
   readonly onlySends?: true;
   /**
-   * Pools that are not in use are closed, and their views have `isAsleep`. If a released version has used the store since this one,
-   * the platform must first remove the rows that begin with `SUMMARY_ROWS`.
+   * Pools that are not in use are closed, and their views have `isAsleep`. If a release up to 0.4.0 has used the store since
+   * this one, the platform must first remove the rows that begin with `SUMMARY_ROWS`.
    */
   readonly poolsSleep?: true;
-  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers, as on 0.3.0. */
+  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers. */
   readonly joinsOnRequest?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;

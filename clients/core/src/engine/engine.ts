@@ -562,7 +562,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   #pathsChanged(): void {
-    // Devices of level 1 stay connected to one that was shut out, so that one closes the connections itself.
+    // A neighbour may not have heard that this device was shut out, so this one closes the connections itself.
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
     for (const room of this.rooms.values()) room.pathsChanged();
     this.changed();

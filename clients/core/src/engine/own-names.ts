@@ -87,7 +87,7 @@ export class OwnNames {
     await this.#shareDevice(room);
   }
 
-  /** Also names the person in their own pool, which accounts of the first release get late. */
+  /** Also names the person in their own pool, which is missing in the accounts that 0.1.0 stored. */
   async shareDevice(): Promise<void> {
     for (const room of this.writtenRooms()) {
       const lacksPerson = room.isOwn && room.people.tag(room.id) === undefined;

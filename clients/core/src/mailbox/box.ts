@@ -77,7 +77,7 @@ export class Box {
   streams = new Map<string, Stream>();
   switch: MailboxAnswer<'look'>['switch'];
   limit: BackupAnswer<'look'>['limit'];
-  /** [BKP-19] As of the last look. A mailbox of 0.4.0 does not say. */
+  /** [BKP-19] As of the last look. */
   room: number | undefined;
   /** Undefined until the first look. */
   cursor: Bytes | undefined;

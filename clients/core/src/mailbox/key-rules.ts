@@ -11,7 +11,7 @@ import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 /** The `before` of a key that all present members may get. */
 export const FOR_ALL = Number.POSITIVE_INFINITY;
 
-/** [PER-8] No member has this id, so released devices never find the endings equal to their own. */
+/** [PER-8] This ending marks a key for people, which the keys that releases up to 0.3.0 stored lack. No member has its id. */
 const FOR_PEOPLE = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
 
 /** [PER-8] Whether the key may be granted to a person's key. */

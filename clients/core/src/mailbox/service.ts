@@ -258,7 +258,7 @@ export class MailboxService {
       if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
       throw this.#failed(answer?.status);
     }
-    // Servers without a mailbox answer with no content, and released ones with their page or with 404.
+    // Servers without a mailbox answer with no content, and a reverse proxy may answer with a page or with 404.
     const info = decodeKnownFields(answer.body, mailboxInfoShape, MAILBOX_ANSWER_BYTES_MAX);
     this.#infoMs = platform.clock.nowMs();
     if (!info.ok) this.#setOffer('none');

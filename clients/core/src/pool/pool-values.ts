@@ -121,7 +121,7 @@ export class PoolValues {
     return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredShape) !== undefined;
   }
 
-  /** A block is stored under the pool in which it was made, where released devices look for it. It is lifted from any pool. */
+  /** A block is stored under the pool in which it was made. It is lifted from any pool. */
   async setIgnored(user: string, how: Ignored | undefined): Promise<void> {
     const { shared } = this;
     const own = `${this.#pool}.${user}`;

@@ -49,7 +49,7 @@ export function createUnread(room: Room): UnreadMessages {
   });
 }
 
-/** Released versions stored only how many messages were unread. Finds out which ones, from the stored messages. */
+/** Reads the counts of unread messages that releases up to 0.2.0 stored, and finds those messages. */
 export async function migrateUnread(room: Room): Promise<void> {
   const { window } = await room.allEntries();
   await window.filled;

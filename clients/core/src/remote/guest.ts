@@ -17,10 +17,6 @@ export class Guest implements Backend {
     });
   }
 
-  /** The released name of `rpc`. */
-  get link(): Rpc {
-    return this.rpc;
-  }
 
   view() {
     return this.#shown?.view;

@@ -9,7 +9,7 @@ import { type Callable, Rpc, type RpcChannel } from './rpc.ts';
 
 const NO_ARRIVAL = { kind: 'none' } as const;
 
-/** An engine that a program has written against an earlier release lacks the later actions. */
+/** A host needs only these parts of an engine, and passes on the actions that it has. */
 type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
   Partial<Rockpool>;
 
@@ -69,7 +69,7 @@ export class Host implements Backend {
     this.#guests.clear();
   }
 
-  /** `isScrolled`: the page says which entries it shows. Pages of earlier versions do not. */
+  /** `isScrolled`: the page says which entries it shows. */
   #setSeen(guest: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
     this.#seen.delete(guest);
     if (poolId !== undefined) this.#seen.set(guest, { poolId, isScrolled });

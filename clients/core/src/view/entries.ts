@@ -43,7 +43,10 @@ export interface Quote {
 /** What a text and a file can have. */
 export interface MessageMarks {
   readonly replyTo?: Quote;
-  /** The members whom the author has tagged. Older versions tag only by `@` and the name in the text. */
+  /**
+   * The members whom the author has tagged. Texts that were stored without tags mention people only by `@` and the name in the
+   * text.
+   */
   readonly mentions?: readonly Id[];
   /** The only member who can read it, beside the author. */
   readonly whisperTo?: PersonView;

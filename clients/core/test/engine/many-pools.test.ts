@@ -58,8 +58,6 @@ t.test(
     sync.addPeer(peer);
     t.ok(decodeChannelFrame(encodeCbor(sent[0]!)).ok, 'the longest names fit into a frame');
     t.same(answerTo(sent[0]!), []);
-    t.same(answerTo({ type: 'digests', sections: [], further: [] }), [...marks, 'draft']);
-    const released = answerTo({ type: 'digests', sections: [[marks[900]!, new Uint8Array(16)]] });
-    t.same(released, [...marks.slice(0, 479), marks[900], 'draft']);
+    t.same(answerTo({ type: 'digests', sections: [] }), [...marks, 'draft']);
   },
 );

@@ -34,7 +34,6 @@ async function enter(client: TestClient, poolId = client.pool.id) {
   const events = { onState() {}, onSignal() {} };
   const call = await client.succeeds(rockpool.joinCall(poolId, VOICE, events));
   await world.time.pass(100);
-  // A released device has no such action.
   if ('ring' in rockpool) await client.succeeds(rockpool.ring(poolId));
   await world.time.pass(MOMENT_MS);
   return () => {
@@ -49,7 +48,7 @@ const rings = ({ view }: TestClient) => view.pools.some((pool) => pool.incomingC
 const lines = ({ pool }: TestClient) =>
   pool.entries.flatMap((entry) => (entry.kind === 'text' && entry.ring?.state) || []);
 
-/** A device that knows calls, but not that they ring, as those of b3f8dd52. */
+/** A device that knows calls, but not that they ring. */
 async function withoutRinging(place: TestDevice): Promise<TestClient> {
   const tab = {};
   const features = FEATURES.filter(({ api }) => api.name !== 'ringing');
@@ -274,14 +273,14 @@ t.test(
 t.test('[RING-2] a device without ringing shows a text, joins, and rings nobody', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await b.stop();
-  const released = await withoutRinging(placeB);
-  const hangUps = [await enter(a), await enter(released)];
-  t.same([released.texts, a.pool.ownCall?.state], [['📞 I am calling.'], 'accepted']);
+  const unringing = await withoutRinging(placeB);
+  const hangUps = [await enter(a), await enter(unringing)];
+  t.same([unringing.texts, a.pool.ownCall?.state], [['📞 I am calling.'], 'accepted']);
   for (const hangUp of hangUps) await hangUp();
   await world.time.pass(MOMENT_MS);
-  await enter(released);
+  await enter(unringing);
   t.same([rings(a), a.pool.callers?.length, lines(a)], [false, 1, ['accepted']]);
-  await stopAll(a, released);
+  await stopAll(a, unringing);
 });
 
 t.test('[RING-1] whoever was away finds a missed call in the mailbox', async (t) => {

@@ -53,8 +53,8 @@ export interface PoolMembers {
     readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
-  /** What leaving now would cost. Agents of released versions omit it. */
-  readonly leaving?: {
+  /** What leaving now would cost.  */
+  readonly leaving: {
     readonly unsentMessages: number;
     readonly hasUnsentDeletions: boolean;
     readonly isBehind: boolean;

@@ -64,7 +64,7 @@ type Field = readonly [name: string, shape: Shape<unknown>];
 
 /**
  * A request that only runs an action. `fields` name its arguments, and the compiler compares them with the action's declaration.
- * Unlike `forPrograms`, this keeps a released name, and adds no call to the library.
+ * Unlike `forPrograms`, this takes the name of the request, and adds no call to the library.
  */
 export function passOn<
   Name extends keyof Actions,

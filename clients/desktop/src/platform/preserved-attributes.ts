@@ -1,4 +1,4 @@
-// The time and the executable bit of a single file travel as parameters of its media type, which older versions ignore.
+// The time and the executable bit of a single file travel as parameters of its media type.
 
 export interface Attributes {
   readonly modifiedMs: number;

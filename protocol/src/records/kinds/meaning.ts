@@ -28,7 +28,7 @@ export interface Meaning {
   readonly isNeededForWhispers?: true;
   /** A newcomer gets the newest of its kind before the logs, the lowest rank first. */
   readonly standingRank?: number;
-  /** How the index of records finds it, if not as state. Changing that of a released kind needs a new version of the index. */
+  /** How the index of records finds it, if not as state. Changing that of an existing kind needs a new version of the index. */
   readonly mark?: 'file' | 'open' | 'board';
 }
 

@@ -18,7 +18,7 @@ export interface LogKeys {
   readonly looseRecords: string;
   looseRecord(logKey: string, seq: number): string;
   readonly ownLog: string;
-  /** Positions of the records with current names. Only the first release writes them. */
+  /** Positions of the records with current names. Only 0.1.0 stored them. */
   readonly names: string;
   /** Times at which records arrived whose own time was too far ahead. */
   readonly arrivals: string;
@@ -38,7 +38,7 @@ export interface LogKeys {
   summary(logKey: string, page: number): string;
 }
 
-/** Second logs have rows of other names, because the first release would misread them. */
+/** Second logs have rows of other names. */
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
@@ -118,7 +118,7 @@ export const rowKeys = {
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
   absentRuns: (pool: Bytes) => `absentRuns/${toHex(pool)}`,
-  /** `pool` and `unread` name the rows in which earlier versions kept the counts of unread messages. */
+  /** `pool` and `unread` name the rows in which releases up to 0.2.0 stored the counts of unread messages. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,

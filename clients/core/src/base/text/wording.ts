@@ -13,7 +13,7 @@ export interface Text {
 
 /** An object with English texts in these fields. */
 export interface Worded<Field extends string> {
-  /** The ids and values of the texts, by field. Older versions omit it. It is also omitted where the id is `CODE.field`. */
+  /** The ids and values of the texts, by field. It is omitted where the id is `CODE.field`. */
   readonly wording?: { readonly [Name in Field]?: Wording };
 }
 

@@ -26,9 +26,9 @@ export interface OtherCaller extends Caller {
   readonly isOffering: boolean;
   /**
    * Nothing has come from its engine for some seconds, so the pool's `callers` lack it. Its sound and pictures take another
-   * connection, and may still arrive. Omitted for a device of b3f8dd52, of which that is not known.
+   * connection, and may still arrive.
    */
-  readonly isSilent?: boolean;
+  readonly isSilent: boolean;
 }
 
 export interface CallSignal {

@@ -294,7 +294,7 @@ class PoolCall implements Topic {
       ...this.#callerOf(device, other),
       link: connectionIdOf(own, device, other),
       isOffering: self > device,
-      ...(other.beat !== undefined && { isSilent: this.#silences.has(device) }),
+      isSilent: this.#silences.has(device),
     }));
     this.#notify(own, () => own.events.onState({ others }));
   }

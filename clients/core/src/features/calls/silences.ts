@@ -1,5 +1,5 @@
 // [CALL-4] Finds the callers whose beat has stopped, as when a tab is killed or a network is cut. A shorter life of their
-// announcements would not do: with its end, released devices close a connection over which people may still be talking.
+// announcements would not do: with its end, devices close a connection over which people may still be talking.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { AnnouncedCaller } from '@rockpool/protocol/live';
@@ -36,7 +36,7 @@ export class Silences {
       this.#heard.delete(device);
     }
     for (const [device, caller] of now) {
-      if (caller.beat === undefined || this.#heard.has(device)) continue;
+      if ( this.#heard.has(device)) continue;
       const cancel = this.#clock.after(CALL_SILENCE_MS, () => {
         heard.isSilent = true;
         this.#onSilent();

@@ -18,7 +18,7 @@ export interface ChatView {
   readonly replaces: readonly Id[];
   /** The partner has written first, and that has not arrived. */
   readonly awaitsFirst?: true;
-  /** It is starting, and the partner has a released device, which does not join by itself. So a call cannot ring yet. */
+  /** It is starting, and the partner has a device that does not join by itself. So a call cannot ring yet. */
   readonly needsAccepting?: true;
 }
 
@@ -27,7 +27,7 @@ export interface ChatRequest {
   readonly invite: Message;
   /** The pool of the chat, which its notifications name. */
   readonly poolId?: Id;
-  /** What has come as whispers, because one of the two has a released device. Oldest first. */
+  /** What has come as whispers, because one of the two has a device that joins no chat by itself. Oldest first. */
   readonly messages: readonly Message[];
 }
 
@@ -35,7 +35,7 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** The pool is a private chat. Its name, colour and picture are those of the partner, who is in `members` while it starts. */
     readonly chat?: ChatView;
-    /** The pool was this person's private chat until a released program let this third person in. */
+    /** The pool was this person's private chat until a release up to 0.3.0 let this third person in. */
     readonly wasChatUntil?: PersonView;
     /** Who has added this person to the pool without a link. */
     readonly addedBy?: PersonView;

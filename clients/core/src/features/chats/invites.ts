@@ -5,7 +5,7 @@ import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** Released clients show these texts with their links, so they are sentences. They are part of the protocol, and never translated. */
+/** These texts mark the invites in signed whispers. They are part of the protocol, and never translated. */
 const WORDS = {
   /** [CHAT-8] */
   chat: 'I would like to chat with you privately: my message waits at ',

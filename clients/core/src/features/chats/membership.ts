@@ -34,7 +34,7 @@ type Started = Acted<{ readonly poolId: Id }>;
 
 /** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
 export async function createChat(engine: FeatureContext, shared: Room, partner: Id): Started {
-  // Released clients show this name, and so do all once one of them has let a third person in.
+  // This name shows if a third person joins.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
   const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
   const made = await createPool(engine, nameFailure(name, POOL_NAME_BYTES_MAX) ? '' : name, salt);

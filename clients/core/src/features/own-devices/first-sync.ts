@@ -12,7 +12,7 @@ const POOLS_DONE_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
-/** In `done`, where released versions ignore it: the backup has opened. Only the run that opened it is told so. */
+/** In `done`: the backup has opened. Only the run that opened it is told so. */
 const RESTORED = 'restored';
 
 type Host = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;

@@ -8,7 +8,6 @@ import {
   SHARED_VALUE_BYTES_MAX,
   type SharedValue,
 } from '@rockpool/protocol';
-import { RELEASED_SECTIONS_MAX } from '@rockpool/protocol/limits';
 import { sizeOf } from '../../identity/values/section.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -16,8 +15,6 @@ import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 
 /** The bytes that a value needs beside its content: CBOR's lengths and the version. */
 const VALUE_OVERHEAD_BYTES = 16;
-/** Read marks fill a released device only so far, which leaves it room for drafts and settings. */
-const RELEASED_FILLED_MAX = RELEASED_SECTIONS_MAX - 32;
 
 export interface ValueSyncHost {
   readonly values: SharedValues;
@@ -31,8 +28,6 @@ interface Outbox {
   readonly unsent: Map<string, Set<string>>;
   /** The device waits for `valuesSent`. */
   isAnswering: boolean;
-  /** For a released device: the sections that it has. */
-  held?: Set<string>;
 }
 
 export class ValueSync {
@@ -47,8 +42,7 @@ export class ValueSync {
     this.#peers.set(peer, { unsent: new Map(), isAnswering: false });
     const all = [...this.#host.values.sections].slice(0, SHARED_SECTIONS_MAX);
     const sections = all.map(([name, { digest }]) => [name, digest] as const);
-    const further = sections.splice(RELEASED_SECTIONS_MAX);
-    peer.send({ type: 'digests', sections, further });
+    peer.send({ type: 'digests', sections });
   }
 
   removePeer(peer: Peer): void {
@@ -69,8 +63,7 @@ export class ValueSync {
     const outbox = this.#peers.get(peer);
     if (outbox === undefined) return;
     if (frame.type === 'digests') {
-      const digests = new Map([...frame.sections, ...(frame.further ?? [])]);
-      if (frame.further === undefined) outbox.held = new Set(digests.keys());
+      const digests = new Map(frame.sections);
       for (const [name, section] of values.sections) {
         const digest = digests.get(name);
         if (digest && equalBytes(digest, section.digest)) continue;
@@ -79,7 +72,6 @@ export class ValueSync {
       outbox.isAnswering = true;
       this.pump(peer);
     } else if (frame.type === 'values') {
-      if (values.sections.has(frame.section)) outbox.held?.add(frame.section);
       values.receive(frame.section, frame.values, peer.device).catch(this.#host.onStoreFailed);
     } else if (frame.type === 'valuesSent') this.#host.onReceivedAll();
   }
@@ -114,10 +106,7 @@ export class ValueSync {
   }
 }
 
-function addUnsent({ unsent, held }: Outbox, section: string, keys: Iterable<string>): void {
-  if (held && held.size >= RELEASED_FILLED_MAX && section.startsWith('read.') && !held.has(section))
-    return;
-  held?.add(section);
+function addUnsent({ unsent }: Outbox, section: string, keys: Iterable<string>): void {
   const due = unsent.get(section) ?? new Set();
   for (const key of keys) due.add(key);
   unsent.set(section, due);

@@ -26,7 +26,7 @@ export interface Poll {
     readonly isMine: boolean;
   }[];
   readonly isMultiple: boolean;
-  /** The newest text, if the author has edited it in an older version. The votes stay with the options above. */
+  /** The newest text, if the author has edited it with 0.2.0, which knew no polls. The votes stay with the options above. */
   readonly editedText?: string;
   /** Votes that were cast before the closing still count when they arrive. */
   readonly isClosed: boolean;

@@ -23,7 +23,7 @@ import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.t
 import { verified } from './proofs.ts';
 import type { Visit } from './rings.ts';
 
-/** They stand in place of a key's id, so releases up to 0.4.0 pass over these streams. */
+/** They stand in place of a key's id. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {
   newDevice: new Uint8Array(SHORT_ID_BYTES).fill(1),
   written: new Uint8Array(SHORT_ID_BYTES).fill(2),

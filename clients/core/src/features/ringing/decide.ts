@@ -63,7 +63,10 @@ interface Scene {
   readonly isInCall: boolean;
 }
 
-/** [RING-2] What the calling device writes next. Released devices join without a note, so it writes one for them. */
+/**
+ * [RING-2] What the calling device writes next. A device that lacks the text joins without a note, so the caller writes one for
+ * it.
+ */
 export function callerStep(ring: Ring, scene: Scene): Step | undefined {
   const { others, othersInCall, isInCall } = scene;
   if (ring.state !== 'accepted' && isInCall && othersInCall.length > 0) return 'accepted';

@@ -21,7 +21,7 @@ import { callerStep, isCall, isRecent, ringOf, type Step, timeOf } from './decid
 import { RING_MS } from './limits.ts';
 import { withRing } from './ring-count.ts';
 
-/** What released devices, exports and programs show. */
+/** What exports and programs show. */
 const CALL_TEXT = '📞 I am calling.';
 
 const RING = noteKind('ring', {
@@ -108,8 +108,8 @@ class PoolRinging {
     const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId, authors } = this.#room;
-    // A newcomer has not missed the calls from before they joined. The time counts too, because a first log cites no link
-    // after one that level 1 lacks, such as an invite for many. The partner of a chat is called before they join.
+    // A newcomer has not missed the calls from before they joined. The time counts too, because first logs that releases up to
+    // 0.5.0 wrote may cite an old link. The partner of a chat is called before they join.
     const { poolSeq, ms } = origin.written;
     const states = this.#engine.chains.pool(this.#room.ref)?.states;
     const present = [...members.all()].filter(

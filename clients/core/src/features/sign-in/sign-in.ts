@@ -70,7 +70,7 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
   };
 }
 
-/** Keeps the code, which released programs know. */
+/** Keeps the code, which programs may test for. */
 function namingDeviceLimit(added: ActionResult): ActionResult {
   if (added.ok || added.error.code !== 'CHAIN_QUOTA') return added;
   const { error } = failed('DEVICE_LIMIT');

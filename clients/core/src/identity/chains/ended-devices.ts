@@ -1,5 +1,5 @@
-// Which device ids of an account have ended. A device gets a new id at each renewal, and its former keys stay valid for up to
-// 30 days. Release b3f8dd52 named only the newest id when it ended a device, so readers work out the others themselves.
+// Which device ids of an account have ended. A device gets a new id at each renewal, and its former keys stay valid for up to 30
+// days. The statements that 0.2.0 signed name only the newest id of an ended device, so readers work out the others themselves.
 
 import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';

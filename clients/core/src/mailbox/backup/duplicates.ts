@@ -1,4 +1,4 @@
-// [BKP-17] Drops the streams that repeat what the author of a log has uploaded. Newcomers of 0.4.0 have made one for each log.
+// [BKP-17] Drops the streams that newcomers of 0.4.0 stored for each log, which repeat what its author has uploaded.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
@@ -37,7 +37,7 @@ export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void>
   }
 }
 
-/** A mailbox of 0.4.0 lists everything anew after each drop. */
+/** A listing that begins anew has new objects for the same streams. */
 function isSame(stream: Stream, now: Stream | undefined): boolean {
   return now === stream || (stream.version !== UNLISTED && now?.version === stream.version);
 }

@@ -121,7 +121,7 @@ export class Visit {
     return !this.files.due().some((it) => this.files.isOwn(it));
   }
 
-  /** [BKP-7] An owner with a released version sees no backup, and turns the mailbox off to keep messages off the server. */
+  /** [BKP-7] An owner who turns the mailbox off wants to keep messages off the server. */
   get #isPaused(): boolean {
     return this.#parts.mailboxSetting.isOff;
   }

@@ -1,5 +1,6 @@
-// Reads the `pool.end` statements of all releases: where the pool's chain ends the logs of former members and of devices that were shut out, and who has the say on what lies
-// beyond. Whoever holds such a device's key could go on writing with old dates, so `pool.end` says which records count.
+// Reads the `pool.end` statements that all releases have signed. They end the logs of former members and of devices that were
+// shut out, and tell who has the say on what lies beyond. Whoever holds such a device's key could go on writing with old dates,
+// so they say which records count.
 
 import {
   type Bytes,
@@ -111,8 +112,8 @@ export class ChainEnds {
   }
 
   /**
-   * Reads the statements of 0.2.0 too: if several ends share a name, takes the one that matches the last record held here. Until then, the newest keys have the
-   * first, and a log of replaced keys may reach the longest.
+   * Reads the statements of 0.2.0 too: if several ends share a name, takes the one that matches the last record held here. Until
+   * then, the newest keys have the first, and a log of replaced keys may reach the longest.
    */
   #endIn(ended: Ended | undefined, logKey: string): End | undefined {
     if (ended === undefined) return undefined;

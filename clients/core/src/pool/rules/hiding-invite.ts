@@ -1,6 +1,5 @@
-// [CON-4] An invite tells whether the pool hid its history when the invite was made. Every device has read the invite before it
-// meets the newcomer, while the `setting` record comes only from other members. Older nodes and devices refuse a statement with
-// an extra field, so the fact is encoded in the invite's lifetime.
+// [CON-4] Reads and writes the invites whose signed lifetime tells that the pool hid its history. Every device has read the
+// invite before it meets the newcomer, while the `setting` record comes only from other members.
 
 import {
   EXPIRY_MARGIN_MS,

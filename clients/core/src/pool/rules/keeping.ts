@@ -40,10 +40,7 @@ const rowShape = map({
   deletedBeforeMs: uint(),
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
-/**
- * The prefix of the keys in `done`. Release b3f8dd52 wrote keys without it and did not delete notes, so those logs are processed
- * again. A new version of the row would make that release forget this device's limit after a rollback.
- */
+/** The prefix of the keys in `done`. 0.2.0 stored keys without it and did not delete notes, so those logs are processed again. */
 const DONE_VERSION = '2:';
 /** This key is in `done` once this device has deleted the messages that it got from before its person joined. */
 const DONE_WITHHELD = `${DONE_VERSION}withheld`;

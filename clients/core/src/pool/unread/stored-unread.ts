@@ -1,4 +1,4 @@
-// The row in which a device keeps the unread messages of a pool, and the counts that earlier versions kept instead.
+// Reads the row of the unread messages of a pool, and the counts that releases up to 0.2.0 stored instead.
 
 import {
   array,
@@ -31,7 +31,7 @@ const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
 
 type RunsByLog = readonly (readonly [logKey: string, runs: Runs])[];
 
-/** What an earlier version has counted. The first release knew only the total. */
+/** What releases up to 0.2.0 have counted. 0.1.0 stored only the total. */
 export interface FormerCounts {
   readonly total: number;
   readonly byLog: readonly (readonly [logKey: string, count: number, end: number])[];
@@ -68,13 +68,13 @@ export function unreadRow(logs: RunsByLog, readHere: RunsByLog): Bytes {
   return encodeCbor({ v: 1, logs: limited(logs), readHere: limited(readHere) });
 }
 
-/** It is a row of its own, because released versions would refuse a further field. Undefined if there is nothing to store. */
+/** Undefined if there is nothing to store. */
 export function absentRow(logs: RunsByLog): Bytes | undefined {
   return logs.length === 0 ? undefined : encodeCbor({ v: 1, logs });
 }
 
 /**
- * The entries that an earlier version counted as unread: the newest of each log for that log's count, and the newest of the
+ * The entries that a release up to 0.2.0 counted as unread: the newest of each log for that log's count, and the newest of the
  * others for the rest of the total. `news` is sorted, oldest first.
  */
 export function countedEntries({ total, byLog }: FormerCounts, news: readonly string[]): string[] {

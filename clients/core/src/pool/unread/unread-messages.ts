@@ -50,7 +50,7 @@ export class UnreadMessages {
   /** A stored message counts as read unless the row names it, so new ones do not wait for the usual delay. */
   readonly #saveNews: Soon;
   #isAbsentSaved = true;
-  /** The counts of an earlier version, until `migrate` has found their messages. */
+  /** The counts that a release up to 0.2.0 stored, until `migrate` has found their messages. */
   #former: FormerCounts | undefined;
   #hasFormerRows = false;
   #view: UnreadView | undefined;
@@ -90,7 +90,7 @@ export class UnreadMessages {
     return this.#former !== undefined;
   }
 
-  /** Turns the counts of an earlier version into messages. `entries`: those that it has stored, oldest first. */
+  /** Turns the counts of a release up to 0.2.0 into messages. `entries`: those that it has stored, oldest first. */
   migrate(entries: readonly Entry[]): void {
     const former = this.#former;
     if (former === undefined) return;
@@ -105,7 +105,7 @@ export class UnreadMessages {
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
     if (!this.#host.isNews(entry)) return;
-    // It is marked, so that the person's devices with a released version count it as read too.
+    // It is marked, so that the person's other devices count it as read too.
     if (isHistory) this.#read(logKey, [seq, seq + 1]);
     else this.#add(entry.id);
     if (!isHistory && !this.#onScreen) this.#saveNews.request();

@@ -23,7 +23,7 @@ const rowShape = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
-  /** [CHAT-7] It was written for the two people of a chat, and this person is neither. Only a release would send its body. */
+  /** [CHAT-7] It was written for the two people of a chat, and this person is neither. No device sends its body. */
   isPrivate(record: HeldRecord): boolean;
   onAwaitedChanged(): void;
   onWriteFailed(cause: unknown): void;

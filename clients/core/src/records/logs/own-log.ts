@@ -117,7 +117,7 @@ export class OwnLog {
   }
 
   /**
-   * Devices of the first release refuse records written with a clock that was far ahead, and all later records of that log. So
+   * The times in a log never go back, so after a record from a clock that was far ahead, all later ones are as far ahead. So
    * once the clock is correct, a new log is started, and records that no other device has are written again there. The records
    * that other devices already have stay, and are shown with the current time.
    */

@@ -1,5 +1,5 @@
-// Both logs of all devices in one pool. The first log has only what the first release can read, whose readers would stop
-// at anything else; the second log has all later kinds of records.
+// Both logs of all devices in one pool. The first log has texts, files and names, in the form that 0.1.0 signed. The second log
+// has all other kinds of records.
 
 import {
   type Bytes,
@@ -475,7 +475,7 @@ export class PoolLogs {
   async retract(record: HeldRecord): Promise<readonly HeldRecord[]> {
     const former = this.#moved.formerId(record);
     const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
-    // [CON-10] Released versions store previews without knowing that they go with their file.
+    // [CON-10] Previews are records of their own, which go with their file.
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
     const flags = ['parcel', 'backupParcel'].includes(record.header.kind) ? FLAG_ROUTINE : 0;

@@ -27,7 +27,7 @@ import { KINDS_VERSION } from './second-body.ts';
  */
 export type Mark = 'state' | 'file' | 'open' | 'board';
 
-/** A change of a released kind's mark needs a higher number, so that the index is built again. */
+/** A change of an existing kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
 const SECOND_VERSION_OF_020 = 7;
 /** 9, and the version of that release's kinds. */
@@ -56,7 +56,7 @@ export async function isStoreBefore040(store: StorePort): Promise<boolean> {
 export class RecordIndex {
   /** True only until the pool closes, because the index is built anew. */
   wasOf030 = false;
-  /** By log: the number of records at its start that are in the index. The first release writes records without indexing them. */
+  /** By log: the number of records at its start that are in the index. 0.1.0 stored records without indexing them. */
   readonly lengths = new Map<string, number>();
   readonly #store: StorePort;
   readonly #keys: LogKeys;
@@ -132,7 +132,7 @@ export class RecordIndex {
     });
   }
 
-  /** The records with current names, as the first release noted them. They serve until the index is complete. */
+  /** Reads the positions of the records with current names that 0.1.0 stored. They serve until the index is complete. */
   async firstReleaseNames(): Promise<readonly Position[]> {
     const row = await this.#store.get(this.#keys.names);
     const decoded = row && decodeCbor(row, firstReleaseNamesShape, FIRST_RELEASE_NAMES_BYTES_MAX);

@@ -127,8 +127,7 @@ async function change(
 ) {
   const input = { action, pool: file.pool.id, entry: file.entry };
   const asks = action === 'delete' && !json && canAsk(context.terminal);
-  // An agent of an earlier version knows no last copies, and would refuse the request.
-  if (asks && (await agent.request(FILES.cache, {})).lastCopyBytes !== undefined) {
+  if (asks ) {
     try {
       await agent.request(FILES.changeFile, { ...input, keepsLastCopy: true });
       return true;

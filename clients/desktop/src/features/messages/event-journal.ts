@@ -87,7 +87,10 @@ export class EventJournal {
     return this.#first + this.#notes.length;
   }
 
-  /** Returns a test for entries that the engine stored while no note was made: just before a crash, or under an older version. */
+  /**
+   * Returns a test for entries that the engine stored while no note was made: just before a crash, or under a release without
+   * the journal.
+   */
   missedSoFar(): (entry: Entry) => boolean {
     const fromMs = this.#coversFromMs;
     const noted = new Set(this.#notes.map((it) => it?.kind === 'entry' && it.entryKind + it.entry));

@@ -60,7 +60,7 @@ export const MESSAGES = requestTable({
       ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
     ),
   ),
-  /** Opens a feed; a connection can have only one. An agent of an earlier release returns null, and refuses `withFeatures`. */
+  /** Opens a feed; a connection can have only one. */
   feed: request(
     feedShape,
     async (options, context): Promise<{ readonly hasFeatures: true } | null> => {

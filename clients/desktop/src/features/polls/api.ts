@@ -17,7 +17,7 @@ export interface Poll {
   readonly isClosed: boolean;
   /** The number of people who have chosen anything. */
   readonly voterCount: number;
-  /** The newest text, if the author has edited it in an older version. The votes stay with the options above. */
+  /** The newest text, if the author has edited it with 0.2.0, which knew no polls. The votes stay with the options above. */
   readonly editedText?: string;
 }
 

@@ -51,8 +51,6 @@ export const pollsCommand = command({
       if (action === 'close') await act(agent, 'closePoll', found.id, entry);
       const message = await agent.request(AGENT.message, { message: entry, pool: found.id });
       if (message.poll === undefined) {
-        // A released agent takes every poll for a text. It refuses this vote, which no poll accepts, with AGENT_VERSION.
-        await act(agent, 'vote', found.id, entry, [Number.MAX_SAFE_INTEGER]);
         throw new ReportedError({ code: 'POLL_UNKNOWN', ...CLIENT_ERRORS.POLL_UNKNOWN });
       }
       terminal.out(

@@ -43,7 +43,7 @@ export function faultInWords(pool: Named, report: ReportSummary): string {
 }
 
 export function leavingWarnings({ leaving }: PoolMembers, use?: StorageUse): readonly string[] {
-  const { unsentMessages = 0, hasUnsentDeletions, isBehind } = leaving ?? {};
+  const { unsentMessages, hasUnsentDeletions, isBehind } = leaving;
   const { onlyMineFiles = 0, onlyMineBytes = 0 } = use ?? {};
   const files = `${countInWords(onlyMineFiles, 'file', 'files')} with ${bytesInWords(onlyMineBytes)}`;
   const unsent = countInWords(unsentMessages, 'message of yours is', 'messages of yours are');

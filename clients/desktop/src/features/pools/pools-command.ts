@@ -231,8 +231,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   show: inPool([], async (use, pool, _, options) => {
     const { role, members, invites } = await membersOf(use, pool);
     const { id, name, reports } = pool;
-    // An agent of an older version refuses the question.
-    const ends = await use.agent.request(PAID_ACCESS.accessEnds, { pool: id }).catch(() => []);
+    const ends = await use.agent.request(PAID_ACCESS.accessEnds, { pool: id });
     const untilOf = (invite = '') => ends.find((it) => it.invite === invite)?.untilMs;
     if (options.json === true) {
       return use.terminal.out(
@@ -359,8 +358,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   leave: inPool([], async (use, pool, _, options) => {
     const facts = await membersOf(use, pool);
     const me = facts.members.find(({ isMe }) => isMe);
-    // Some released agents cannot list their cache.
-    const uses = facts.leaving && pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
+    const uses =  pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
     const warnings = leavingWarnings(
       facts,
       uses.find((it) => it.pool.id === pool.id),
@@ -411,9 +409,8 @@ async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions)
 
 /** Resolves to false if the servers have no mailbox. */
 async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
-  // An agent of an older version refuses the question.
-  const state = await agent.request(MAILBOX.mailbox, { pool }).catch(() => undefined);
-  if (state?.server === undefined) return false;
+  const state = await agent.request(MAILBOX.mailbox, { pool });
+if (state.server === undefined) return false;
   terminal.error(
     `With the mailbox, messages arrive although people are not online together. The server cannot read them. To turn it on: rockpool pools mailbox ${shortId(pool)} on`,
   );
@@ -421,8 +418,7 @@ async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<b
 }
 
 async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
-  // An agent of an older version refuses the question.
-  if ((await agent.request(POOLS.hasServerAnchor, {}).catch(() => false)) !== true) return;
+  if (!(await agent.request(POOLS.hasServerAnchor, {}))) return;
   terminal.error(
     `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
   );

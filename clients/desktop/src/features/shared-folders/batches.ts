@@ -39,7 +39,7 @@ export class Batches {
     this.#rows = rows;
   }
 
-  /** Yields the current batches from the store. Those that version b3f8dd52 stored have no time. */
+  /** Yields the current batches from the store. Those that 0.2.0 stored have no time. */
   async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
     const times = new Map(await this.#rows.listJson(TIMES, timesShape));
     for (const [id, bytes] of await this.#rows.list(CURRENT)) {
@@ -151,7 +151,7 @@ export class Batches {
     for (const [id, { replacedMs, size = 0 }] of replaced.sort(
       (a, b) => lifeOf(b[1]) - lifeOf(a[1]),
     )) {
-      // The batch was replaced while the rows were read, or by version b3f8dd52, which does not update this row.
+      // The batch was replaced while the rows were read, or by 0.2.0, which does not update this row.
       if (replacedMs === undefined) continue;
       const isYoung = nowMs === undefined || nowMs - replacedMs < BIN_DAYS * DAY_MS;
       if (isYoung) [count, bytes] = [count + 1, bytes + size];

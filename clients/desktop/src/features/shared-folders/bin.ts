@@ -21,7 +21,7 @@ export interface BinnedFile {
   readonly version: number;
   readonly size: number;
   readonly modifiedMs: number;
-  /** The content's hash. It is known only for files that were shared, and not if version b3f8dd52 put the file here. */
+  /** The content's hash. It is known only for files that were shared, and not if 0.2.0 put the file here. */
   readonly data?: string | undefined;
   readonly hashes?: string | undefined;
 }

@@ -46,7 +46,7 @@ export class FolderExchange implements ComputerLink {
   readonly #onNewer: (folder: Folder) => void;
   readonly #wasPausedFor = new Set<string>();
   readonly #lackedContent = new Set<string>();
-  #isReporting: boolean | undefined;
+  #hasAsked = false;
 
   constructor(
     host: ProgramTopicHost,
@@ -137,7 +137,7 @@ export class FolderExchange implements ComputerLink {
       device: this.#peer.device,
       send: (frame) => this.send(frame),
       get: (...names) => this.requests.get(...names),
-      isReporting: () => this.#isReporting,
+      hasAsked: () => this.#hasAsked,
       progress: () => this.#progress.get(id),
       onNewer: () => this.#onNewer(folder),
     });
@@ -145,7 +145,7 @@ export class FolderExchange implements ComputerLink {
   }
 
   #onList(id: string, list: Frame<'list'>): void {
-    this.#isReporting = list.reports === 1;
+    this.#hasAsked = true;
     if (list.after === 0) {
       this.#progress.delete(id);
       this.following.get(id)?.reportAgain();

@@ -46,7 +46,7 @@ export interface SharedFolder {
   readonly name: string;
   readonly pool: { readonly id: string; readonly name: string };
   readonly state: FolderState;
-  /** The state that the app shows, which also counts what has not left this device. Agents up to 0.4.0 omit it. */
+  /** The state that the app shows, which also counts what has not left this device. */
   readonly overall?: OverallFolderState;
   readonly unsent?: UnsentChanges;
   /** Other devices of the folder that are online. */
@@ -104,7 +104,7 @@ export interface FolderDevice {
   readonly name?: string;
   readonly person: string;
   readonly isConnected: boolean;
-  /** Omitted if unknown, as for an agent of an older version, or for one that is away while files change here. */
+  /** Omitted if unknown, as for a device that is away while files change here. */
   readonly lacks?: { readonly files: number; readonly bytes: number };
   /** When it last lacked nothing. */
   readonly inStepMs?: number;

@@ -32,7 +32,7 @@ export interface FolderSettings {
   readonly isPaused?: boolean;
   /** The directory may hold old copies and lack files. The next scan does not treat either as a change by the person. */
   readonly isRecovering?: boolean;
-  /** Whether files such as `.DS_Store` are ignored. Not set for folders joined with version b3f8dd52, which may share them. */
+  /** Whether files such as `.DS_Store` are ignored. Not set for folders joined with 0.2.0, which may share them. */
   readonly ignoresLitter?: boolean;
   /** The history has true times from this time on, as recorded by this device or by a device that it has asked. */
   readonly historySinceMs?: number;

@@ -172,7 +172,7 @@ export async function freeFiles(task: FolderTask, top: string) {
   const { wanted, freed = [] } = folder.settings;
   await setWanted(folder, top, false);
   try {
-    const asked = folders.followings(folder).filter((it) => it.isReporting);
+    const asked = folders.followings(folder);
     for (const following of asked) following.ask();
     const keepsAll = ({ isAnswered, progress }: Following) =>
       isAnswered && progress?.files === 0 && progress.isOnDemand === 0;

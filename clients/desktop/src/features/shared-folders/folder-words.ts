@@ -194,8 +194,7 @@ function backupLines({
 
 function countLines(counts: FolderCounts, id: string): readonly string[] {
   const { files, bytes, neededFiles, neededBytes, conflicts, unshared, heldBack } = counts;
-  // A running agent of version b3f8dd52 does not report the bin's size.
-  const { binUsedBytes = 0, binLoss, toldBefore } = counts;
+  const { binUsedBytes, binLoss, toldBefore } = counts;
   const sums = [
     `files here: ${files} (${bytesInWords(bytes)})`,
     ...(neededFiles > 0 ? [`to fetch: ${neededFiles} (${bytesInWords(neededBytes)})`] : []),

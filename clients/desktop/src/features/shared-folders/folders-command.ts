@@ -181,8 +181,8 @@ export const foldersCommand = command({
 });
 
 /**
- * Asks before sharing files that exist already. Without a terminal it only warns: nobody can answer, and scripts written for
- * version b3f8dd52 expect the join to succeed.
+ * Asks before sharing files that exist already. Without a terminal it only warns: nobody can answer, and scripts expect the join
+ * to succeed.
  */
 async function agreeToExisting(
   { terminal }: CommandContext,

@@ -19,8 +19,8 @@ export interface FollowingHost {
   readonly device: string;
   send(frame: FolderFrame): void;
   get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
-  /** Whether the other device supports progress reports and history. Undefined until its first `list` has arrived. */
-  isReporting(): boolean | undefined;
+  /** Whether the other device's first `list` has arrived. */
+  hasAsked(): boolean;
   /** The other device's latest progress report for the folder. */
   progress(): Frame<'progress'> | undefined;
   onNewer(): void;
@@ -56,7 +56,7 @@ export class Following implements Source {
     this.#retryMs = folder.parts.timing.markerMs;
     folder.parts.sources.add(this);
     folder.puller.retry('unavailable');
-    host.send({ type: 'list', folder: this.id, after: 0, hasMore: 1, reports: 1 });
+    host.send({ type: 'list', folder: this.id, after: 0, hasMore: 1 });
   }
 
   get device(): string {
@@ -77,10 +77,6 @@ export class Following implements Source {
     return this.hasRefused && this.#retryMs > this.folder.parts.timing.lastingMs;
   }
 
-  /** False if the other device runs version b3f8dd52, which does not report its progress. */
-  get isReporting(): boolean {
-    return this.#host.isReporting() !== false;
-  }
 
   /** [FOLD-13] The other device's progress, if both have the same index. */
   get progress(): Frame<'progress'> | undefined {
@@ -113,7 +109,7 @@ export class Following implements Source {
   }
 
   recall(): Promise<void> {
-    if (!this.#host.isReporting()) return Promise.resolve();
+    if (!this.#host.hasAsked()) return Promise.resolve();
     if (this.#recall === undefined) this.#host.send({ type: 'recall', folder: this.id });
     this.#recall ??= { ...Promise.withResolvers(), listed: [] };
     return this.#recall.promise;
@@ -161,7 +157,7 @@ export class Following implements Source {
 
   /** [FOLD-13] To be called at the end of a turn, when all that the ledger says is durable. */
   report(): void {
-    if (!this.#host.isReporting()) return;
+    if (!this.#host.hasAsked()) return;
     const { parts, scanner, puller, halt, failure, settings, isStarting } = this.folder;
     const { lacked, batches } = parts.ledger;
     // A paused folder does not look at its disk either, which may have been gone for days.
@@ -194,7 +190,7 @@ export class Following implements Source {
     this.#listedUpTo = upTo;
     this.#isListed = hasMore === 0 && !isOvertaken;
     if (this.#isClosed) return;
-    this.#host.send({ type: 'list', folder: this.id, after: upTo, hasMore, reports: 1 });
+    this.#host.send({ type: 'list', folder: this.id, after: upTo, hasMore });
     this.folder.parts.wake();
   }
 

@@ -142,7 +142,7 @@ function label(tree: Tree, path: string): boolean {
   }
 }
 
-/** Releases up to 08f46f77 write empty marks. */
+/** Releases up to 0.3.0 stored empty marks. */
 function hasOtherLabel(tree: Tree, mark: Mark, own: readonly string[]): boolean {
   const found = Buffer.alloc(2 * HASH_BYTES);
   try {

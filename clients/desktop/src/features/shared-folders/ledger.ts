@@ -70,7 +70,7 @@ export class Ledger {
     }
     await ledger.former.load();
     await ledger.owed.load();
-    // A released version may have replaced batches without knowing these rows.
+    // A release that stored no such rows may have replaced batches.
     for (const copy of ledger.owed.copies()) {
       const replaced = [...ledger.owed.to(copy)].filter((id) => !ledger.batches.get(id));
       ledger.owed.settle(copy, replaced);

@@ -1,4 +1,4 @@
-// The shapes of the shared folders' rows, which are JSON. Each must also fit what all releases have stored.
+// Reads the shared folders' rows, which are JSON, in the forms that all releases have stored.
 
 import { array, type Bytes, map, oneOf, type Shape, tuple } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -22,7 +22,7 @@ const fields: typeof map = (required, optional) => {
   return (value) => shape(value) && shape(shape.known?.(value));
 };
 
-/** The version of all rows of one folder. Releases up to 08f46f77 neither write nor read it, and have version 1. */
+/** The version of all rows of one folder. Releases up to 0.3.0 stored none, which means version 1. */
 export const INDEX_VERSION = 1;
 export const versionShape = map({ v: oneOf(INDEX_VERSION) });
 

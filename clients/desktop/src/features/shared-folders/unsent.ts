@@ -97,8 +97,8 @@ function deliveriesOf(folders: SharedFolders, folder: Folder): Deliveries {
 }
 
 /** A computer that only lacks what this one cannot get either has nothing to fetch from here. */
-function isFetching({ isReporting, isStopped, progress, folder }: Following): boolean {
-  if (!isReporting || isStopped) return false;
+function isFetching({ isStopped, progress, folder }: Following): boolean {
+  if ( isStopped) return false;
   if (progress === undefined) return true;
   return progress.isBehind === 1 && progress.files > folder.puller.problems.size;
 }

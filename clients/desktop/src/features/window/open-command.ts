@@ -138,7 +138,7 @@ async function quitAgent(context: CommandContext, { data, server }: Options): Pr
   await endWaitAtLogin(await accountDirectory({ data, server }, context.env));
   return withAgent(context, { data, server }, async ({ agent, signal }) => {
     const staying = await agent.request(WINDOW.quit, {});
-    for (const line of staying === true ? [] : staying) context.terminal.error(plainLine(line));
+    for (const line of staying) context.terminal.error(plainLine(line));
     const directory = agent.dataDirectory;
     const { isInUse } = await import('../../agent/directory-state.ts');
     const pause = () => setTimeout(QUIT_POLL_MS, null, { signal });

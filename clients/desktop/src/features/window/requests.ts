@@ -21,9 +21,9 @@ export const WINDOW = requestTable({
   windowOpened: request(noInput, (_, { windows, gone }) => windows.wasOpened(gone)),
   /**
    * Stops the agent. The command cannot send the signal: in another container, the same process id means another process.
-   * Returns what stays behind. Agents up to 0.4.0 return true.
+   * Returns what stays behind. 
    */
-  quit: request(noInput, async (_, { sendLastChanges, rockpool }): Promise<true | string[]> => {
+  quit: request(noInput, async (_, { sendLastChanges, rockpool }): Promise<string[]> => {
     const staying = await sendLastChanges(rockpool).finally(askSelfToStop);
     return staying.map(warningInWords);
   }),

@@ -29,7 +29,7 @@ export interface OriginalMember extends FolderEntry {
 export interface OriginalFolder {
   readonly path: Buffer;
   readonly members: readonly OriginalMember[];
-  /** Passed to `packFolder`. Records from version b3f8dd52 lack it, and their archives must stay as they were offered. */
+  /** Passed to `packFolder`. Records from 0.2.0 lack it, and their archives must stay as they were offered. */
   readonly marksBinaryPaths?: true;
 }
 

@@ -5,7 +5,7 @@ import { lstat, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-/** The names that released versions used contain neither computer nor process id. */
+/** The names that earlier releases left on disk contain neither computer nor process id. */
 const NAME = /^\.rockpool-(?:([0-9a-f]{8})-(\d{1,10})-)?[0-9a-f]{16}\.part$/;
 /** A running command writes continuously, so an older file is abandoned. */
 const UNCHANGED_MAX_MS = 24 * 60 * 60_000;

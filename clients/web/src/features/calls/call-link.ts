@@ -15,8 +15,6 @@ export interface LinkState {
   readonly phase: 'connecting' | 'connected' | 'reconnecting' | 'noPath';
   readonly tracks: Tracks;
   readonly isSpeaking: boolean;
-  /** The connection has broken, and the other side has not reacted to that. */
-  readonly isUnanswered: boolean;
 }
 
 export interface LinkHost {
@@ -35,8 +33,6 @@ const ANSWER_WAIT_MAX_MS = 8_000;
 /** ICE gets this long for an answered offer, and more each time. */
 const ICE_WAIT_MS = 5_000;
 const ICE_WAIT_MAX_MS = 30_000;
-/** A browser takes 5 to 7 seconds to notice a broken connection. The other side then has this time to send a signal. */
-const UNANSWERED_MS = 1_500;
 const NO_PATH_MS = 20_000;
 /** The audio level, from 0 to 1, at which somebody counts as speaking. */
 const SPEAKING_LEVEL = 0.02;
@@ -47,7 +43,6 @@ export class CallLink {
     phase: 'connecting',
     tracks: {},
     isSpeaking: false,
-    isUnanswered: false,
   });
   readonly #host: LinkHost;
   #connection: RTCPeerConnection | undefined;
@@ -63,7 +58,6 @@ export class CallLink {
   #isAnswered = false;
   #answerWaitMs = ANSWER_WAIT_MS;
   #requestedMs = Number.NEGATIVE_INFINITY;
-  #signalledMs = Number.NEGATIVE_INFINITY;
   #spokeMs = Number.NEGATIVE_INFINITY;
   /** Candidates wait here until their description is sent. */
   #early: string[] | undefined;
@@ -87,15 +81,12 @@ export class CallLink {
     const trouble = nowMs - troubleMs > NO_PATH_MS ? 'noPath' : waiting;
     const phase = isConnected ? 'connected' : trouble;
     const isSpeaking = nowMs - this.#spokeMs < SPEAKING_KEPT_MS;
-    const isUnanswered =
-      this.#wasConnected && nowMs - troubleMs > UNANSWERED_MS && this.#signalledMs < troubleMs;
     const before = this.state.get();
     if (
       phase !== before.phase ||
-      isSpeaking !== before.isSpeaking ||
-      isUnanswered !== before.isUnanswered
+      isSpeaking !== before.isSpeaking 
     )
-      this.state.change({ phase, isSpeaking, isUnanswered });
+      this.state.change({ phase, isSpeaking });
   }
 
   /** Looks for a new path, unless that is under way. */
@@ -114,7 +105,6 @@ export class CallLink {
 
   onSignal({ kind, round, text }: CallSignal): void {
     const { isOffering } = this.#host;
-    this.#signalledMs = performance.now();
     // Otherwise a slow device or path would answer each offer just after it was replaced, and never connect.
     if (kind === 'answer' && round < this.#round)
       this.#answerWaitMs = Math.min(ANSWER_WAIT_MAX_MS, 2 * this.#answerWaitMs);

@@ -14,12 +14,9 @@ export interface Speaker {
 /** The large picture stays for this time after its person's last word, so that it does not jump with each "yes". */
 const SPEAKER_KEPT_MS = 1_500;
 
-/**
- * Whether a partner's page or network has vanished. Sound and pictures may still flow while the engine hears nothing. The
- * engine cannot tell it of a released device, so there the link decides.
- */
-export function isGone({ phase, isSilent, isUnanswered }: Partner): boolean {
-  return phase !== 'connected' && (isSilent ?? isUnanswered);
+/** Whether a partner's page or network has vanished. Sound and pictures may still flow while the engine hears nothing. */
+export function isGone({ phase, isSilent }: Partner): boolean {
+  return phase !== 'connected' && isSilent;
 }
 
 /** The sound of a shared screen is no speech. */

@@ -1,4 +1,4 @@
-// A call has one section for sound, also at released pages. So a screen's sound travels in it, mixed with the voice.
+// A call has one section for sound. So a screen's sound travels in it, mixed with the voice.
 
 import { SoundSources } from '../../shell/live/capture/sound-sources.ts';
 

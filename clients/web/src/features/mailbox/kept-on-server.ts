@@ -2,7 +2,7 @@
 
 import type { ActionResult, Me, PoolView, Rockpool } from '@rockpool/client-core';
 
-/** `paused` is a backup without the mailbox, which commands and released pages can set. */
+/** `paused` is a backup without the mailbox, which commands can set. */
 export type Kept = 'nothing' | 'paused' | 'delivery' | 'history';
 
 type Pool = Pick<PoolView, 'id' | 'mailbox' | 'backup'>;

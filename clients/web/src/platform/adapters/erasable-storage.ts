@@ -9,7 +9,10 @@ import { openDatabase } from './database.ts';
 export const DRAFT_KEY_DATABASE = 'rockpool-draft-key';
 const KEY_ROW = 'KEY';
 const KEY_BYTES = 32;
-/** An encrypted value has another name, so that no released page shows it as a text. The number is the version of its form. */
+/**
+ * An encrypted value has another name, which tells it from the plain ones that releases up to 0.4.0 stored. The number is the
+ * version of its form.
+ */
 const SEALED = 'sealed-1:';
 
 let key: Uint8Array | undefined;
@@ -36,7 +39,7 @@ export const erasableStorage = {
     const names = new Set(Object.keys(localStorage).map((name) => name.replace(SEALED, '')));
     return [...names].filter((name) => this.getItem(name) !== null);
   },
-  // Releases up to 0.4.0 store plain values. Such a one is the newer, because `setItem` removes it.
+  // Releases up to 0.4.0 stored plain values. Such a one is the newer, because `setItem` removes it.
   getItem: (name: string) =>
     localStorage.getItem(name) ?? unseal(localStorage.getItem(SEALED + name)),
   setItem(name: string, value: string): void {

@@ -1,5 +1,5 @@
 // Handles of the files that are read in place. Only IndexedDB can store them, and they cannot be encrypted, so a locked browser
-// has none. They have a database of their own, because released pages cannot open a newer version of the main one.
+// has none. They have a database of their own.
 
 import { deleteDB, type IDBPDatabase } from 'idb';
 import { openIndexedDb } from '../indexed-db.ts';

@@ -19,7 +19,7 @@ export const BUILD_LOCK = 'rockpool-build:';
 /** From the page. It passes a port for the answer. */
 export type WorkerQuestion = { readonly type: 'entry' } | { readonly type: 'shared' };
 
-/** From the page, without an answer: the translation to keep. A worker of b3f8dd52 ignores it, and keeps all. */
+/** From the page, without an answer: the translation to keep. */
 export interface LanguageInUse {
   readonly type: 'language';
   readonly tag: string;

@@ -14,7 +14,7 @@ export async function cacheBuild({ id, entry, files, translations }: Build): Pro
   }
   // Fetch the translation that the former build has cached, because the next start may be offline.
   const kept = await keptUrls();
-  // `plugins/messages.ts` names the files so, as it did in b3f8dd52.
+  // `plugins/messages.ts` names the files so.
   const inUse = Object.entries(translations).flatMap(([tag, path]) =>
     kept.some((url) => url.includes(`language-${tag}-`)) ? path : [],
   );

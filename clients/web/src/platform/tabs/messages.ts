@@ -1,6 +1,6 @@
 // What tabs say to each other. The host is the tab that runs the engine, and the others are its guests (ADR 0013).
 
-/** The host holds this Web Lock. Pages of the first release use the same name. */
+/** The host holds this Web Lock. Pages of all releases use this name, so that only one opens the store. */
 export const ENGINE_LOCK = 'rockpool-engine';
 export const TAB_CHANNEL = 'rockpool-tabs';
 

@@ -25,7 +25,7 @@ export interface Draft extends Transferred {
   /** The members who were chosen for a tag, because several may have the same name. */
   readonly tagged: readonly Id[];
   readonly edit: Edit | undefined;
-  /** The time of the person's last message before the text was written. Released versions have stored none. */
+  /** The time of the person's last message before the text was written. Drafts that earlier releases stored have none. */
   readonly afterMs: number | undefined;
   write(text: string): void;
   /** Puts a text back that an ended page was sending, unless it has been sent. */

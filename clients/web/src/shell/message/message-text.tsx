@@ -8,7 +8,7 @@ import './message-text.css';
 
 interface Tags {
   readonly members: readonly MemberView[];
-  /** Whom the author has tagged. Undefined for older versions, whose names all count. */
+  /** Whom the author has tagged. Undefined for a text without tags, whose names all count. */
   readonly mentions: readonly Id[] | undefined;
 }
 

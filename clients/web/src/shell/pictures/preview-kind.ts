@@ -72,7 +72,10 @@ export const recordedVoices = new WeakSet<File>();
 const VOICE_NAME =
   /^(Voice message|Sprachnachricht|Mensaje de voz|语音消息|رسالة صوتية) [\d .-]{19}\.\w+$/;
 
-/** Released versions send no waveform, and the previews of old entries are not in memory. So the name counts too. */
+/**
+ * Voice messages that earlier releases stored have no waveform, and the previews of old entries are not in memory. So the name
+ * counts too.
+ */
 export function isVoice({ name, mediaType, preview }: FileEntry): boolean {
   const isNamedSo = VOICE_NAME.test(name);
   return mediaType.startsWith('audio/') && (preview?.waveform !== undefined || isNamedSo);

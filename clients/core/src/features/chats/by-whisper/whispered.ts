@@ -1,4 +1,5 @@
-// [CHAT-3] The messages of a chat that travel as whispers in a shared pool, because the partner has a released device.
+// [CHAT-3] The messages of a chat that travel as whispers in a shared pool, because the partner has a device that joins no chat
+// by itself.
 
 import { succeeded } from '../../../base/result.ts';
 import type { FeatureContext } from '../../../engine/context.ts';

@@ -10,7 +10,7 @@ export interface Mark {
 }
 
 /**
- * `unmarked`: there is no mark yet, as after joining, or if directory and store are from version b3f8dd52, perhaps from a backup.
+ * `unmarked`: there is no mark yet, as after joining, or if directory and store are from 0.2.0, perhaps from a backup.
  * `interrupted`: the agent stopped between renaming the mark and storing its name. `doubtful`: the store is from an earlier time,
  * or the directory is a copy, which may be incomplete. `setBack`: the directory is from an earlier time.
  */

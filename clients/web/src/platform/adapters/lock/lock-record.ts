@@ -91,7 +91,7 @@ export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Seal
 }
 
 /**
- * b3f8dd52 read a secret in base64url as an empty one, and anybody can open such a lock. Undefined for all others. Encrypting
+ * 0.2.0 read a secret in base64url as an empty one, and anybody can open such a lock. Undefined for all others. Encrypting
  * its key anew would not help, because the browser's files keep the former row.
  */
 export function openEmptyLock(record: LockRecord): Promise<Seal | undefined> {

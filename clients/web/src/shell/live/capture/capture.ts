@@ -40,7 +40,7 @@ export interface CaptureState {
 const LOST = { microphone: ownError(t, 'microphoneLost'), camera: ownError(t, 'cameraLost') };
 /** A microphone that is allowed already opens within this time. */
 const PROMPT_AFTER_MS = 3_000;
-/** Released pages have stored these keys for calls. */
+/** Earlier releases stored these keys for calls. */
 const keyOf = (kind: DeviceKind) => `rockpool-call-${kind}`;
 const stored = (kind: DeviceKind) => pageStorage().getItem(keyOf(kind)) ?? '';
 
