@@ -121,7 +121,6 @@ t.test('a connection that breaks is reconnecting, and after 20 s has no path', a
   t.equal(await phaseAfter(250, 'connected'), 'connected');
 });
 
-
 t.test('a device that may not show its address makes no connection', async (t) => {
   t.capture(console, 'warn');
   const { after } = newLink(t, true, false);

@@ -22,7 +22,7 @@ function readBack(plan: Plan) {
 
 const utcOf = (plan: Plan) => readBack(plan).startDate.toString();
 
-t.test('an event is the poll that the journey `versions` gives to released devices', async (t) => {
+t.test('an event is a poll of this form', async (t) => {
   const plan = { ...PLAN, title: 'Sailing', start: '2099-03-28T19:00', place: 'Pier 3' };
   t.same(pollOfPlan(plan, ['Yes', 'Maybe', 'No']), {
     question: '📅 Sailing · 2099-03-28 19:00 (Europe/Berlin) · Pier 3',

@@ -12,9 +12,14 @@ const session = bytes(16);
 const flag = oneOf(0, 1);
 
 /** `beat` counts up while the device is there.  */
-const callerShape = map(
-  { session, since: uint(), microphone: flag, camera: flag, screen: flag, beat: uint() }
-);
+const callerShape = map({
+  session,
+  since: uint(),
+  microphone: flag,
+  camera: flag,
+  screen: flag,
+  beat: uint(),
+});
 export type AnnouncedCaller = ShapeType<typeof callerShape>;
 
 export const frameShape = union('type', {

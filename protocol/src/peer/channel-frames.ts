@@ -151,8 +151,11 @@ export const channelFrameShape = union('type', {
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** In a user's own pool: a hash of each section of the shared values that this side has. */
-  digests: map({ type: oneOf('digests'), sections: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX) }),
-/** In a user's own pool: shared values that the other side may lack. */
+  digests: map({
+    type: oneOf('digests'),
+    sections: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX),
+  }),
+  /** In a user's own pool: shared values that the other side may lack. */
   values: map({
     type: oneOf('values'),
     section,

@@ -2,6 +2,7 @@
 
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
+import { headOf, type PoolChain } from '../identity/chains/held-chain.ts';
 import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
@@ -23,7 +24,10 @@ export function logRules(room: RoomWithChains) {
   const { ref: pool, members, authors, chainEnds } = room;
   const { chains, session } = room.host;
   return {
-    citedHead: () => [members.state.seq, members.state.head],
+    citedHead: (which) => {
+      const isByJoin = which === 'first' && !members.isOwn;
+      return headOf((isByJoin && newestJoin(chains.pool(pool))) || members.state);
+    },
     recordContext: () => ({
       pool: pool[1],
       headAt: (seq) => chains.pool(pool)?.states[seq]?.head,
@@ -47,4 +51,14 @@ export function logRules(room: RoomWithChains) {
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
   } satisfies Partial<PoolLogsHost>;
+}
+
+/**
+ * [REC-8] The state after the newest join, or after the genesis. A message cites no later link, so that it reaches a member who
+ * has no server to read that link from.
+ */
+function newestJoin(chain: PoolChain | undefined) {
+  return chain?.states.findLast(
+    ({ members }, seq, all) => members.length > (all[seq - 1]?.members.length ?? 0),
+  );
 }

@@ -17,7 +17,6 @@ export class Guest implements Backend {
     });
   }
 
-
   view() {
     return this.#shown?.view;
   }

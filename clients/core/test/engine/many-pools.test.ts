@@ -32,32 +32,29 @@ t.test('a device that opens 500 pools one after another sends few watch lists', 
   t.equal(sent.at(-1), 500);
 });
 
-t.test(
-  '[OWN-4] read marks of many pools are compared, and do not fill a released device',
-  async (t) => {
-    const store = new MemoryStore();
-    const values = new SharedValues({
-      store,
-      writer: new RowWriter(store),
-      user: REF,
-      nowMs: () => 1,
-      onChanged: () => {},
-    });
-    const marks = Array.from(
-      { length: SHARED_SECTIONS_MAX - 1 },
-      (_, at) => `read.${`${at}`.padStart(27, '0')}`,
-    );
-    await Promise.all([...marks, 'draft'].map((section) => values.set(section, 'a', 1)));
-    const sync = new ValueSync({ values, onReceivedAll: () => {}, onStoreFailed: () => {} });
-    const sent: ChannelFrame[] = [];
-    const peer = { controlBufferedBytes: 0, send: sent.push.bind(sent) } as unknown as Peer;
-    const answerTo = (frame: ChannelFrame) => {
-      sync.onFrame(peer, frame);
-      return sent.splice(0).flatMap((it) => (it.type === 'values' ? [it.section] : []));
-    };
-    sync.addPeer(peer);
-    t.ok(decodeChannelFrame(encodeCbor(sent[0]!)).ok, 'the longest names fit into a frame');
-    t.same(answerTo(sent[0]!), []);
-    t.same(answerTo({ type: 'digests', sections: [] }), [...marks, 'draft']);
-  },
-);
+t.test('[OWN-4] read marks of many pools are compared', async (t) => {
+  const store = new MemoryStore();
+  const values = new SharedValues({
+    store,
+    writer: new RowWriter(store),
+    user: REF,
+    nowMs: () => 1,
+    onChanged: () => {},
+  });
+  const marks = Array.from(
+    { length: SHARED_SECTIONS_MAX - 1 },
+    (_, at) => `read.${`${at}`.padStart(27, '0')}`,
+  );
+  await Promise.all([...marks, 'draft'].map((section) => values.set(section, 'a', 1)));
+  const sync = new ValueSync({ values, onReceivedAll: () => {}, onStoreFailed: () => {} });
+  const sent: ChannelFrame[] = [];
+  const peer = { controlBufferedBytes: 0, send: sent.push.bind(sent) } as unknown as Peer;
+  const answerTo = (frame: ChannelFrame) => {
+    sync.onFrame(peer, frame);
+    return sent.splice(0).flatMap((it) => (it.type === 'values' ? [it.section] : []));
+  };
+  sync.addPeer(peer);
+  t.ok(decodeChannelFrame(encodeCbor(sent[0]!)).ok, 'the longest names fit into a frame');
+  t.same(answerTo(sent[0]!), []);
+  t.same(answerTo({ type: 'digests', sections: [] }), [...marks, 'draft']);
+});

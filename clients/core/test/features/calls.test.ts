@@ -98,7 +98,14 @@ t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', as
   const callers = [];
   for (const client of all) callers.push(await enter(client));
   await world.time.pass(11_000);
-  const claim = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0, beat: 0 };
+  const claim = {
+    session: new Uint8Array(16),
+    since: 0,
+    microphone: 1,
+    camera: 0,
+    screen: 0,
+    beat: 0,
+  };
   intruder.room.topics.add('call', (host) => {
     host.announce(encodeCbor(claim));
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
@@ -129,7 +136,6 @@ t.test('[CALL-4] a caller that vanishes is gone within 10 s, and may come back',
   await world.time.pass(4_000);
   t.same([...seen(), ada.link()], [2, 2, false, link], 'the connection for sound was kept');
 });
-
 
 /** Two people who have an open private chat. */
 async function inAChat() {

@@ -39,7 +39,7 @@ function onNewPhone(person: Person) {
 }
 const EVERYTHING = { texts: written, name: 'Club', switches: [true, true], isDoubted: false };
 
-/** Released devices know only what the chain says, and what owners rule. */
+/** The number of logs that the chain alone ends elsewhere than at their last record. */
 function cutByChain(client: TestClient, person: Person): number {
   const { chainEnds } = client.room;
   return logsOf(client, person).filter(({ key, length }) => chainEnds.endOf(key)?.count !== length)

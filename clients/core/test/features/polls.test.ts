@@ -116,7 +116,7 @@ t.test(
   async (t) => {
     const { world, a, b, c, placeA, id, pollAt } = await asked();
     t.equal(await b.failureOf(b.rockpool.editText(b.pool.id, id, 'Other')), 'MESSAGE_FIXED');
-    // A released device of the author takes it for any text.
+    // 0.2.0 took it for any text.
     const { id: of } = (await world.time.settled(b.room.record(id)))!;
     await world.time.settled(b.room.writeSecond('edit', { v: 1, of, text: 'Who?\n1. I\n2. You' }));
     await world.time.pass(1_000);

@@ -1,4 +1,4 @@
-// Chats whose first messages are whispers, and those into which a released device lets a third person.
+// Chats whose first messages are whispers, and those into which a release up to 0.3.0 has let a third person.
 
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
@@ -32,8 +32,8 @@ import { fileOf } from '../../testing/test-client.ts';
 
 takeAllForJoiningOnRequest(t);
 
-/** Resolves with the fragment of an invite to a chat, as released devices make one. */
-async function inviteAsReleased(client: TestClient, id: Id): Promise<string> {
+/** Resolves with the fragment of an invite to a chat, as releases up to 0.3.0 made one. */
+async function inviteToChat(client: TestClient, id: Id): Promise<string> {
   const invite = signInvite(client.engine, roomOf(client, id), 1, 'member');
   return new URL((await client.succeeds(invite)).link).hash.slice(1);
 }
@@ -296,7 +296,7 @@ t.test(
 t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper', async (t) => {
   const { a, b, c, world } = await chatting();
   const { id } = chatOf(b);
-  await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
+  await a.succeeds(a.rockpool.acceptInvite(await inviteToChat(b, id)));
   await world.time.pass(10_000);
   for (const client of [a, b, c]) {
     const pool = client.view.pools.find((it) => it.id === id);
@@ -334,7 +334,7 @@ t.test(
     await write(c, 'Secret');
     await write(b, 'Typo');
     await b.succeeds(b.rockpool.editText(id, lastOf(b).id, 'Edited'));
-    const fragment = await inviteAsReleased(b, id);
+    const fragment = await inviteToChat(b, id);
     await world.time.pass(1_000);
     await c.stop();
     await a.succeeds(a.rockpool.acceptInvite(fragment));
@@ -356,7 +356,7 @@ t.test(
 t.test('[CHAT-7] what is written in ignorance of the third person stays private', async (t) => {
   const { a, b, c, world } = await chatting();
   const { id } = chatOf(b);
-  const fragment = await inviteAsReleased(b, id);
+  const fragment = await inviteToChat(b, id);
   await b.stop();
   c.breakNodePath();
   await a.succeeds(a.rockpool.acceptInvite(fragment));
@@ -369,42 +369,39 @@ t.test('[CHAT-7] what is written in ignorance of the third person stays private'
   await stopAll(a, c);
 });
 
-t.test(
-  '[CHAT-7] a third person keeps what a released device gave, and gets no file from ours',
-  async (t) => {
-    const { a, b, c, placeA, placeC, world } = await chatting();
-    const { id } = chatOf(b);
-    await write(c, 'Secret');
-    await c.succeeds(c.rockpool.offerFile(id, fileOf('private.txt', new Uint8Array(9))));
-    await world.time.pass(3_000);
-    await c.stop();
-    // This device passes on records as a released one, and is gone before it is asked for the file.
-    roomOf(b, id).keeping.sentTo = async (_device, records) => records;
-    changeSent(b, { bulk: () => undefined });
-    await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
-    await world.time.pass(10_000);
-    await stopAll(a, b);
-    const [third, partner] = [placeA.open(), placeC.open()];
-    await world.time.pass(5_000);
-    await partner.succeeds(partner.rockpool.offerFile(id, fileOf('later.txt', new Uint8Array(8))));
-    await world.time.pass(30_000);
-    t.same(textsIn(poolAt(third, id)), ['Secret']);
-    const { files } = roomOf(third, id);
-    t.same(
-      poolAt(third, id).files.map((it) => [it.name, files.hasCome(it.id)]),
-      [
-        ['private.txt', false],
-        ['later.txt', true],
-      ],
-    );
-    await stopAll(third, partner);
-  },
-);
+t.test('[CHAT-7] a third person keeps what 0.3.0 gave, and gets no file from ours', async (t) => {
+  const { a, b, c, placeA, placeC, world } = await chatting();
+  const { id } = chatOf(b);
+  await write(c, 'Secret');
+  await c.succeeds(c.rockpool.offerFile(id, fileOf('private.txt', new Uint8Array(9))));
+  await world.time.pass(3_000);
+  await c.stop();
+  // This device passes on records as 0.3.0 did, and is gone before it is asked for the file.
+  roomOf(b, id).keeping.sentTo = async (_device, records) => records;
+  changeSent(b, { bulk: () => undefined });
+  await a.succeeds(a.rockpool.acceptInvite(await inviteToChat(b, id)));
+  await world.time.pass(10_000);
+  await stopAll(a, b);
+  const [third, partner] = [placeA.open(), placeC.open()];
+  await world.time.pass(5_000);
+  await partner.succeeds(partner.rockpool.offerFile(id, fileOf('later.txt', new Uint8Array(8))));
+  await world.time.pass(30_000);
+  t.same(textsIn(poolAt(third, id)), ['Secret']);
+  const { files } = roomOf(third, id);
+  t.same(
+    poolAt(third, id).files.map((it) => [it.name, files.hasCome(it.id)]),
+    [
+      ['private.txt', false],
+      ['later.txt', true],
+    ],
+  );
+  await stopAll(third, partner);
+});
 
 t.test('[CHAT-7] the topics of an agent learn who is the third person', async (t) => {
   const { a, b, c, placeB, world } = await chatting();
   const { id } = chatOf(b);
-  await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
+  await a.succeeds(a.rockpool.acceptInvite(await inviteToChat(b, id)));
   await world.time.pass(10_000);
   await b.stop();
   const hosts = new Map<string, ProgramTopicHost>();
@@ -439,7 +436,7 @@ t.test('[CHAT-7] a third person gets no earlier mailbox key, and awaits nothing'
   await visit(c, (it) => open(it, userB));
   for (const place of [b, c, b, c, b]) await visit(place);
   await visit(c, (it) => write(it, 'Secret'));
-  const fragment = await visit(b, (it) => inviteAsReleased(it, id));
+  const fragment = await visit(b, (it) => inviteToChat(it, id));
   await visit(a, (it) => it.succeeds(it.rockpool.acceptInvite(fragment)));
   await visit(c, (it) => it.succeeds(it.rockpool.sendText(id, 'For three')));
   for (const place of [a, b, c, a, b, c]) await visit(place);

@@ -73,7 +73,7 @@ t.test('a short path gets no further socket', async (t) => {
   await stop();
 });
 
-t.test('a file comes from an agent that ignores the signal, as released ones do', async (t) => {
+t.test('a file comes from an agent that ignores the signal', async (t) => {
   const { world, a, further, transfer, stop } = await moved();
   Object.assign(connectionOf(a).extra ?? {}, { onSignals() {} });
   t.same([await transfer(), further(), world.direct.listeners.size], [hashOf(CONTENT), [], 1]);

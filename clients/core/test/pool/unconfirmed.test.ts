@@ -102,7 +102,7 @@ t.test('[REC-16] an owner is asked once, and then everybody has it', async (t) =
       ({ key, length }) => length > (chainEnds.endOf(key)?.count ?? length),
     ),
     [],
-    '[POOL-9] the chain says so too, for released devices',
+    '[POOL-9] the chain says so too',
   );
   await owner.stop();
   witness = await restart(witness, placeB);

@@ -1,11 +1,10 @@
-import { loadUnread } from '../../src/pool/unread/stored-unread.ts';
-import { MemoryStore } from '../../testing/memory-store.ts';
 import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { rowKeys } from '../../src/base/store/row-keys.ts';
 import { isUnread } from '../../src/index.ts';
 import { AbsentMessages } from '../../src/pool/unread/absent-messages.ts';
 import { has, type Runs, sizeOf, withoutRun, withRun } from '../../src/pool/unread/runs.ts';
+import { loadUnread } from '../../src/pool/unread/stored-unread.ts';
 import { recordPlace } from '../../src/records/logs/entry-id.ts';
 import {
   act,
@@ -16,6 +15,7 @@ import {
   threeInAPool,
   userOf,
 } from '../../testing/conversation.ts';
+import { MemoryStore } from '../../testing/memory-store.ts';
 import { furtherDevice, reopen, stopAll } from '../../testing/own-devices.ts';
 import { seeded } from '../../testing/seeded.ts';
 import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
@@ -210,27 +210,30 @@ t.test('history from before joining is read, and no important part of it is seen
   await stopAll(a, b, c);
 });
 
-t.test('the counts that releases up to 0.2.0 stored become the messages that they stand for', async (t) => {
-  const { a, b, c, placeA } = await threeInAPool();
-  await say(b, 'read');
-  await say(b, 'by log');
-  await act(b, (rockpool) => rockpool.renameMe('Ben', 0));
-  const [logKey, seq] = recordPlace(await say(b, 'by log too'));
-  await say(c, 'only in the total');
-  const pool = fromHex(a.pool.id) ?? new Uint8Array();
-  await a.stop();
-  await placeA.store.write([
-    [rowKeys.unreadRuns(pool), undefined],
-    [rowKeys.pool(pool), encodeCbor({ v: 1, unread: 3 })],
-    [rowKeys.unread(pool), encodeCbor([[logKey, 2, seq + 1]])],
-  ]);
-  const expected = [3, ['by log', 'by log too', 'only in the total']];
-  const updated = await restart(a, placeA);
-  t.same([updated.pool.unread, unreadTexts(updated)], expected);
-  const again = await restart(updated, placeA);
-  t.same([again.pool.unread, unreadTexts(again)], expected, 'once');
-  await stopAll(again, b, c);
-});
+t.test(
+  'the counts that releases up to 0.2.0 stored become the messages that they stand for',
+  async (t) => {
+    const { a, b, c, placeA } = await threeInAPool();
+    await say(b, 'read');
+    await say(b, 'by log');
+    await act(b, (rockpool) => rockpool.renameMe('Ben', 0));
+    const [logKey, seq] = recordPlace(await say(b, 'by log too'));
+    await say(c, 'only in the total');
+    const pool = fromHex(a.pool.id) ?? new Uint8Array();
+    await a.stop();
+    await placeA.store.write([
+      [rowKeys.unreadRuns(pool), undefined],
+      [rowKeys.pool(pool), encodeCbor({ v: 1, unread: 3 })],
+      [rowKeys.unread(pool), encodeCbor([[logKey, 2, seq + 1]])],
+    ]);
+    const expected = [3, ['by log', 'by log too', 'only in the total']];
+    const updated = await restart(a, placeA);
+    t.same([updated.pool.unread, unreadTexts(updated)], expected);
+    const again = await restart(updated, placeA);
+    t.same([again.pool.unread, unreadTexts(again)], expected, 'once');
+    await stopAll(again, b, c);
+  },
+);
 
 t.test('notes that their device has shown again are not unread on a new device', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();

@@ -207,11 +207,9 @@ t.test('[CLI-11] one device cannot use up the limit of logs in a pool', async (t
 });
 
 t.test('claims of a peer about ever more logs use bounded memory', (t) => {
-  const sync = new PeerSync(
-    { send: () => true } as unknown as Peer,
-    { after: () => () => {} },
-    { storedLength: (_: string) => 0 } as SentLogs,
-  );
+  const sync = new PeerSync({ send: () => true } as unknown as Peer, { after: () => () => {} }, {
+    storedLength: (_: string) => 0,
+  } as SentLogs);
   const device = randomBytes(32);
   let last = '';
   for (let i = 0; i < 2 * RECORD_LOGS_MAX; i++) {

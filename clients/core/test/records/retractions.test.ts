@@ -85,7 +85,7 @@ t.test('[REC-9] a retraction also applies to a text that arrives after it', asyn
   await world.time.pass(5_000);
   t.ok((await place.store.list('retraction/')).length > 0);
   await b.stop();
-  // A released device would still have the text.
+  // A device that has missed the retraction would still have the text.
   const older = placeB.open();
   world.peers.tamper = (_label, frame) => frame;
   world.peers.closeAll();

@@ -54,12 +54,19 @@ t.test('[REC-6] an unknown kind is kept, passed on, and shown as one line', asyn
   for (const client of [again, d]) await client.stop();
 });
 
-t.test('[REC-8] a message cites the newest link, of whatever kind', async (t) => {
-  const { clients } = await poolOf(new TestWorld(), 2);
+t.test('[REC-8] a message cites the newest join, after links of whatever kind', async (t) => {
+  const world = new TestWorld();
+  const { clients } = await poolOf(world, 2);
   const [a, b] = clients as [TestClient, TestClient];
   await a.succeeds(a.rockpool.setRole(a.pool.id, b.view.me?.userId ?? '', 'owner'));
-  const record = await a.world.time.settled(a.room.logs.write('text', { v: 1, text: 'after' }));
-  t.equal(record.header.poolSeq, a.room.head[0]);
+  const c = world.device().open(await a.inviteFragment());
+  await c.succeeds(c.rockpool.createAccount());
+  await a.until('it knows of the join', () => a.pool.members.length === 3);
+  const [joinSeq] = a.room.head;
+  await a.inviteFragment();
+  const record = await world.time.settled(a.room.logs.write('text', { v: 1, text: 'after' }));
+  t.same([record.header.poolSeq, a.room.head[0]], [joinSeq, joinSeq + 1]);
+  await c.stop();
   for (const client of clients) await client.stop();
 });
 

@@ -69,7 +69,7 @@ export async function play(
   let violation: Violation | undefined;
   try {
     for (const step of plan(scene)) {
-      if (scene.devices.size === 0 ) await found(scene);
+      if (scene.devices.size === 0) await found(scene);
       steps.push(step);
       const wasPossible = await take(scene, step);
       if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;

@@ -36,7 +36,7 @@ export class Silences {
       this.#heard.delete(device);
     }
     for (const [device, caller] of now) {
-      if ( this.#heard.has(device)) continue;
+      if (this.#heard.has(device)) continue;
       const cancel = this.#clock.after(CALL_SILENCE_MS, () => {
         heard.isSilent = true;
         this.#onSilent();

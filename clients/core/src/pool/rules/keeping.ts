@@ -322,7 +322,7 @@ export function hasContent({ header }: HeldRecord): boolean {
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
-  // Neither suffices alone: first logs that releases up to 0.5.0 wrote may cite an old link, and a clock may be behind.
+  // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
   const isBefore = (link: Absence['left']) =>
     link !== undefined && poolSeq < link.seq && ms < link.timeMs;
   return isBefore(joined) && !isBefore(left);

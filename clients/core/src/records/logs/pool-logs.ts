@@ -8,6 +8,7 @@ import {
   equalBytes,
   FLAG_ROUTINE,
   fromHex,
+  type Head,
   isOfSecondLog,
   type LogEnd,
   MOVED_RECORDS_MAX,
@@ -58,6 +59,7 @@ export interface PoolLogsHost
       | 'onLooseDropped'
       | 'onLooseJudged'
       | 'isDisowned'
+      | 'citedHead'
       | 'recordContext'
     >,
     LogEndsHost,
@@ -72,6 +74,8 @@ export interface PoolLogsHost
   onRead(records: readonly HeldRecord[]): void;
   /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
   onReplaced(place: Position, copies: readonly Position[]): void;
+  /** The link of the pool's chain that new records of a log cite. */
+  citedHead(which: PoolLogHost['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
   /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
   readChainEnds(): boolean;
@@ -149,6 +153,7 @@ export class PoolLogs {
       clock,
       moved: this.#moved,
       which,
+      citedHead: () => host.citedHead(which),
       isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
       keepsBody: (record) => bodies.keeps(record),
       recordContext: () => this.#recordContext(),

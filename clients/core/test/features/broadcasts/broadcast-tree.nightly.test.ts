@@ -229,7 +229,7 @@ t.test('[CAST-3] a child that joins again and again gets the cache 12 times', as
   const before = sent.counts.copies;
   for (let count = 0; count < 100; count++) {
     for (const frame of [
-      { type: 'join', id, slots: 0, after: 0 },
+      { type: 'join', id, slots: 0, after: 0, picture: 0 },
       { type: 'leave', id },
     ])
       peer?.send({ type: 'live', topic: 'broadcast', body: encodeCbor(frame) });

@@ -125,7 +125,7 @@ t.test('[CON-11] a whisper keeps its file for those who cannot read its preview'
   t.equal(padded.length, 16_384);
   t.same(decodeWhisperContent(padded), { ok: true, value: { ...content, preview } });
   const end = padded.lastIndexOf(0x80);
-  t.same(padded.subarray(0, end), encodeCbor(content), 'released versions read this much');
+  t.same(padded.subarray(0, end), encodeCbor(content), 'the content comes before the preview');
   padded[end + 1] = 0x21;
   t.same(decodeWhisperContent(padded), { ok: true, value: content });
 });

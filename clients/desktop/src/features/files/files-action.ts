@@ -127,7 +127,7 @@ async function change(
 ) {
   const input = { action, pool: file.pool.id, entry: file.entry };
   const asks = action === 'delete' && !json && canAsk(context.terminal);
-  if (asks ) {
+  if (asks) {
     try {
       await agent.request(FILES.changeFile, { ...input, keepsLastCopy: true });
       return true;

@@ -358,7 +358,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   leave: inPool([], async (use, pool, _, options) => {
     const facts = await membersOf(use, pool);
     const me = facts.members.find(({ isMe }) => isMe);
-    const uses =  pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
+    const uses = pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
     const warnings = leavingWarnings(
       facts,
       uses.find((it) => it.pool.id === pool.id),
@@ -410,7 +410,7 @@ async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions)
 /** Resolves to false if the servers have no mailbox. */
 async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
   const state = await agent.request(MAILBOX.mailbox, { pool });
-if (state.server === undefined) return false;
+  if (state.server === undefined) return false;
   terminal.error(
     `With the mailbox, messages arrive although people are not online together. The server cannot read them. To turn it on: rockpool pools mailbox ${shortId(pool)} on`,
   );

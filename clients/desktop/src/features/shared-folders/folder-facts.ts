@@ -116,9 +116,7 @@ function stateWithoutBackup(folders: SharedFolders, folder: Folder): FolderState
     return 'incomplete';
   if (puller.problems.size + scanner.problems.size > 0) return 'incomplete';
   if (others.length === 0) return 'alone';
-  return others.some((it) =>  it.progress?.isBehind !== 0)
-    ? 'waiting'
-    : 'upToDate';
+  return others.some((it) => it.progress?.isBehind !== 0) ? 'waiting' : 'upToDate';
 }
 
 function isMailUnread(folders: SharedFolders, { settings }: Folder): boolean {
@@ -173,7 +171,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
     const { name, person, isRemoved } = host.describe(id);
     if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];
-    const { progress,  isStopped } = following ?? {};
+    const { progress, isStopped } = following ?? {};
     const reported = record ? folder.devices.stillLacked(record) : undefined;
     // A connected device is shown as lacking nothing only if it has reported that itself.
     const lacks = progress ?? (following && reported?.files === 0 ? undefined : reported);

@@ -77,7 +77,6 @@ export class Following implements Source {
     return this.hasRefused && this.#retryMs > this.folder.parts.timing.lastingMs;
   }
 
-
   /** [FOLD-13] The other device's progress, if both have the same index. */
   get progress(): Frame<'progress'> | undefined {
     const progress = this.#host.progress();

@@ -98,7 +98,7 @@ function deliveriesOf(folders: SharedFolders, folder: Folder): Deliveries {
 
 /** A computer that only lacks what this one cannot get either has nothing to fetch from here. */
 function isFetching({ isStopped, progress, folder }: Following): boolean {
-  if ( isStopped) return false;
+  if (isStopped) return false;
   if (progress === undefined) return true;
   return progress.isBehind === 1 && progress.files > folder.puller.problems.size;
 }

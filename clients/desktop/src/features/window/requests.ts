@@ -21,7 +21,7 @@ export const WINDOW = requestTable({
   windowOpened: request(noInput, (_, { windows, gone }) => windows.wasOpened(gone)),
   /**
    * Stops the agent. The command cannot send the signal: in another container, the same process id means another process.
-   * Returns what stays behind. 
+   * Returns what stays behind.
    */
   quit: request(noInput, async (_, { sendLastChanges, rockpool }): Promise<string[]> => {
     const staying = await sendLastChanges(rockpool).finally(askSelfToStop);

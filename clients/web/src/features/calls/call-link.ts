@@ -82,10 +82,7 @@ export class CallLink {
     const phase = isConnected ? 'connected' : trouble;
     const isSpeaking = nowMs - this.#spokeMs < SPEAKING_KEPT_MS;
     const before = this.state.get();
-    if (
-      phase !== before.phase ||
-      isSpeaking !== before.isSpeaking 
-    )
+    if (phase !== before.phase || isSpeaking !== before.isSpeaking)
       this.state.change({ phase, isSpeaking });
   }
 
