@@ -101,7 +101,7 @@ class PoolCall implements Topic {
     if (present.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
     if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
-    const own: Own = { announced, events, hidesAddress: hidesAddress() };
+    const own: Own = { announced: { ...announced, beat: 0 }, events, hidesAddress: hidesAddress() };
     this.#own = own;
     this.#beat(own, 0);
     return succeeded({

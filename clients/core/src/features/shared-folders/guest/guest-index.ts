@@ -125,10 +125,9 @@ export class GuestIndex {
     this.#list(0, 1);
   }
 
-  /** `reports` holds for the whole connection, on which an agent may also have folders that it has joined. */
   #list(after: number, hasMore: 0 | 1): void {
     this.#awaited = after;
-    this.link?.send({ type: 'list', folder: bytesOf(this.id), after, hasMore, reports: 1 });
+    this.link?.send({ type: 'list', folder: bytesOf(this.id), after, hasMore });
   }
 
   async #fetch({ requests, device }: ComputerLink, id: string): Promise<void> {
