@@ -1,6 +1,6 @@
 // A remover may lack what others have received from the removed. Nothing that they have seen vanishes for that reason.
 
-import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
+import { LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../../src/identity/submit-link.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../../src/records/limits.ts';
@@ -421,12 +421,16 @@ t.test('[POOL-15] so is one who lacks a log of older keys', async (t) => {
   await stopAll(a, b, c, newcomer);
 });
 
-t.test('a second removal repeats the ends of the first', async (t) => {
+t.test('the ends of a first removal hold after a second one by an empty device', async (t) => {
   const { world, placeA, placeC, a, b, c } = await threeInAPool();
   await say(c, 'first membership');
   const { place, client: second } = await furtherDevice(placeA);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  const [fragment, first] = [await a.inviteFragment(), a.room.chainEnds.newest(userOf(c))];
+  const keys = [...a.room.logs.logs()]
+    .filter(({ device }) => toHex(device) === c.room.deviceId)
+    .map(({ key }) => key);
+  const endsAt = ({ room }: TestClient) => keys.map((key) => room.chainEnds.endOf(key));
+  const [fragment, first] = [await a.inviteFragment(), endsAt(a)];
   await stopAll(a, b, c, second);
   const back = placeC.open(fragment);
   await back.until('it has started', () => back.view.stage === 'signedIn');
@@ -435,9 +439,8 @@ t.test('a second removal repeats the ends of the first', async (t) => {
   const { client: empty } = await furtherDevice(place);
   await empty.until('it has the pool', () => empty.view.pools.length === 1);
   await act(empty, (it, pool) => it.endMembership(pool, userOf(c)));
-  const link = empty.engine.chains.pool(empty.room.ref)?.links.at(-1);
-  t.match(peekPoolStatement(link!.envelope), { value: { statement: { logs: first?.logs } } });
-  t.ok(first?.logs.length);
+  t.same(endsAt(empty), first);
+  t.ok(first.some((end) => end !== undefined && end.count > 0));
   await empty.stop();
   t.equal(world.peers.openCount, 0);
 });
