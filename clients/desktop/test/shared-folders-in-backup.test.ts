@@ -41,48 +41,53 @@ async function withBackup<Name extends string>(
   return { ...all, backup, files, bytes, saves, wait };
 }
 
-t.test('[FOLD-23] [FOLD-24] a folder outlives its computer, its sharer and 60 days', async (t) => {
-  useRealCryptography(t);
-  const { pool, phone, a, backup, files, saves, wait } = await withBackup(t, ['phone', 'a']);
-  const { rockpool, pool: view } = phone.client;
-  await phone.client.succeeds(rockpool.setRules(view.id, { history: 'sinceJoining', keptDays: 1 }));
-  const [film, scan] = [randomBytes(5_000_000), randomBytes(400_000)];
-  await pool.only(a);
-  a.write('secret plan.txt', 'the secret words');
-  a.write('films/film', film);
-  a.write('empty', '');
-  await a.share();
-  await saves(a);
-  t.strictSame(stateOf(a), { reading: 'done', files: 0, bytes: 0 });
-  t.notOk(files().some(({ data }) => Buffer.from(data).includes('secret')));
-  t.equal(pool.fileBytes, 0, 'nothing goes to the mailbox too');
-  const sharer = a.client.view.me?.userId ?? '';
+t.test(
+  '[FOLD-23] [FOLD-24] [FOLD-26] a folder outlives its computer, its sharer and 60 days',
+  async (t) => {
+    useRealCryptography(t);
+    const { pool, phone, a, backup, files, saves, wait } = await withBackup(t, ['phone', 'a']);
+    const { rockpool, pool: view } = phone.client;
+    await phone.client.succeeds(
+      rockpool.setRules(view.id, { history: 'sinceJoining', keptDays: 1 }),
+    );
+    const [film, scan] = [randomBytes(5_000_000), randomBytes(400_000)];
+    await pool.only(a);
+    a.write('secret plan.txt', 'the secret words');
+    a.write('films/film', film);
+    a.write('empty', '');
+    await a.share();
+    await saves(a);
+    t.strictSame(stateOf(a), { reading: 'done', files: 0, bytes: 0 });
+    t.notOk(files().some(({ data }) => Buffer.from(data).includes('secret')));
+    t.equal(pool.fileBytes, 0, 'nothing goes to the mailbox too');
+    const sharer = a.client.view.me?.userId ?? '';
 
-  await pool.only(phone);
-  await phone.add('scan', scan);
-  await pool.until('the backup has the scan', () => phone.shown?.waiting === 0);
-  await pool.until('the phone keeps no copy', async () => (await phone.storedBytes()) === 0);
-  await phone.client.succeeds(phone.client.rockpool.endMembership(view.id, sharer));
-  await pool.pass(10_000);
-  await wait(60);
+    await pool.only(phone);
+    await phone.add('scan', scan);
+    await pool.until('the backup has the scan', () => phone.shown?.waiting === 0);
+    await pool.until('the phone keeps no copy', async () => (await phone.storedBytes()) === 0);
+    await phone.client.succeeds(phone.client.rockpool.endMembership(view.id, sharer));
+    await pool.pass(10_000);
+    await wait(60);
 
-  await pool.only(phone);
-  const [newPhone, b] = [await pool.add('phone 2'), await pool.add('b')];
-  await pool.pass(20_000);
-  await pool.only(newPhone);
-  const read = () => backup.requests.filter(({ name }) => name === 'read').length;
-  await newPhone.lists(['films', 'empty', 'scan', 'secret plan.txt']);
-  const before = read();
-  t.equal(text(await newPhone.read('secret plan.txt')), 'the secret words');
-  t.equal(read() - before, 1, 'a small file takes one request');
-  t.ok((await newPhone.read('films/film')).equals(film));
-  t.equal((await newPhone.list()).isCurrent, true);
+    await pool.only(phone);
+    const [newPhone, b] = [await pool.add('phone 2'), await pool.add('b')];
+    await pool.pass(20_000);
+    await pool.only(newPhone);
+    const read = () => backup.requests.filter(({ name }) => name === 'read').length;
+    await newPhone.lists(['films', 'empty', 'scan', 'secret plan.txt']);
+    const before = read();
+    t.equal(text(await newPhone.read('secret plan.txt')), 'the secret words');
+    t.equal(read() - before, 1, 'a small file takes one request');
+    t.ok((await newPhone.read('films/film')).equals(film));
+    t.equal((await newPhone.list()).isCurrent, true);
 
-  await pool.only(b);
-  await b.join();
-  const tree = { 'secret plan.txt': 'the secret words', empty: '', scan: text(scan) };
-  await b.holds({ ...tree, films: '/', 'films/film': text(film) });
-});
+    await pool.only(b);
+    await b.join();
+    const tree = { 'secret plan.txt': 'the secret words', empty: '', scan: text(scan) };
+    await b.holds({ ...tree, films: '/', 'films/film': text(film) });
+  },
+);
 
 t.test('[FOLD-24] a replacement joins with a rescue copy', async (t) => {
   const { pool, a, b, saves } = await withBackup(t, ['a', 'b']);

@@ -78,8 +78,7 @@ export function installStandIns(): void {
       receivers.set(this.key, ({ event = '', value, signalingState = this.signalingState }) => {
         this.signalingState = signalingState;
         if (event === 'connectionstatechange') this.connectionState = value;
-        const channel =
-          event === 'datachannel' && new Channel(...(value as [string, string, string]));
+        const channel = event === 'datachannel' && new Channel(...(value as [string, string]));
         this.dispatchEvent(new Event(event));
         callHandler(this, event, { channel, candidate: value });
       });

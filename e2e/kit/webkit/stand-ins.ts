@@ -81,7 +81,7 @@ export class StandIns {
     this.#replies.push({ ...reply, signalingState });
   }
 
-  async #carryOut({ target, name, args: [a = '', b = '', c] }: Request): Promise<unknown> {
+  async #carryOut({ target, name, args: [a = '', b = ''] }: Request): Promise<unknown> {
     const [connection, channel] = [this.#connections.get(target), this.#channels.get(target)];
     switch (name) {
       case 'complain':
@@ -97,7 +97,7 @@ export class StandIns {
       case 'candidate':
         return connection?.addCandidate(a, b);
       case 'channel': {
-        const created = connection?.createChannel(b, this.#channelEvents(a), undefined, c);
+        const created = connection?.createChannel(b, this.#channelEvents(a));
         return created && void this.#channels.set(a, created);
       }
       case 'send':
