@@ -55,8 +55,8 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   const base = { deviceId, kind, person, pools };
   if (path === 'unreachable') {
     const words = trouble ? textIn(trouble, 'reason') : say('peer.unreachable');
-    const _help = trouble && textIn(trouble, 'help');
-    return { ...base, tone: 'bad', ...worded({ words }), relayed: false };
+    const help = trouble && textIn(trouble, 'help');
+    return { ...base, tone: 'bad', ...worded({ words, help }), relayed: false };
   }
   if (path === 'indirect') {
     const words = say('peer.indirect');

@@ -75,11 +75,17 @@ t.test('[CON-8] a whisper of 0.2.0 reaches a device that its author did not know
   const offline = await reopen(placeA);
   await say(offline, 'a secret', { whisperTo: to });
   await offline.stop();
-  // 0.2.0 did not note for which link of the chain it sealed.
-  const notes = await placeA.store.list('sealedFor/');
-  t.equal(notes.length, 1);
-  await placeA.store.write(notes.map(([key]) => [key, undefined]));
+  const { store } = placeA;
+  const written = [...store.rows].filter(([key]) => !key.startsWith('sealedFor/'));
+  t.equal(written.length, store.rows.size - 1);
   world.cluster.startAll();
+  const online = await reopen(placeA);
+  await world.time.pass(5_000);
+  await online.stop();
+  // 0.2.0 did not note for which link it sealed, and wrote no grant when it read the newer links.
+  const links = await store.list('chain/');
+  await store.write([...store.rows.keys()].map((key) => [key, undefined]));
+  await store.write([...written, ...links]);
   const [updated, recipient] = [await reopen(placeA), await reopen(unknown)];
   await world.time.pass(60_000);
   t.same(recipient.texts, ['a secret']);
