@@ -1,4 +1,4 @@
-// Two or three devices and one of b3f8dd52 change the same tree at random, while all kinds of accidents happen to them. A seed
+// Two to four devices change the same tree at random, while all kinds of accidents happen to them. A seed
 // fixes the steps; the timing of the disk still varies. More: FOLDER_SEEDS=1-500 FOLDER_STEPS=300 npx node THIS_FILE
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,15 +9,12 @@ import { devicesOf, hasSecondCopy } from '../src/features/shared-folders/folder-
 import * as accidents from './kit/folder-accidents.ts';
 import * as commands from './kit/folder-commands.ts';
 import { labelsOf, nameIn } from './kit/folder-contents.ts';
-import { CURRENT, type TestDevice, TestNetwork, TIMING, treeOf } from './kit/folder-devices.ts';
+import { type TestDevice, TestNetwork, TIMING, treeOf } from './kit/folder-devices.ts';
 import * as edits from './kit/folder-edits.ts';
-import { holds, pair } from './kit/folder-pair.ts';
-import { releasedFolders } from './kit/folder-released.ts';
 import { Dice, Run, type Step } from './kit/folder-run.ts';
 
 const [FIRST = 1, LAST = 4] = process.env['FOLDER_SEEDS']?.split('-').map(Number) ?? [];
 const STEPS = Number(process.env['FOLDER_STEPS'] ?? 150);
-const RELEASED = await releasedFolders('b3f8dd52');
 const SETTLING_MAX_MS = 10_000;
 
 type Action = (step: Step) => unknown;
@@ -46,7 +43,7 @@ const ON_ALL = weighted(
   [8, commands.attend],
   [1, (step) => step.dice.below(2) === 0 && edits.removeAll(step)],
 );
-const ON_CURRENT = weighted(
+const ON_UNSTEADY = weighted(
   [3, accidents.backUp],
   [6, accidents.restore],
   [1, accidents.loseDisk],
@@ -57,8 +54,6 @@ const ON_CURRENT = weighted(
   [1, (step) => commands.get(step, '')],
   [1, commands.rewind],
 );
-
-const isCurrent = ({ program }: TestDevice) => program === CURRENT;
 
 /** The device gets a moment in which nothing else happens. */
 async function catchUp(step: Step): Promise<void> {
@@ -82,7 +77,7 @@ async function settle(run: Run, dice: Dice): Promise<boolean> {
   }
   for (const a of devices) for (const b of devices) run.network.connect(a, b);
   for (const step of steps) if (!step.device.hasFolder) await commands.attend(step);
-  for (const step of steps) if (isCurrent(step.device)) await commands.get(step, '');
+  for (const step of steps) await commands.get(step, '');
   let [last, sinceMs] = ['', 0];
   for (const endMs = performance.now() + SETTLING_MAX_MS; performance.now() < endMs; ) {
     await sleep(20);
@@ -92,7 +87,7 @@ async function settle(run: Run, dice: Dice): Promise<boolean> {
     const now = [...states, ...trees].join();
     if (now !== last) [last, sinceMs] = [now, performance.now()];
     else if (trees.size === 1 && states.every((it) => it === 'upToDate')) return true;
-    const stuck = steps.find(({ device }) => isCurrent(device) && device.state === 'incomplete');
+    const stuck = steps.find(({ device }) => device.state === 'incomplete');
     const isAtRest = !states.includes('working') && performance.now() - sinceMs > 300;
     if (stuck && isAtRest && run.hasForgotten) await commands.giveUpAll(stuck);
   }
@@ -114,14 +109,15 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     mkdirSync(join(network.directory, 'outside'));
     for (let count = 0; count < 2 + (seed % 2); count++) await network.add();
     // Without it, no device is there that never goes back.
-    if (seed % 4 !== 0) await network.add(RELEASED);
+    const steady = seed % 4 !== 0 ? await network.add() : undefined;
     const { devices } = network;
-    const [run, dice, current] = [new Run(network), new Dice(seed), devices.filter(isCurrent)];
+    const [run, dice] = [new Run(network), new Dice(seed)];
     await settle(run, new Dice(seed));
-    for (const device of current) await accidents.backUp({ run, device, dice });
+    for (const device of devices.filter((it) => it !== steady))
+      await accidents.backUp({ run, device, dice });
     for (let count = 0; count < STEPS; count++) {
       const device = dice.pick(devices) as TestDevice;
-      const action = dice.pick(isCurrent(device) ? [...ON_ALL, ...ON_CURRENT] : ON_ALL);
+      const action = dice.pick(device !== steady ? [...ON_ALL, ...ON_UNSTEADY] : ON_ALL);
       await action?.({ run, device, dice: new Dice(dice.below(2 ** 31)) });
       await sleep(dice.below(4));
       for (const it of devices) run.claims.check(it);
@@ -135,26 +131,15 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     t.strictSame(treeOf(join(network.directory, 'outside')), {}, 'nothing went through a link');
     t.strictSame([...run.falseClaims], [], 'no claim was false');
     t.ok(Math.min(...Object.values(run.claims.checked)) > 0, 'each kind of claim was checked');
-    for (const { id, folders, folder } of current) {
+    for (const { id, folders, folder } of devices) {
       const lacks = new Map(devicesOf(folders, folder).map((it) => [it.id, it.lacks?.files]));
       const others = devices.filter((it) => it.id !== id);
       t.strictSame(
         [hasSecondCopy(folders, folder), lacks],
-        [true, new Map(others.map((it) => [it.id, isCurrent(it) ? 0 : undefined]))],
-        'the others lack nothing, and the progress of b3f8dd52 is unknown',
+        [true, new Map(others.map((it) => [it.id, 0]))],
+        'the others lack nothing',
       );
     }
     if (!t.passing()) t.comment(await run.story());
   });
 }
-
-t.test('a released agent goes on with the index of this version, and the reverse', async (t) => {
-  const { network, a, b } = await pair(t, { one: '1' });
-  for (const [text, program] of Object.entries({ released: RELEASED, current: CURRENT })) {
-    b.program = program;
-    await b.start();
-    network.connect(a, b);
-    b.write('one', text);
-    await holds(a, { one: text });
-  }
-});

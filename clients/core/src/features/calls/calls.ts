@@ -101,7 +101,7 @@ class PoolCall implements Topic {
     if (present.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
     if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
-    const own: Own = { announced, events, hidesAddress: hidesAddress() };
+    const own: Own = { announced: { ...announced, beat: 0 }, events, hidesAddress: hidesAddress() };
     this.#own = own;
     this.#beat(own, 0);
     return succeeded({
@@ -294,7 +294,7 @@ class PoolCall implements Topic {
       ...this.#callerOf(device, other),
       link: connectionIdOf(own, device, other),
       isOffering: self > device,
-      ...(other.beat !== undefined && { isSilent: this.#silences.has(device) }),
+      isSilent: this.#silences.has(device),
     }));
     this.#notify(own, () => own.events.onState({ others }));
   }

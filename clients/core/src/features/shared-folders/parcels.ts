@@ -52,7 +52,7 @@ export class Parcels implements RecordReader {
   readonly #changed: () => void;
   isGuest = false;
   /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
-  isCovered: (parcel: Parcel, device: string) => boolean = () => false;
+  isCovered: (parcel: Parcel) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
   readonly #known = new Map<string, Parcel>();
   readonly #ready = new Set<Parcel>();
@@ -266,7 +266,7 @@ export class Parcels implements RecordReader {
     const waiting = computers.filter(({ number, writes }) =>
       to ? to.includes(number) && !receipts.has(number) : writes && receipts.size === 0,
     );
-    return waiting.map(({ device }) => device).filter((it) => !this.isCovered(parcel, it));
+    return this.isCovered(parcel) ? [] : waiting.map(({ device }) => device);
   }
 
   #addReceipt(record: HeldRecord): void {

@@ -172,15 +172,7 @@ export class BackupInPool implements PoolPart, Visitor {
   spareFiles(): readonly Id[] {
     const { isUsable, trouble, files } = this.#visit;
     const isReliable = this.parts.setting.isOn && isUsable && trouble !== 'down';
-    return isReliable && !this.#hasOlderOwner() ? files.spare() : [];
-  }
-
-  /** Such a device tells an owner who turns the backup off that the devices keep their copies. */
-  #hasOlderOwner(): boolean {
-    const { members, programs, host } = this.parts.room;
-    return [...members.all().values()]
-      .flatMap(({ entry, devices }) => (entry.role === 'owner' ? [...devices.keys()] : []))
-      .some((id) => members.isInUse(id, host.session.nowMs()) && programs.isUpTo040(id));
+    return isReliable ? files.spare() : [];
   }
 
   async readBack(entryId: Id): Promise<boolean> {

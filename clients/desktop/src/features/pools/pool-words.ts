@@ -43,7 +43,7 @@ export function faultInWords(pool: Named, report: ReportSummary): string {
 }
 
 export function leavingWarnings({ leaving }: PoolMembers, use?: StorageUse): readonly string[] {
-  const { unsentMessages = 0, hasUnsentDeletions, isBehind } = leaving ?? {};
+  const { unsentMessages, hasUnsentDeletions, isBehind } = leaving;
   const { onlyMineFiles = 0, onlyMineBytes = 0 } = use ?? {};
   const files = `${countInWords(onlyMineFiles, 'file', 'files')} with ${bytesInWords(onlyMineBytes)}`;
   const unsent = countInWords(unsentMessages, 'message of yours is', 'messages of yours are');
@@ -55,22 +55,4 @@ export function leavingWarnings({ leaving }: PoolMembers, use?: StorageUse): rea
     isBehind &&
       'This device may lack messages of yours, if you have used another one or restored a backup. An owner then has to decide whether everybody gets them.',
   ].filter((warning) => typeof warning === 'string');
-}
-
-const ABILITY_WORDS: Readonly<Record<string, string>> = {
-  mailbox: 'use the mailbox',
-  removals: 'keep messages after a removal',
-  keepers: 'keep last copies of files',
-  notifications: 'name photos and voice messages in notifications',
-};
-
-export function updateInWords(lacks: readonly string[]): string {
-  return `must update to ${lacks.map((it) => ABILITY_WORDS[it] ?? it).join(', ')}`;
-}
-
-export function mayEraseInWords(members: readonly { readonly name: string }[]): string {
-  const names = members.map(({ name }) => name).join(', ');
-  return plainLine(
-    `Devices of ${names} have an older version, which may hide or erase earlier messages after a removal. Ask them to update.`,
-  );
 }
