@@ -42,8 +42,8 @@ const examples = new Map(
 const dir = shortDirectory(t);
 const servers = await startNodeWithMailbox(join(dir, 'server'));
 const people: TestPerson[] = [];
-async function arrive(name: string): Promise<TestPerson> {
-  const fragment = await (people[0]?.invite() ?? servers.adminFragment());
+async function arrive(name: string, invite?: string): Promise<TestPerson> {
+  const fragment = await (invite ?? people[0]?.invite() ?? servers.adminFragment());
   const person = await TestPerson.create(join(dir, name), servers.origin, fragment);
   people.push(person);
   unwrap(await person.rockpool.renameMe(name, 0));
@@ -118,6 +118,12 @@ const isAnswered = (person: TestPerson, poolId: string, entryId: string | undefi
 const isListed = (name: string) =>
   until(`the agent lists ${name}`, async () => (await agent.run(['pools'])).out.includes(name));
 
+async function arriveAsCustomer(link: string): Promise<void> {
+  await arrive('Dora', new URL(link).hash.slice(1));
+  const shown = async () => (await agent.run(['pools', 'show', club])).out;
+  await until('the agent knows Dora', async () => (await shown()).includes('Dora'));
+}
+
 t.test('each line of the manual sends where it did, and nothing to Melanie', async (t) => {
   const { poolId: chat } = await writePrivately(melanie, 'Hello');
   unwrap(await cem.rockpool.createPoll(club, { question: 'When?', options: ['Now', 'Later'] }));
@@ -144,13 +150,16 @@ t.test('each line of the manual sends where it did, and nothing to Melanie', asy
     }
     const [, target] = targets.find(([pattern]) => pattern.test(line)) ?? [];
     const startedMs = Date.now();
-    const script = line.replace('3f9a01c2', String(shortId));
+    const script = line
+      .replace('3f9a01c2', String(shortId))
+      .replace('--until 2027', '--until 2099');
     const { stdout } = await promisify(execFile)('sh', ['-c', script], { cwd, env });
     if (target)
       await t.resolves(
         until(line, () => fromAda(target()).some((it) => it.timeMs > startedMs)),
         line,
       );
+    else if (line.includes(' invite ')) await arriveAsCustomer(stdout.trim());
     else if (incoming) t.match(stdout, incoming, line);
     else if (/ (messages|search thursday) /.test(line)) t.match(stdout, 'Thursday at eight?', line);
   }
@@ -254,25 +263,25 @@ t.test('a pool to which a member adds the person takes no message', async (t) =>
 });
 
 t.test('archivist.mjs answers, also privately if its agent joins nothing', async (t) => {
-  const dora = await arrive('Dora');
-  await dora.until('she is in the pool', ({ pools }) => pools.length === 1);
+  const erik = await arrive('Erik');
+  await erik.until('he is in the pool', ({ pools }) => pools.length === 1);
   await ada.rockpool.stop();
   await agent.end('SIGTERM');
   agent.start('--join-unasked', 'no');
-  await dora.until('she knows', ({ pools }) =>
+  await erik.until('he knows', ({ pools }) =>
     pools.some(({ members }) => members.some(({ devices }) => devices.some(({ lacks }) => lacks))),
   );
-  const { poolId: hers } = unwrap(await dora.rockpool.createPool('Strangers'));
-  unwrap(await dora.rockpool.addMember(hers, adaId));
+  const { poolId: his } = unwrap(await erik.rockpool.createPool('Strangers'));
+  unwrap(await erik.rockpool.addMember(his, adaId));
   const bot = startExample(t, 'archivist.mjs', 'Book club');
   await benReads('Write !members');
   await isAnswered(ben, club, unwrap(await ben.rockpool.sendText(club, '!members')).entryId);
-  const { poolId, entryId } = await writePrivately(dora, '!members');
-  await isAnswered(dora, poolId, entryId);
+  const { poolId, entryId } = await writePrivately(erik, '!members');
+  await isAnswered(erik, poolId, entryId);
   unwrap(await ben.rockpool.offerFile(club, fileOf('page.txt', Buffer.from('page 12'))));
   t.equal(readFileSync(join(cwd, await bot.line()), 'utf8'), 'page 12');
   await ben.until('it is marked', () => !!poolAt(ben, club)?.files.at(-1)?.reactions);
-  t.notMatch((await agent.run(['pools'])).out, /Dora|Strangers/);
+  t.notMatch((await agent.run(['pools'])).out, /Erik|Strangers/);
   t.notMatch((await agent.run(['pools', 'show', club])).out, 'must update');
 });
 
