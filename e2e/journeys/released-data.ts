@@ -68,7 +68,8 @@ async function open(
     assert.equal(result.code, 0, result.errors);
     return result;
   };
-  await test.step('the agent has its files without a server', async () => everything?.inCache());
+  await test.step('the agents have their files without a server', async () =>
+    everything?.withoutServers());
   const cluster = await test.step('the nodes start', () => {
     const port = Number(new URL(facts.origin).port);
     const mailbox = facts.hasMailbox === true;

@@ -44,14 +44,24 @@ export class Everything {
     this.#browser = browser;
   }
 
-  /** To be called before the servers start. With a mailbox, the agent makes and takes parcels, which count in its cache. */
-  async inCache(): Promise<void> {
-    await cp(this.#data.agent, this.#at('desk'), { recursive: true });
-    const agent = await AgentProcess.on(this.#at('desk'), [], this.#data.rockpool);
+  /**
+   * To be called before the servers start. With a mailbox, the agents make and take parcels, which count in their caches and
+   * change their folders.
+   */
+  async withoutServers(): Promise<void> {
+    await this.#offline('desk', this.#data.agent, 'files cache');
+    await this.placeFiles();
+    await this.#offline('keeper', this.#at('keeper'), 'folders list Papers');
+  }
+
+  async #offline(who: string, data: string, command: string): Promise<void> {
+    const copy = this.#at(`${who}-2`);
+    await cp(data, copy, { recursive: true });
+    const agent = await AgentProcess.on(copy, [], this.#data.rockpool);
     agent.start();
     try {
       await agent.event('status', ({ server }) => server === 'offline');
-      await this.#answers.compare('desk', (it) => agent.run(it), ['files cache']);
+      await this.#answers.compare(who, (it) => agent.run(it), [command]);
     } finally {
       await agent.end('SIGTERM');
     }
@@ -120,10 +130,7 @@ export class Everything {
       const mode = { isAlwaysOn: true, diskLimitBytes: 2e9 };
       assert.partialDeepStrictEqual(await keeper.event('mode'), mode);
       await keeper.event('status', ({ server }) => server === 'online');
-      await this.#answers.compare('keeper', (it) => keeper.run(it), [
-        'pools',
-        'folders list Papers',
-      ]);
+      await this.#answers.compare('keeper', (it) => keeper.run(it), ['pools']);
     } finally {
       await keeper.end('SIGTERM');
     }

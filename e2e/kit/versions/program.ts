@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { buildWebClient } from '@rockpool/server';
 import type { Page } from 'playwright-core';
@@ -32,12 +31,6 @@ export class Program {
 
   /** The first call for a commit builds its page, and fetches its dependencies if they differ from the clone's. */
   static async released(commit: string): Promise<Program> {
-    const program = await Program.releasedWithoutPage(commit);
-    await buildWebClient(program.root, () => {});
-    return program;
-  }
-
-  static async releasedWithoutPage(commit: string): Promise<Program> {
     const root = join(BUILT, commit);
     if (!existsSync(root)) {
       const draft = `${root}-${process.pid}`;
@@ -54,6 +47,7 @@ export class Program {
         await rm(draft, { recursive: true, force: true });
       }
     }
+    await buildWebClient(root, () => {});
     return new Program(root);
   }
 
@@ -79,10 +73,5 @@ export class Program {
   async hasBuilt(page: Page): Promise<boolean> {
     const scripts = await scriptsOf(page);
     return scripts.length > 0 && scripts.every((it) => existsSync(join(this.webDirectory, it)));
-  }
-
-  /** Loads a module of this version. Of what the current version exports, callers use only what the released one has too. */
-  load<Module>(path: string): Promise<Module> {
-    return import(pathToFileURL(join(this.root, path)).href);
   }
 }
