@@ -139,7 +139,7 @@ export const AGENT_ERRORS = {
   ),
   POOL_AMBIGUOUS: entry(
     'Several pools match.',
-    'Give more of the name, or the beginning of the id from `rockpool pools`.',
+    'Give the beginning of the id from `rockpool pools`. `rockpool pools chat POOL PERSON` prints that of a chat.',
   ),
   LINK_ELSEWHERE: entry(
     'This link belongs to another server.',
