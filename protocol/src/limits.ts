@@ -27,8 +27,8 @@ export const USER_DEVICES_MAX = 32;
 export const USER_PASSKEYS_MAX = 8;
 /** Pools and private chats of a user. */
 export const USER_POOLS_MAX = 500;
-/** The same in a cluster below level 3. Clients below that level are shown this many. */
-export const LEVEL_2_POOLS_MAX = 64;
+/** The same in the log entries and settings that releases up to 0.3.0 stored. */
+export const EARLY_POOLS_MAX = 64;
 export const POOL_MEMBERS_MAX = 500;
 export const POOL_INVITES_OPEN_MAX = 500;
 /** People whom one invite admits. */
@@ -103,9 +103,7 @@ export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
 export const CHAINS_PER_REQUEST_MAX = 1500;
 /** All pools of a user, and the user's own pool. */
 export const WATCHED_POOLS_MAX = USER_POOLS_MAX + 1;
-/** Online devices in one `presence` frame, which nodes send to sockets of level 1. */
-export const PRESENCE_DEVICES_MAX = 2000;
-/** Devices in one `online` or `onlineChanged` frame, which nodes send to sockets of level 2. They always fit into FRAME_BYTES_MAX. */
+/** Devices in one `online` or `onlineChanged` frame. They always fit into FRAME_BYTES_MAX. */
 export const ONLINE_DEVICES_PER_FRAME_MAX = 1200;
 
 export const SDP_BYTES_MAX = 16 * 1024;
@@ -240,7 +238,7 @@ export const PUSH_IGNORED_MAX = 64;
 export const MAILBOX_TICKET_LIFE_MS = 10 * 60 * 1000;
 export const MAILBOX_TICKET_BYTES_MAX = 320;
 /** Tickets in one frame, and boxes in one `wait`, unless one ticket stands for a list of boxes. */
-export const MAILBOX_TICKETS_MAX = LEVEL_2_POOLS_MAX + 1;
+export const MAILBOX_TICKETS_MAX = 65;
 /** How long the mailbox keeps an item. */
 export const MAILBOX_ITEM_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
 /** How long the mailbox keeps grants. A key seals for 30 days, so its grants outlive its last item. */

@@ -231,10 +231,6 @@ export const serverFrame = fc.oneof(
   ),
   frame('tickets', { re, tickets: fc.array(upTo(320), { maxLength: 65 }) }),
   frame('listTicket', { re, ticket: upTo(320), without: fc.array(uints) }),
-  frame('presence', {
-    pool: ref,
-    devices: fc.array(fc.record({ user: ref, device: id, node: line(16) }), { maxLength: 8 }),
-  }),
   frame('changed', { chain, ref, head }),
   frame('signal', { pool: ref, user: ref, from: id, body: upTo(2000, 1) }),
   frame('rendezvous', { re, code: line(8), expiry: uints }),

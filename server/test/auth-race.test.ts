@@ -31,7 +31,7 @@ function nodeThatReads(duringRead: (hub: SignalingHub) => unknown, catchUp = asy
 function authenticate(route: Route, device = anna.device.id) {
   const session = new Session(
     { bufferedAmount: 0, send: ignore, close: ignore, terminate: ignore, ping: ignore },
-    { origin: 'o', address: 'a', nonce: id(2), openedAtMs: 0, level: 1 },
+    { origin: 'o', address: 'a', nonce: id(2), openedAtMs: 0 },
     route,
     { debug: ignore, error: ignore },
     { received: ignore, sent: ignore, refused: ignore },

@@ -1,4 +1,4 @@
-import { type Ref, slotOf, toHex } from '@rockpool/protocol';
+import { encodeCbor, type Ref, slotOf, toHex } from '@rockpool/protocol';
 import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import type { DirectoryView } from '../src/commands/directory-view.ts';
@@ -17,18 +17,14 @@ t.test('presence and signals cross nodes', async (t) => {
   const bela = new FakeSocket(BELA, 22);
   t.match(await network.watch(one, anna), { ok: true });
   t.match(await network.watch(two, bela), { ok: true });
-  t.same(
-    anna.last('presence')?.devices.map(({ node }) => node),
-    ['1', '2'],
-    '[HUB-1] both are shown with their nodes',
-  );
+  t.equal(anna.online.size, 2, '[HUB-1] both are shown');
   t.match(await network.signal(one, anna, 22), { ok: true });
   t.match(bela.last('signal'), { from: anna.device, user: ANNA, body: new Uint8Array([1, 2, 3]) });
   t.same(network.relayed, ['remote']);
   network.nowMs += 1000;
   two.detach(bela);
   await turn();
-  t.equal(anna.last('presence')?.devices.length, 1, 'a device goes offline when its socket closes');
+  t.equal(anna.online.size, 1, 'a device goes offline when its socket closes');
   t.match(await network.signal(one, anna, 22), { code: 'SIGNAL_OFFLINE' }, '[HUB-6] not connected');
 });
 
@@ -44,11 +40,11 @@ t.test(
     const before = network.members.get(toHex(POOL[1])) ?? [];
     network.members.set(toHex(POOL[1]), new Set([...before, toHex(EVE[1])]));
     t.match(await network.watch(two, new FakeSocket(EVE, 33)), { ok: true });
-    t.equal(anna.last('presence')?.devices.length, 1, 'no member yet, as far as node 1 knows');
+    t.equal(anna.online.size, 1, 'no member yet, as far as node 1 knows');
     await one.poolChanged(POOL, [4, id(6)]);
     network.nowMs += 1000;
     await turn();
-    t.equal(anna.last('presence')?.devices.length, 2);
+    t.equal(anna.online.size, 2);
   },
 );
 
@@ -117,7 +113,7 @@ t.test('[HUB-16] the devices of a user meet in the own pool, and nobody else doe
   }
   network.nowMs += 1000;
   await turn();
-  t.equal(laptop.last('presence')?.devices.length, 2);
+  t.equal(laptop.online.size, 2);
   const signal = { type: 'signal', re: 1, pool: user, body: new Uint8Array(1) } as const;
   t.match(await one.signal(laptop, { ...signal, to: phone.device }), { ok: true });
   t.match(phone.last('signal'), { from: laptop.device });
@@ -147,7 +143,7 @@ t.test(
     const eve = new FakeSocket(EVE, 33);
     network.caughtUp = () => network.members.get(toHex(POOL[1]))?.add(toHex(EVE[1]));
     t.match(await network.watch(hub, eve), { ok: true });
-    t.equal(eve.last('presence')?.devices.length, 1);
+    t.equal(eve.online.size, 1);
     t.match(await hub.watch(eve, []), { ok: true });
     t.same(hub.watchedBy(eve), []);
     t.match(await network.signal(hub, eve, 33), { code: 'SIGNAL_NOT_MEMBER' });
@@ -200,7 +196,7 @@ t.test(
     network.nowMs += 1000;
     await turn();
     t.same(hub.watchedBy(bela), []);
-    t.equal(anna.last('presence')?.devices.length, 1);
+    t.equal(anna.online.size, 1);
     const ending = { chain: 'pool', head: [5, id(6)] };
     t.match(bela.last('changed'), ending, 'it learns that its membership has ended');
     await hub.poolChanged(POOL, [6, id(7)]);
@@ -222,7 +218,7 @@ t.test('[HUB-8] of several sockets of one device the newest gets the signals', a
   hub.detach(young);
   await network.signal(hub, anna, 22);
   t.ok(old.last('signal'), 'then the one that is left');
-  t.equal(anna.last('presence')?.devices.length, 2, 'the device has been there all the time');
+  t.equal(anna.online.size, 2, 'the device has been there all the time');
 });
 
 t.test(
@@ -241,12 +237,18 @@ t.test(
     network.nowMs += 5000;
     network.tick();
     await turn();
-    t.equal(anna.last('presence')?.devices.length, 1);
+    t.equal(anna.online.size, 1);
     network.cut = false;
     network.nowMs += 2000;
     network.tick();
     await turn();
-    t.equal(anna.last('presence')?.devices.length, 2);
+    t.equal(anna.online.size, 2);
+    const send = (message: object) => network.hubs.get('1')?.receive('2', encodeCbor(message));
+    send({ v: 1, type: 'dance' });
+    const signal = { pool: POOL, user: BELA, from: id(22), to: id(11), body: id(7) };
+    send({ v: 1, type: 'signal', ...signal, mood: 'good' });
+    t.same(network.refused, [], '[HUB-9] unknown types and fields are ignored');
+    t.same(anna.last('signal')?.body, id(7));
     network.hubs.get('1')?.receive('2', new Uint8Array([1, 2, 3]));
     t.same(
       network.refused,
@@ -281,7 +283,6 @@ t.test('[HUB-10] they also learn of a pool that their node does not have yet', a
   const phone = new FakeSocket(BELA, 23);
   hub.attach(phone);
   const lagging = {
-    isBeyondLevel2: async () => false,
     catchUp: async () => {},
     pool: async () => undefined,
   };
@@ -317,8 +318,7 @@ t.test('[GW-25] news for many sockets takes several turns, and skips who has lef
   first!.push = () => void setImmediate(() => hub.detach(third!));
   const bela = new FakeSocket(BELA, 22);
   await network.watch(hub, bela);
-  const seesBela = (socket?: FakeSocket) =>
-    socket?.last('presence')?.devices.some(({ device }) => device[0] === 22);
+  const seesBela = (socket?: FakeSocket) => socket?.online.has(toHex(id(22)));
   await turnUntil(() => seesBela(bela));
   t.same([seesBela(second), seesBela(third)], [true, false]);
 });

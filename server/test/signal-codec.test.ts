@@ -49,35 +49,26 @@ t.test('whole, changed, cut and extended signals are read as by the general deco
   );
 });
 
-t.test(
-  '[HUB-15] from level 2 on, signals in quick succession go in bundles that fit',
-  async (t) => {
-    const to = new Uint8Array(32);
-    const fields = { v: 1, type: 'signal', pool: [0, to], user: [0, to], from: to, to } as const;
-    for (const level of [1, 2]) {
-      const messages: unknown[] = [];
-      const timers: (() => void)[] = [];
-      const send = bundleSignals(
-        (node, bytes) =>
-          node === 'up' &&
-          messages.push(
-            readNodeSignals(bytes)
-              ?.map(({ body }) => body[0])
-              .join(''),
-          ) > 0,
-        () => level,
-        (run) => timers.push(run),
-      );
-      for (const number of [1, 2, 3, 4, 5, 6]) {
-        const signal = writeSignal(
-          { ...fields, body: new Uint8Array(30_000).fill(number) },
-          'node',
-        );
-        t.same([send('up', signal), send('down', signal)], [true, false]);
-      }
-      for (const run of timers) run();
-      send('up', writeSignal({ ...fields, body: Uint8Array.of(7) }, 'node'));
-      t.equal(messages.join(' '), level === 1 ? '1 2 3 4 5 6 7' : '1 23 45 6 7');
-    }
-  },
-);
+t.test('[HUB-15] signals in quick succession go in bundles that fit', async (t) => {
+  const to = new Uint8Array(32);
+  const fields = { v: 1, type: 'signal', pool: [0, to], user: [0, to], from: to, to } as const;
+  const messages: unknown[] = [];
+  const timers: (() => void)[] = [];
+  const send = bundleSignals(
+    (node, bytes) =>
+      node === 'up' &&
+      messages.push(
+        readNodeSignals(bytes)
+          ?.map(({ body }) => body[0])
+          .join(''),
+      ) > 0,
+    (run) => timers.push(run),
+  );
+  for (const number of [1, 2, 3, 4, 5, 6]) {
+    const signal = writeSignal({ ...fields, body: new Uint8Array(30_000).fill(number) }, 'node');
+    t.same([send('up', signal), send('down', signal)], [true, false]);
+  }
+  for (const run of timers) run();
+  send('up', writeSignal({ ...fields, body: Uint8Array.of(7) }, 'node'));
+  t.equal(messages.join(' '), '1 23 45 6 7');
+});

@@ -65,8 +65,8 @@ const log = { debug: () => {}, error: () => {} };
 const counters = { received: () => {}, sent: () => {}, refused: () => {} };
 const pong: Route = async () => ({ type: 'pong' });
 
-function session(socket: FakeSocket, route: Route = pong, level = 1) {
-  const from = { origin: 'o', address: '::1', nonce: id(0), openedAtMs: 0, level };
+function session(socket: FakeSocket, route: Route = pong) {
+  const from = { origin: 'o', address: '::1', nonce: id(0), openedAtMs: 0 };
   return new Session(socket, from, route, log, counters);
 }
 
@@ -120,18 +120,18 @@ t.test('[GW-5] the frames that a socket may send depend on what the client has p
 });
 
 t.test('[GW-3] invalid, unknown and oversized messages have different error codes', (t) => {
-  t.match(readClientFrame(encodeCbor({ type: 'ping', re: 1 }), 1), { ok: true });
-  t.match(readClientFrame(encodeCbor({ type: 'ping' }), 1), { code: 'PROTOCOL_MALFORMED' });
-  t.match(readClientFrame(encodeCbor({ type: 'dance', re: 1 }), 1), {
+  t.match(readClientFrame(encodeCbor({ type: 'ping', re: 1 })), { ok: true });
+  t.match(readClientFrame(encodeCbor({ type: 'ping' })), { code: 'PROTOCOL_MALFORMED' });
+  t.match(readClientFrame(encodeCbor({ type: 'dance', re: 1 })), {
     code: 'PROTOCOL_UNKNOWN_FRAME',
   });
-  t.match(readClientFrame(encodeCbor({ type: 7 }), 1), { code: 'PROTOCOL_MALFORMED' });
-  t.match(readClientFrame(encodeCbor({ type: 'ping', re: 1 }).subarray(0, 5), 1), {
+  t.match(readClientFrame(encodeCbor({ type: 7 })), { code: 'PROTOCOL_MALFORMED' });
+  t.match(readClientFrame(encodeCbor({ type: 'ping', re: 1 }).subarray(0, 5)), {
     code: 'PROTOCOL_MALFORMED',
   });
-  t.match(readClientFrame(new Uint8Array(FRAME_BYTES_MAX + 1), 1), { code: 'PROTOCOL_TOO_LARGE' });
+  t.match(readClientFrame(new Uint8Array(FRAME_BYTES_MAX + 1)), { code: 'PROTOCOL_TOO_LARGE' });
   const random = fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
-    readClientFrame(bytes, 1);
+    readClientFrame(bytes);
   });
   t.doesNotThrow(() => fc.assert(random));
   t.end();
@@ -140,9 +140,9 @@ t.test('[GW-3] invalid, unknown and oversized messages have different error code
 t.test('[GW-3] an unreadable message ends the socket and nothing after it counts', (t) => {
   const socket = new FakeSocket();
   const ours = session(socket);
-  ours.receive(encodeCbor({ type: 'dance', re: 1 }), true);
+  ours.receive(encodeCbor({ type: 'ping' }), true);
   ours.receive(encodeCbor({ type: 'ping', re: 2 }), true);
-  t.same(socket.closes, [[4400, 'PROTOCOL_UNKNOWN_FRAME']]);
+  t.same(socket.closes, [[4400, 'PROTOCOL_MALFORMED']]);
   t.same(socket.sent, []);
   const other = new FakeSocket();
   session(other).receive(new TextEncoder().encode('{}'), false);
@@ -150,10 +150,11 @@ t.test('[GW-3] an unreadable message ends the socket and nothing after it counts
   t.end();
 });
 
-t.test('[GW-3] a client of level 2 may know more than the node', async (t) => {
+t.test('[GW-3] a client may know more than the node', async (t) => {
   const socket = new FakeSocket();
-  const ours = session(socket, pong, 2);
+  const ours = session(socket);
   ours.receive(encodeCbor({ type: 'dance', re: 1, steps: 3 }), true);
+  ours.receive(encodeCbor({ type: 'hum' }), true);
   t.match(socket.sent, [{ type: 'error', re: 1, code: 'PROTOCOL_UNKNOWN_FRAME' }]);
   ours.receive(encodeCbor({ type: 'ping', re: 2, mood: 'good' }), true);
   await new Promise((resolve) => setImmediate(resolve));
@@ -161,9 +162,6 @@ t.test('[GW-3] a client of level 2 may know more than the node', async (t) => {
   t.same(socket.closes, []);
   ours.receive(encodeCbor({ type: 'ping' }), true);
   t.same(socket.closes, [[4400, 'PROTOCOL_MALFORMED']]);
-  const older = new FakeSocket();
-  session(older).receive(encodeCbor({ type: 'ping', re: 2, mood: 'good' }), true);
-  t.same(older.closes, [[4400, 'PROTOCOL_MALFORMED']], 'as released');
 });
 
 t.test('[GW-4] answers carry their number; too many open requests are refused', async (t) => {
@@ -185,19 +183,15 @@ t.test('[GW-4] answers carry their number; too many open requests are refused', 
   t.match(socket.sent.at(-1), { type: 'pong', re: 99 });
 });
 
-t.test('[HUB-14] of many signals at once, level 2 is answered only the refused one', async (t) => {
+t.test('[HUB-14] of many signals at once, only the refused one is answered', async (t) => {
   const route: Route = (_, { re }) =>
     re === 7 ? { ok: false, code: 'SIGNAL_OFFLINE', detail: '' } : { type: 'ok' };
-  for (const level of [1, 2]) {
-    const socket = new FakeSocket();
-    const ours = session(socket, route, level);
-    ours.state = { ...ours.state, device: { user: ANNA, entry: DEVICE } };
-    for (let re = 0; re < 100; re++)
-      ours.receive(encodeCbor({ type: 'signal', re, pool: POOL, to: id(1), body: id(1) }), true);
-    t.equal(socket.sent.length, level === 1 ? 100 : 1);
-    const refusals = socket.sent.filter(({ type }) => type !== 'ok');
-    t.same(refusals, [{ type: 'error', re: 7, code: 'SIGNAL_OFFLINE', detail: '' }]);
-  }
+  const socket = new FakeSocket();
+  const ours = session(socket, route);
+  ours.state = { ...ours.state, device: { user: ANNA, entry: DEVICE } };
+  for (let re = 0; re < 100; re++)
+    ours.receive(encodeCbor({ type: 'signal', re, pool: POOL, to: id(1), body: id(1) }), true);
+  t.same(socket.sent, [{ type: 'error', re: 7, code: 'SIGNAL_OFFLINE', detail: '' }]);
 });
 
 t.test('[GW-13] a socket that sends frames without end is closed', async (t) => {
@@ -232,7 +226,7 @@ t.test(
     const socket = new FakeSocket();
     const errors: object[] = [];
     const secret = 'canary-7f3a';
-    const from = { origin: 'o', address: '::1', nonce: id(0), openedAtMs: 0, level: 1 };
+    const from = { origin: 'o', address: '::1', nonce: id(0), openedAtMs: 0 };
     const failing = async () => Promise.reject(new Error(secret));
     const error = (fields: object) => void errors.push(fields);
     const ours = new Session(socket, from, failing, { debug: () => {}, error }, counters);
@@ -297,17 +291,6 @@ function gateway(active = async () => false, monotonicMs = () => 0) {
   });
   return { gate, clock, detached, waiting, used };
 }
-
-t.test('[GW-2] only sockets of level 2 or higher learn the level of the cluster', async (t) => {
-  const { gate } = gateway();
-  for (const level of [1, 2, 3]) {
-    const socket = new FakeSocket();
-    await gate.greet(gate.accept(socket, 'o', 'a', level));
-    const [hello] = socket.sent;
-    if (level === 1) t.notOk(hello && 'level' in hello, 'released clients refuse unknown fields');
-    else t.match(hello, { type: 'hello', level: 2 });
-  }
-});
 
 t.test('[GW-2] every socket has a hello with a nonce of its own', async (t) => {
   const { gate } = gateway();

@@ -29,7 +29,6 @@ const NEW_MEMBERS = 5;
 /** Below the rate limit of 120 links per device and minute. */
 const INVITES_PER_DEVICE = 100;
 const AT_ONCE = 8;
-const LEVEL = 2;
 
 export const membersWorkload: Workload = {
   name: 'members',
@@ -115,7 +114,7 @@ export class LargePool {
     this.#clients.push(
       ...(await inBatches(members, AT_ONCE, async ({ person }) => {
         const address = sourceAddress(1_000 + members.findIndex((each) => each.person === person));
-        const socket = await RockpoolSocket.open(this.#node, address, LEVEL);
+        const socket = await RockpoolSocket.open(this.#node, address);
         await socket.authenticate(person.ref, person.device);
         const client = new MemberClient(socket, pool);
         await socket.request({ type: 'watch', pools: [pool] });

@@ -1,5 +1,5 @@
 // Signs in on a new device like a client: the passkey shows whose account it is, and adds the device to the account.
-import { type Bytes, LEVEL, peekUserStatement } from '@rockpool/protocol';
+import { type Bytes, peekUserStatement } from '@rockpool/protocol';
 import {
   createTestPool,
   type TestDevice,
@@ -90,7 +90,7 @@ export class SharedBrowser {
 
 /** A socket to node number `at`, from an address of its own. */
 export function openSocket(nodes: ThreeNodes, at: number): Promise<RockpoolSocket> {
-  return RockpoolSocket.open(nodeAt(nodeOf(nodes, at).port), nextAddress(), LEVEL);
+  return RockpoolSocket.open(nodeAt(nodeOf(nodes, at).port), nextAddress());
 }
 
 let addresses = 0;

@@ -1,6 +1,6 @@
 // Clients that behave badly towards the bench's own node until this process is stopped: disturb-main.ts PORT MEMBERS_FILE.
 import { connect } from 'node:net';
-import { LEVEL, SIGNAL_BODY_BYTES_MAX } from '@rockpool/protocol';
+import { SIGNAL_BODY_BYTES_MAX } from '@rockpool/protocol';
 import { serveCalls } from '../harness/serve-calls.ts';
 import { SIGNAL_BYTES } from '../signal/load-shape.ts';
 import { LOOPBACK, sourceAddress } from '../signal/loopback.ts';
@@ -69,7 +69,7 @@ async function flood(at: number): Promise<never> {
 }
 
 function open(): Promise<RockpoolSocket> {
-  return RockpoolSocket.open({ port, origin }, sourceAddress(addresses++), LEVEL);
+  return RockpoolSocket.open({ port, origin }, sourceAddress(addresses++));
 }
 
 /** Resolves to the socket of a device that is online, and a signal for that device. */

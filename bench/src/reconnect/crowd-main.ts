@@ -4,7 +4,6 @@
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '@rockpool/client-core/testing';
-import { LEVEL } from '@rockpool/protocol';
 import { serveCalls } from '../harness/serve-calls.ts';
 import { sourceAddress } from '../signal/loopback.ts';
 import { readMembers } from '../signal/members.ts';
@@ -73,7 +72,7 @@ async function tryToOpen(at: number): Promise<void> {
   if (member === undefined || port === undefined)
     throw new Error('there are no members or no nodes');
   const startedMs = performance.now();
-  const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(at), LEVEL);
+  const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(at));
   const helloMs = performance.now() - startedMs;
   slowestHelloMs = Math.max(slowestHelloMs, helloMs);
   const seen = { online: 0 };

@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Bytes, LEVEL, type Ref, toHex } from '@rockpool/protocol';
+import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import { sendNewDevice } from '../identity/rockpool-sign-in.ts';
 import { inBatches } from '../signal/in-batches.ts';
 import { sourceAddress } from '../signal/loopback.ts';
@@ -162,7 +162,7 @@ export class Mix {
 
   /** Nodes take turns, as behind a front door. */
   #open(at = this.#opened % this.#ports.length): Promise<RockpoolSocket> {
-    return RockpoolSocket.open(nodeAt(this.#ports[at] ?? 0), sourceAddress(this.#opened++), LEVEL);
+    return RockpoolSocket.open(nodeAt(this.#ports[at] ?? 0), sourceAddress(this.#opened++));
   }
 
   #device(at: number): Device {

@@ -1,6 +1,6 @@
 // A client for our node. It authenticates a member's device, watches the pool, and sends signals to other devices in it.
 // Like the real client, it sends no ping after a signal as long as frames arrive (HUB-14).
-import { equalBytes, LEVEL, toHex } from '@rockpool/protocol';
+import { equalBytes, toHex } from '@rockpool/protocol';
 import { sourceAddress } from './loopback.ts';
 import { type Member, readMembers } from './members.ts';
 import { RockpoolSocket } from './rockpool-socket.ts';
@@ -19,7 +19,7 @@ export function rockpoolClients(ports: readonly number[], membersPath: string): 
     if (member === undefined) throw new Error(`${members.length} members were prepared`);
     const { pool, user, device } = member;
     const port = ports[index % ports.length] ?? 0;
-    const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(index), LEVEL);
+    const socket = await RockpoolSocket.open({ port, origin }, sourceAddress(index));
     socket.onError = listener.onError;
     await socket.authenticate(user, device);
     await socket.request({ type: 'watch', pools: [pool] });

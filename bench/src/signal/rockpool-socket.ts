@@ -55,9 +55,8 @@ export class RockpoolSocket {
   static async open(
     { port, origin, host }: NodeAddress,
     localAddress: string,
-    level = 1,
   ): Promise<RockpoolSocket> {
-    const address = `ws://${LOOPBACK}:${port}/ws?level=${level}`;
+    const address = `ws://${LOOPBACK}:${port}/ws`;
     const headers = host === undefined ? {} : { host };
     const socket = new WebSocket(address, {
       origin,

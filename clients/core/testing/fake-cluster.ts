@@ -15,7 +15,6 @@ import {
   findMember,
   isDeviceActive,
   type NodeState,
-  type OnlineDevice,
   type PoolState,
   peekPoolStatement,
   peekUserStatement,
@@ -31,6 +30,7 @@ import {
   validatePoolLink,
   validateUserLink,
 } from '@rockpool/protocol';
+import type { OnlineDevice } from '../src/net/mesh/online-devices.ts';
 import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import { FakeMailbox } from './fake-mailbox.ts';
 import { FakeNotify } from './fake-notify.ts';
@@ -283,10 +283,10 @@ export class FakeCluster {
 
   /** The devices that are online in a pool. */
   watchersOf(pool: Ref): readonly OnlineDevice[] {
-    return [...this.sockets].flatMap(({ user, device, node, watched }) => {
+    return [...this.sockets].flatMap(({ user, device, watched }) => {
       const isWatching = watched.some((other) => equalRefs(other, pool));
       const isOnline = user && device && isWatching && this.isMember(pool, user);
-      return isOnline ? [{ user, device, node: node.name }] : [];
+      return isOnline ? [{ user, device }] : [];
     });
   }
 

@@ -10,7 +10,6 @@ import {
   findDevice,
   inviteProofBytes,
   isDeviceActive,
-  type OnlineDevice,
   PAIRING_LIFE_MS,
   paperKeyHash,
   paperProofBytes,
@@ -27,6 +26,7 @@ import {
 } from '@rockpool/protocol';
 import { hashOfPools } from '@rockpool/protocol/mailbox';
 import type { Socket, SocketEvents } from '../src/base/ports.ts';
+import type { OnlineDevice } from '../src/net/mesh/online-devices.ts';
 import {
   type ClusterSocket,
   FAKE_ORIGIN,

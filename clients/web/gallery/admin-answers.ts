@@ -29,7 +29,7 @@ const trouble: Overview = {
   ...well,
   nodes: [
     ...well.nodes.slice(0, 1),
-    { name: '2', state: 'older', leads: 11 },
+    { name: '2', state: 'silent', leads: 11 },
     { name: '3', state: 'away', leads: 0 },
   ],
   findings: [

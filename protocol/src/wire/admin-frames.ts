@@ -1,4 +1,4 @@
-// What administrators ask a node, and what they are told. Level 2.
+// What administrators ask a node, and what they are told.
 
 import { array, lines, map, oneOf, type ShapeType, text, uint, union } from '../encoding/shape.ts';
 import {
@@ -38,7 +38,6 @@ export const adminRequestShape = union('op', {
   resume: map({ op: oneOf('resume'), account }),
   /** Changes the settings that it names. */
   settings: map({ op: oneOf('settings') }, settings),
-  /** Level 3, like the next one. */
   delete: map({ op: oneOf('delete'), account }),
   operator: map({ op: oneOf('operator'), ...operatorFields }),
 });
@@ -69,8 +68,8 @@ export const nodeFiguresShape = map(
 const nodeShape = map(
   {
     name: text(16),
-    /** silent: connected, but it sent no figures in time. older: its version cannot send any. */
-    state: oneOf('ready', 'waiting', 'away', 'silent', 'older'),
+    /** silent: connected, but it sent no figures in time. */
+    state: oneOf('ready', 'waiting', 'away', 'silent'),
     /** Groups that it leads. */
     leads: uint(),
   },
@@ -93,7 +92,6 @@ export const overviewShape = map(
     unsure: oneOf(1),
     /** A finding says that people fail to connect. */
     unconnected: oneOf(1),
-    /** From level 3 of the cluster on. */
     operator: map(operatorFields),
   },
 );

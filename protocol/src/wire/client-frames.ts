@@ -97,7 +97,7 @@ export const clientFrameShape = union('type', {
     sig: bytes(64),
   }),
   /**
-   * Level 2: proves the possession of a paper key: signature over paperProofBytes. The answer is the chain of the user
+   * Proves the possession of a paper key: signature over paperProofBytes. The answer is the chain of the user
    * whose paper key it is.
    */
   recover: map({ type: oneOf('recover'), re, key: bytes(65), expiry: uint(), sig: bytes(64) }),
@@ -137,7 +137,7 @@ export const clientFrameShape = union('type', {
     from: uint(),
     fresh: oneOf(0, 1),
   }),
-  /** Level 3: asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
+  /** Asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
   chains: map({
     type: oneOf('chains'),
     re,
@@ -147,9 +147,9 @@ export const clientFrameShape = union('type', {
   pools: map({ type: oneOf('pools'), re }),
   /** Asks for the TURN servers and credentials for them. Only for authenticated devices. */
   relays: map({ type: oneOf('relays'), re }),
-  /** Level 2: asks for the mailbox's tickets for these pools. Only for full devices. */
+  /** Asks for the mailbox's tickets for these pools. Only for full devices. */
   tickets: map({ type: oneOf('tickets'), re, pools: array(refShape, MAILBOX_TICKETS_MAX, 1) }),
-  /** Level 3: asks for one ticket with which the device waits for news in the boxes of all these pools. */
+  /** Asks for one ticket with which the device waits for news in the boxes of all these pools. */
   listTicket: map({ type: oneOf('listTicket'), re, pools: array(refShape, WATCHED_POOLS_MAX, 1) }),
   /** Subscribes to presence and chain changes of these pools. Replaces the previous list. */
   watch: map({
@@ -169,32 +169,32 @@ export const clientFrameShape = union('type', {
   rendezvous: map({ type: oneOf('rendezvous'), re }),
   /** Connects an existing device of the person to the new device that has this code. */
   meet: map({ type: oneOf('meet'), re, code: text(PAIRING_CODE_CHARS) }),
-  /** Level 2. A member asks for a code with which a page nearby can connect to this socket. The answer is `rendezvous`. */
+  /** A member asks for a code with which a page nearby can connect to this socket. The answer is `rendezvous`. */
   handOver: map({ type: oneOf('handOver'), re }),
-  /** Level 2. Connects this socket, which needs no account, to the one that has this code. */
+  /** Connects this socket, which needs no account, to the one that has this code. */
   takeOver: map({ type: oneOf('takeOver'), re, code: text(HAND_OVER_CODE_DIGITS) }),
   /** A message to the other device of this socket's pairing. */
   pass: map({ type: oneOf('pass'), re, body: bytesUpTo(PAIRING_BODY_BYTES_MAX, 1) }),
   /** Ends this socket's pairing, or its wait for one. */
   part: map({ type: oneOf('part'), re }),
-  /** Level 2: only for full devices of administrators. */
+  /** Only for full devices of administrators. */
   admin: map({ type: oneOf('admin'), re, request: adminRequestShape }),
-  /** Level 2: this always-on device of an administrator joins anybody's pool, as long as this socket is open. */
+  /** This always-on device of an administrator joins anybody's pool, as long as this socket is open. */
   anchorOffer: map({ type: oneOf('anchorOffer'), re }),
-  /** Level 2: asks for a device that offers that. */
+  /** Asks for a device that offers that. */
   anchor: map({ type: oneOf('anchor'), re }),
-  /** Level 2: an invite that is sealed to such a device, which gets it as a `signal` in ANCHOR_POOL. */
+  /** An invite that is sealed to such a device, which gets it as a `signal` in ANCHOR_POOL. */
   anchorInvite: map({
     type: oneOf('anchorInvite'),
     re,
     to: bytes(32),
     body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
   }),
-  /** Level 2: a signal from somebody with a link to a file. The user's devices get it as a `signal` in VISIT_POOL. */
+  /** A signal from somebody with a link to a file. The user's devices get it as a `signal` in VISIT_POOL. */
   visit: map({ type: oneOf('visit'), re, user: refShape, body: visitBody }),
-  /** Level 2: a signal to the visitor with this address, who gets it in the same way. */
+  /** A signal to the visitor with this address, who gets it in the same way. */
   visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: visitBody }),
-  /** Level 3: this device has failed to connect to another one that was awake. */
+  /** This device has failed to connect to another one that was awake. */
   unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultShape }),
   ping: map({ type: oneOf('ping'), re }),
 });

@@ -1,6 +1,5 @@
 // Frames that a node sends to a client over its WebSocket. An answer has the `re` of its request; frames
-// without `re` are sent without a request. A socket has level 1, or the one that it was opened with, as in `?level=2`;
-// some frames and fields are sent only to sockets of one level.
+// without `re` are sent without a request.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor } from '../encoding/cbor.ts';
@@ -30,7 +29,6 @@ import {
   ONLINE_DEVICES_PER_FRAME_MAX,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
-  PRESENCE_DEVICES_MAX,
   SIGNAL_BODY_BYTES_MAX,
   USER_POOLS_MAX,
   WATCHED_POOLS_MAX,
@@ -47,15 +45,7 @@ export const storedLinkShape = map({
 });
 export type StoredLink = ShapeType<typeof storedLinkShape>;
 
-/** A device that is online in a pool, and the name of the node that it is connected to. */
-export const onlineDeviceShape = map({
-  user: refShape,
-  device: bytes(32),
-  node: text(16),
-});
-export type OnlineDevice = ShapeType<typeof onlineDeviceShape>;
-
-/** Level 2: [user, device] of a device that is online in a pool. */
+/** [user, device] of a device that is online in a pool. */
 const onlineEntry = tuple(refShape, bytes(32));
 
 export const nodeStateShape = map({
@@ -66,7 +56,7 @@ export const nodeStateShape = map({
 export type NodeState = ShapeType<typeof nodeStateShape>;
 
 export const serverFrameShape = union('type', {
-  /** First frame on every socket. Each socket has its own nonce. */
+  /** First frame on every socket. Every release reads `version`, so it and the other required fields must stay. Each socket has its own nonce. */
   hello: map(
     {
       type: oneOf('hello'),
@@ -88,23 +78,21 @@ export const serverFrameShape = union('type', {
     {
       /** The cluster was restored from an older state. Until this time it accepts lost links from clients. */
       grace: uint(),
-      /** The cluster's level. Only on sockets of level 2 or higher. */
-      level: uint(),
-      /** Who may create an account, if not everybody with an invite: 'admin' or 'everybody'. Only where `level` is. */
+      /** Who may create an account, if not everybody with an invite: 'admin' or 'everybody'. */
       register: text(16),
-      /** The cluster's public origin, if the socket came from a former one. Only where `level` is. */
+      /** The cluster's public origin, if the socket came from a former one. */
       moved: text(300),
-      /** The origin for phones on the local network, if the cluster has one. Only where `level` is. */
+      /** The origin for phones on the local network, if the cluster has one. */
       phone: text(300),
-      /** Level 3: how to reach whoever runs the servers. */
+      /** How to reach whoever runs the servers. */
       contact: operatorFields.contact,
-      /** Level 3: the origin that has a privacy notice at /privacy.html. */
+      /** The origin that has a privacy notice at /privacy.html. */
       noticeAt: text(300),
-      /** Level 3: pages do not offer an account with only a paper key. */
+      /** Pages do not offer an account with only a paper key. */
       noPaperOffer: oneOf(1),
     },
   ),
-  /** Success. For a statement: the chain's new head and the time of the log entry. For `auth` on level 2: whether the device may send `admin`. */
+  /** Success. For a statement: the chain's new head and the time of the log entry. For `auth`: whether the device may send `admin`. */
   ok: map({ type: oneOf('ok'), re }, { head: headShape, time: uint(), admin: oneOf(1) }),
   error: map(
     { type: oneOf('error'), re, code: text(64) },
@@ -166,13 +154,7 @@ export const serverFrameShape = union('type', {
     ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX),
     without: array(uint(), WATCHED_POOLS_MAX),
   }),
-  /** Level 1: all devices that are online in a pool. Sent after watch and after every change. */
-  presence: map({
-    type: oneOf('presence'),
-    pool: refShape,
-    devices: array(onlineDeviceShape, PRESENCE_DEVICES_MAX),
-  }),
-  /** Level 2: a page of all devices that are online in a pool. Sent after watch. `more` = 1: another page follows. */
+  /** A page of all devices that are online in a pool. Sent after watch. `more` = 1: another page follows. */
   online: map(
     {
       type: oneOf('online'),
@@ -180,10 +162,10 @@ export const serverFrameShape = union('type', {
       devices: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
       more: oneOf(0, 1),
     },
-    /** Level 3: further pools in which exactly these devices are online. */
+    /** Further pools in which exactly these devices are online. */
     { also: array(refShape, WATCHED_POOLS_MAX) },
   ),
-  /** Level 2: devices that came online in a pool or went offline since the last frame. */
+  /** Devices that came online in a pool or went offline since the last frame. */
   onlineChanged: map({
     type: oneOf('onlineChanged'),
     pool: refShape,
@@ -198,7 +180,7 @@ export const serverFrameShape = union('type', {
       ref: refShape,
       head: headShape,
     },
-    /** Level 2: the link, and the chain of the user if the link made that user a member. */
+    /** The link, and the chain of the user if the link made that user a member. */
     { link: storedLinkShape, evidence: array(storedLinkShape, CHAIN_PAGE_LINKS_MAX) },
   ),
   signal: map({
@@ -229,10 +211,10 @@ export const serverFrameShape = union('type', {
   nodes: map({ type: oneOf('nodes'), nodes: array(nodeStateShape, 32) }),
   /** This node is shutting down. `to` has the names of other nodes to connect to. */
   drain: map({ type: oneOf('drain'), to: array(text(16), 32) }),
-  /** Level 2: answers to `admin`. */
+  /** Answers to `admin`. */
   overview: map({ type: oneOf('overview'), re, overview: overviewShape }),
   accounts: map({ type: oneOf('accounts'), re, page: accountPageShape }),
-  /** Level 2: an always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
+  /** An always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
   anchor: map(
     { type: oneOf('anchor'), re },
     { offer: map({ user: refShape, device: bytes(32), ecdh: bytes(65) }) },

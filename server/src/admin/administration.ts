@@ -22,13 +22,11 @@ import type { Config } from '../config.ts';
 import { findAccount } from '../control/accounts-control.ts';
 import type { ControlRequest, NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import type { Control } from '../control/start-control.ts';
-import { poolsMaxAt } from '../directory/account-rows.ts';
-import { DELETION_LEVEL } from '../directory/apply-account.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
 import { Alerts } from './alerts.ts';
 import type { FailedConnections } from './failed-connections.ts';
-import { canReport, NodeReports, type ReportLog } from './node-reports.ts';
+import { NodeReports, type ReportLog } from './node-reports.ts';
 import { overviewOf, reportOf } from './overview.ts';
 
 interface Device {
@@ -87,7 +85,7 @@ export class Administration {
   async peers(): Promise<readonly PeerFigures[]> {
     const { peers } = await this.#commands.cluster.status();
     const reports = await this.reports.collect(peers);
-    const asked = peers.filter((peer) => peer.connected && canReport(peer));
+    const asked = peers.filter((peer) => peer.connected);
     return asked.map(({ node: { id, name } }) => {
       const figures = reports.get(id)?.figures;
       return { name, ...(figures && { figures }) };
@@ -98,18 +96,13 @@ export class Administration {
     return entry.capability === 'full' && (await this.#commands.view.isAdmin(user));
   }
 
-  /** `level`: that of the client, which cannot read a higher limit of pools than its own. */
-  async answer(
-    device: Device | undefined,
-    request: AdminRequest,
-    level: number,
-  ): Promise<Answer | Refusal> {
+  async answer(device: Device | undefined, request: AdminRequest): Promise<Answer | Refusal> {
     const answered = await withCluster<Answer>(async () => {
       if (device === undefined || !(await this.allows(device))) return NOT_ADMIN;
       if (isChange(request)) return this.#change(device, request);
       // Reads need no majority: the page is needed most when there is none.
       return request.op === 'overview'
-        ? accept({ type: 'overview', overview: await this.#overview(level) })
+        ? accept({ type: 'overview', overview: await this.#overview() })
         : accept({ type: 'accounts', page: await accountPage(this.#commands, request) });
     });
     return answered.ok ? answered.value : answered;
@@ -128,15 +121,15 @@ export class Administration {
     };
   }
 
-  async #overview(level: number): Promise<Overview> {
+  async #overview(): Promise<Overview> {
     const { cluster } = this.#commands;
     const { overview } = await this.#survey();
     const { register, devices, pools, contact = '', notice = '' } = await accountSettings(cluster);
     return {
       ...overview,
-      ...(Math.min(level, cluster.level) >= DELETION_LEVEL && { operator: { contact, notice } }),
+      operator: { contact, notice },
       level: cluster.level,
-      settings: { register, devices, pools: Math.min(pools, poolsMaxAt(level)) },
+      settings: { register, devices, pools },
     };
   }
 

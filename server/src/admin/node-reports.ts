@@ -17,11 +17,6 @@ export interface ReportLog {
   warn(fields: object, message: string): void;
 }
 
-/** A released node would log the question as an invalid message. */
-export function canReport({ level = 1 }: PeerState): boolean {
-  return level >= 2;
-}
-
 export class NodeReports {
   readonly #nodes: Nodes;
   readonly #own: () => Promise<NodeReport>;
@@ -35,10 +30,7 @@ export class NodeReports {
     this.#log = log;
   }
 
-  /**
-   * The reports that arrive in time. Callers share a round, so that only one is under way. `peers` must come from the status:
-   * those of `cluster.nodes` may lack their level.
-   */
+  /** The reports that arrive in time. Callers share a round, so that only one is under way. */
   collect(peers: readonly PeerState[]): Promise<Reports> {
     this.#round ??= this.#ask(peers).finally(() => {
       this.#round = undefined;
@@ -49,18 +41,13 @@ export class NodeReports {
 
   readonly receive = (node: string, message: ReportMessage): void => {
     if (message.type === 'report') this.#onReport?.(node, message);
-    else void this.#answer(node, message.id, message.level);
+    else void this.#answer(node, message.id);
   };
 
-  async #answer(node: string, id: Uint8Array, level = 2): Promise<void> {
+  async #answer(node: string, id: Uint8Array): Promise<void> {
     try {
       const own = await this.#own();
-      // A node of level 2 refuses a message with a field that it does not know.
-      const { unconnected: _unconnected, alerts: _alerts, ...ofLevel2 } = own;
-      this.#nodes.send(
-        node,
-        encodeNodeMessage({ v: 1, type: 'report', id, ...(level < 3 ? ofLevel2 : own) }),
-      );
+      this.#nodes.send(node, encodeNodeMessage({ v: 1, type: 'report', id, ...own }));
     } catch (error) {
       this.#log.warn({ err: error }, 'could not report to another node');
     }
@@ -68,11 +55,8 @@ export class NodeReports {
 
   async #ask(peers: readonly PeerState[]): Promise<Reports> {
     const id = new Uint8Array(randomBytes(16));
-    const question = ({ level = 1 }: PeerState) =>
-      encodeNodeMessage({ v: 1, type: 'askReport', id, ...(level >= 3 && { level: LEVEL }) });
-    const asked = peers.filter(
-      (peer) => canReport(peer) && this.#nodes.send(peer.node.id, question(peer)),
-    );
+    const question = encodeNodeMessage({ v: 1, type: 'askReport', id, level: LEVEL });
+    const asked = peers.filter(({ node }) => this.#nodes.send(node.id, question));
     const reports = new Map<string, NodeReport>();
     if (asked.length === 0) return reports;
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -14,7 +14,7 @@ import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { FRAME_NODES_MAX } from '../node-states.ts';
 import { connectionFindings } from './failed-connections.ts';
-import { canReport, type NodeReport, type Reports } from './node-reports.ts';
+import type { NodeReport, Reports } from './node-reports.ts';
 
 type NodeLine = Overview['nodes'][number];
 
@@ -123,7 +123,7 @@ export function overviewOf(
     const isNamed = hasMachines || (peer.node.machine ?? zone) !== undefined;
     const line = { name, leads, ...(isNamed && { machine: machine.slice(0, MACHINE_LENGTH_MAX) }) };
     const report = reports.get(id);
-    if (report === undefined) return { ...line, state: whyNoReport(peer) };
+    if (report === undefined) return { ...line, state: peer.connected ? 'silent' : 'away' };
     const lag = Math.max(0, committed - report.applied);
     return { ...line, state: report.ready ? 'ready' : 'waiting', lag, figures: report.figures };
   });
@@ -160,11 +160,6 @@ export function overviewOf(
     ...(doubts.length > 0 && { unsure: 1 }),
     ...(unconnected.length > 0 && { unconnected: 1 }),
   };
-}
-
-function whyNoReport(peer: PeerState): NodeLine['state'] {
-  if (!peer.connected) return 'away';
-  return canReport(peer) ? 'silent' : 'older';
 }
 
 /** What this node suffers too is among its next steps already. */

@@ -15,7 +15,6 @@ import {
   toHex,
   type UserState,
 } from '@rockpool/protocol';
-import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
 import type { AccountRow, StoredSettings } from '../directory/account-rows.ts';
 import type { BranchesRow, PoolBranchState } from '../directory/branch-rows.ts';
 import type { GraceRow } from '../directory/grace.ts';
@@ -113,12 +112,6 @@ export class DirectoryView {
 
   poolsOf(user: Ref): Promise<readonly Ref[]> {
     return poolsOf(this.#cluster, user);
-  }
-
-  /** [CMD-11] Whether the pool is, or would be listed, after the last one that clients below level 3 are shown. */
-  async isBeyondLevel2(user: Ref, pool: Ref): Promise<boolean> {
-    const shown = (await this.poolsOf(user)).slice(0, LEVEL_2_POOLS_MAX);
-    return shown.length === LEVEL_2_POOLS_MAX && !shown.some((ref) => equalRefs(ref, pool));
   }
 
   /** Pools that the user has left. */

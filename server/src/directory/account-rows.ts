@@ -10,7 +10,7 @@ import {
   USER_POOLS_MAX,
   uint,
 } from '@rockpool/protocol';
-import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
+import { EARLY_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type Unversioned, versioned } from './rows.ts';
 
 const v = oneOf(1);
@@ -55,9 +55,8 @@ export const accountSettingsRow = versioned(accountSettingsShape);
 
 export const MANY_POOLS_LEVEL = 3;
 
-/** For the level of a cluster or of a client. */
 export function poolsMaxAt(level: number): number {
-  return level < MANY_POOLS_LEVEL ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX;
+  return level < MANY_POOLS_LEVEL ? EARLY_POOLS_MAX : USER_POOLS_MAX;
 }
 
 /** A row of level 2 has 64 pools also if the operator has changed only another setting, so that number rises with the level. */
@@ -65,5 +64,5 @@ export function settingsIn(row: Uint8Array | undefined, level: number): StoredSe
   const pools = poolsMaxAt(level);
   if (row === undefined) return { register: 'invited', devices: USER_DEVICES_MAX, pools };
   const { level: written, ...set } = accountSettingsRow.decode(row);
-  return written === undefined && set.pools === LEVEL_2_POOLS_MAX ? { ...set, pools } : set;
+  return written === undefined && set.pools === EARLY_POOLS_MAX ? { ...set, pools } : set;
 }

@@ -89,7 +89,7 @@ const OPENAPI = {
           'WebSocket, also at /n/NAME/ws, with binary frames of deterministic CBOR; the node first sends a hello frame',
         parameters: [
           { name: 'Origin', in: 'header', required: true, schema: { type: 'string' } },
-          { name: 'level', in: 'query', schema: { type: 'integer', minimum: 1, default: 1 } },
+          { name: 'version', in: 'query', schema: { type: 'integer', minimum: 1 } },
         ],
         responses: {
           101: { description: 'switching to WebSocket' },
@@ -156,7 +156,6 @@ const OPENAPI = {
         responses: {
           200: cbor('`{v, others, choice?}`'),
           403: { description: "the bearer token is not that of the cluster's secret" },
-          404: { description: 'the cluster is below level 3' },
           503: { description: 'this node is not ready' },
         },
       },

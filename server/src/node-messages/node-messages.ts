@@ -6,7 +6,6 @@ import {
   type Bytes,
   bytes,
   bytesUpTo,
-  decodeCbor,
   encodeCbor,
   findingsShape,
   map,
@@ -15,6 +14,7 @@ import {
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   type Result,
+  readFrame,
   refShape,
   relayFaultShape,
   type ShapeType,
@@ -91,7 +91,7 @@ const nodeMessageShape = union('type', {
   }),
   /** The sender's device has left the pairing. */
   part: map({ v, type: oneOf('part'), id: bytes(16) }),
-  /** Level 2: asks for a report, for the administrators' page. Only nodes of level 3 or higher are told the sender's `level`. */
+  /** Asks for a report, for the administrators' page. Without `level`, a node of 0.5.0 leaves out `unconnected` and `alerts`. */
   askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }, { level: uint() }),
   /** `away`: peers that the sender does not reach. `committed` and `applied` are sums of the indexes of all groups. */
   report: map(
@@ -106,7 +106,6 @@ const nodeMessageShape = union('type', {
       figures: nodeFiguresShape,
       findings: findingsShape,
     },
-    /** Only in the answer to a question with `level`. */
     {
       unconnected: array(tuple(text(16), relayFaultShape), UNCONNECTED_MAX),
       /** Of a node with a webhook: what was open after the newest alert, and its own failed deliveries in a row. */
@@ -123,7 +122,7 @@ const nodeMessageShape = union('type', {
   }),
   /** The operator wants to hear no more of the chains that were shown so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
-  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
+  /** A heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
   mailbox: map(
     { v, type: oneOf('mailbox') },
     { beat: heartbeatShape, choice: choiceShape, holders: holdersShape },
@@ -145,7 +144,7 @@ export function encodeNodeMessage(message: NodeMessage): Bytes {
   return encodeCbor(message);
 }
 
-/** Never throws. */
+/** Ignores unknown fields, and refuses an unknown type with PROTOCOL_UNKNOWN_FRAME. Never throws. */
 export function decodeNodeMessage(message: Bytes): Result<NodeMessage> {
-  return decodeCbor(message, nodeMessageShape, NODE_MESSAGE_BYTES_MAX);
+  return readFrame(message, nodeMessageShape, NODE_MESSAGE_BYTES_MAX);
 }

@@ -34,7 +34,11 @@ export function routeNodeMessages(
       return;
     }
     const decoded = decodeNodeMessage(bytes);
-    if (!decoded.ok) return handlers.refused(node, decoded.code);
+    if (!decoded.ok) {
+      // A newer node may send types that this one does not know.
+      if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') handlers.refused(node, decoded.code);
+      return;
+    }
     const message = decoded.value;
     switch (message.type) {
       case 'reset':

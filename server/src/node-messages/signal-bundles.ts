@@ -15,10 +15,9 @@ interface Bundle {
   bytes: number;
 }
 
-/** The first signal after a pause is sent at once, and shows whether the node can be reached. `level` is that of the cluster. */
+/** The first signal after a pause is sent at once, and shows whether the node can be reached. */
 export function bundleSignals(
   send: Send,
-  level: () => number,
   later = (run: () => void): unknown => setTimeout(run, BUNDLE_MS).unref(),
 ): Send {
   const bundles = new Map<string, Bundle>();
@@ -34,7 +33,7 @@ export function bundleSignals(
     const bundle = bundles.get(node);
     if (bundle === undefined) {
       if (!send(node, signal)) return false;
-      if (level() >= 2) collect(node, { signals: [], bytes: 0 });
+      collect(node, { signals: [], bytes: 0 });
       return true;
     }
     if (bundle.bytes + signal.length > NODE_MESSAGE_BYTES_MAX && !flush(node, bundle)) return false;

@@ -80,8 +80,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
   const ports: HubPorts = {
     directory: view,
     self: nodeId,
-    send: bundleSignals(send, () => cluster.level),
-    nodeName: (node) => nodeNameOf(cluster, node),
+    send: bundleSignals(send),
     relayed: (route, bodyBytes) => metrics.signalRelayed(route, bodyBytes),
     nowMs,
   };
@@ -151,8 +150,7 @@ export async function notifyHub(
       const pool = await view.pool(event.pool);
       // If this node still lags behind, it knows no head. Clients ask for the chain until it has the pool.
       const head: Head = pool === undefined ? [0, event.pool[1]] : [pool.seq, pool.head];
-      const isBeyondLevel2 = await view.isBeyondLevel2(event.user, event.pool);
-      hub.userJoinedPool(event.user, event.pool, head, isBeyondLevel2);
+      hub.userJoinedPool(event.user, event.pool, head);
       return;
     }
     case 'graceChanged':
@@ -164,9 +162,4 @@ export async function notifyHub(
     case 'pushKeyChanged':
       return;
   }
-}
-
-function nodeNameOf({ identity, nodes }: Cluster, node: string): string {
-  if (node === identity.nodeId) return identity.name;
-  return nodes.peers().find((peer) => peer.node.id === node)?.node.name ?? '';
 }

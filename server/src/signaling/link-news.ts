@@ -1,10 +1,15 @@
-// Tells sockets that a link was added to a chain. Sockets of level 2 get the link itself and, if it makes a user a member, that user's
+// Tells sockets that a link was added to a chain. They get the link itself and, if it makes a user a member, that user's
 // chain, so that thousands of clients need not request them at the same moment. Clients verify these links like those they request.
 
-import type { Head, Ref, ServerFrame, StoredLink } from '@rockpool/protocol';
+import {
+  encodeCbor,
+  type Head,
+  type Ref,
+  type ServerFrame,
+  type StoredLink,
+} from '@rockpool/protocol';
 import type { ChainName, ChainPage } from '../directory/queries.ts';
 import type { HubSocket } from './hub-socket.ts';
-import { LeveledFrames } from './leveled-frames.ts';
 
 /** Longest chain of a new member that is sent. Clients request a longer one themselves: many already have most of it. */
 const EVIDENCE_BYTES_MAX = 16 * 1024;
@@ -22,21 +27,19 @@ interface NewLink {
   readonly joined?: Ref | undefined;
 }
 
-export async function linkNews(
+export async function pushLinkNews(
   reader: ChainReader,
   { joined, ...place }: NewLink,
-  sockets: Iterable<HubSocket>,
-): Promise<LeveledFrames> {
+  sockets: readonly HubSocket[],
+): Promise<void> {
+  if (sockets.length === 0) return;
   const changed: ServerFrame = { type: 'changed', ...place };
-  const isRead = [...sockets].some(({ level }) => level >= 2);
-  const [link] = isRead ? await linksFrom(reader, place.chain, place.ref, place.head[0]) : [];
+  const [link] = await linksFrom(reader, place.chain, place.ref, place.head[0]);
   const evidence = link && joined ? await linksFrom(reader, 'user', joined, 0) : [];
   const newest: ServerFrame = link === undefined ? changed : { ...changed, link };
   const full: ServerFrame = evidence.length === 0 ? newest : { ...newest, evidence };
-  return new LeveledFrames(
-    () => [changed],
-    () => [full],
-  );
+  const frame = encodeCbor(full);
+  for (const socket of sockets) socket.push(frame);
 }
 
 /** Empty if the links are too large to send to everybody. */

@@ -5,22 +5,27 @@ import {
   type Bytes,
   encodeCbor,
   ONLINE_DEVICES_PER_FRAME_MAX,
-  type OnlineDevice,
   type Ref,
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
 import type { HubSocket } from './hub-socket.ts';
-import { LeveledFrames } from './leveled-frames.ts';
 
 /** Longer lists are seldom equal, and are encoded once for all sockets. */
 const COMPARED_DEVICES_MAX = 8;
+
+export interface OnlineDevice {
+  readonly user: Ref;
+  readonly device: Bytes;
+}
 
 export class OnlineList {
   readonly #pool: Ref;
   /** By device id (hex). The device that has been online longest comes first. */
   readonly #devices = new Map<string, OnlineDevice>();
-  #all: LeveledFrames | undefined;
+  #all: readonly Bytes[] | undefined;
+  /** How often the list has changed. */
+  changes = 0;
 
   constructor(pool: Ref) {
     this.#pool = pool;
@@ -29,7 +34,7 @@ export class OnlineList {
   /** [HUB-17] In most pools of a person, only their own devices are online. */
   static pushAll(lists: readonly OnlineList[], socket: HubSocket): void {
     const groups = Map.groupBy(lists, (list) =>
-      socket.level < 3 || list.size > COMPARED_DEVICES_MAX
+      list.size > COMPARED_DEVICES_MAX
         ? list
         : [...list.#devices]
             .map(([id, { user }]) => id + toHex(user[1]))
@@ -39,7 +44,7 @@ export class OnlineList {
     for (const [first, ...others] of groups.values()) {
       if (first === undefined) continue;
       const also = others.map((list) => list.#pool);
-      if (also.length === 0) first.all().push(socket);
+      if (also.length === 0) for (const frame of first.#encoded()) socket.push(frame);
       else socket.push(encodeCbor({ ...first.#pages()[0], also }));
     }
   }
@@ -48,53 +53,27 @@ export class OnlineList {
     return this.#devices.size;
   }
 
-  /** The whole list, for a socket that starts to watch. */
-  all(): LeveledFrames {
-    this.#all ??= new LeveledFrames(
-      () => [this.#presence()],
-      () => this.#pages(),
-    );
-    return this.#all;
-  }
-
   /** Replaces the list. Returns the frames to send to the sockets; undefined if nothing changed. */
-  update(present: readonly OnlineDevice[]): LeveledFrames | undefined {
+  update(present: readonly OnlineDevice[]): readonly Bytes[] | undefined {
     const gone = new Map(this.#devices);
     const up: OnlineDevice[] = [];
-    let hasMoved = false;
     for (const device of present) {
       const id = toHex(device.device);
-      const before = this.#devices.get(id);
-      if (before === undefined) up.push(device);
-      else hasMoved ||= before.node !== device.node;
+      if (!this.#devices.has(id)) up.push(device);
       this.#devices.set(id, device);
       gone.delete(id);
     }
     for (const id of gone.keys()) this.#devices.delete(id);
-    if (up.length === 0 && gone.size === 0 && !hasMoved) return undefined;
+    if (up.length === 0 && gone.size === 0) return undefined;
     this.#all = undefined;
+    this.changes += 1;
     const down = [...gone.values()].map(({ device }) => device);
-    return new LeveledFrames(
-      () => [this.#presence()],
-      () => this.#changes(up, down),
-    );
+    return this.#differences(up, down).map(encodeCbor);
   }
 
-  /**
-   * The list as one frame. Clients of level 1 accept at most FRAME_BYTES_MAX, so the list is cut in a larger pool. One device of each member
-   * comes first, so that as many members as possible are shown as online.
-   */
-  #presence(): ServerFrame {
-    const users = new Set<string>();
-    const first: OnlineDevice[] = [];
-    const others: OnlineDevice[] = [];
-    for (const device of this.#devices.values()) {
-      const user = toHex(device.user[1]);
-      (users.has(user) ? others : first).push(device);
-      users.add(user);
-    }
-    const devices = [...first, ...others].slice(0, ONLINE_DEVICES_PER_FRAME_MAX);
-    return { type: 'presence', pool: this.#pool, devices };
+  #encoded(): readonly Bytes[] {
+    this.#all ??= this.#pages().map(encodeCbor);
+    return this.#all;
   }
 
   #pages(): readonly ServerFrame[] {
@@ -108,7 +87,7 @@ export class OnlineList {
     }));
   }
 
-  #changes(up: readonly OnlineDevice[], down: readonly Bytes[]): readonly ServerFrame[] {
+  #differences(up: readonly OnlineDevice[], down: readonly Bytes[]): readonly ServerFrame[] {
     const frame = { type: 'onlineChanged', pool: this.#pool, up: [], down: [] } as const;
     return [
       ...splitIntoFrames(down).map((part) => ({ ...frame, down: part })),

@@ -9,7 +9,6 @@ import {
   equalRefs,
   type Head,
   type NodeState,
-  type OnlineDevice,
   type Ref,
   type Result,
   refuse,
@@ -22,8 +21,8 @@ import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import { AnchorOffers } from './anchor-offers.ts';
 import type { HubSocket } from './hub-socket.ts';
-import { type ChainReader, linkNews } from './link-news.ts';
-import { OnlineList } from './online-list.ts';
+import { type ChainReader, pushLinkNews } from './link-news.ts';
+import { type OnlineDevice, OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
 import { Visits } from './visits.ts';
 import { type Members, WatchedPool } from './watched-pool.ts';
@@ -45,7 +44,6 @@ export interface HubPorts {
   /** Id (hex) of this node. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
-  nodeName(node: string): string;
   relayed(route: 'local' | 'remote', bodyBytes: number): void;
   /** Wall clock in milliseconds; orders the sockets of one device across nodes. */
   nowMs(): number;
@@ -104,7 +102,7 @@ export class SignalingHub {
 
   /**
    * Replaces the pools that a socket watches. If it may not watch one of them, nothing changes; but pools that the user has left are
-   * skipped, because a client of level 1 does not know that it left.
+   * skipped, because the client may not know yet that it left.
    */
   async watch(socket: HubSocket, refs: readonly Ref[]): Promise<Result<void>> {
     const held: WatchedPool[] = [];
@@ -171,8 +169,7 @@ export class SignalingHub {
     const audience = pool.sockets();
     await this.membersChanged(ref);
     const link = { chain: 'pool', ref, head, joined } as const;
-    const news = await linkNews(this.#ports.directory, link, audience);
-    for (const socket of audience) news.push(socket);
+    await pushLinkNews(this.#ports.directory, link, audience);
     // A new member may have come online at another node before this node applied the join.
     this.#schedulePush(pool);
   }
@@ -202,8 +199,7 @@ export class SignalingHub {
       }
     }
     if (head === undefined) return;
-    const news = await linkNews(this.#ports.directory, { chain: 'user', ref, head }, audience);
-    for (const socket of audience) news.push(socket);
+    await pushLinkNews(this.#ports.directory, { chain: 'user', ref, head }, [...audience]);
   }
 
   userSuspended(user: Ref): void {
@@ -213,10 +209,9 @@ export class SignalingHub {
   }
 
   /** A user joined a pool: notifies the user's other devices, which do not know the pool yet. */
-  userJoinedPool(user: Ref, pool: Ref, head: Head, isBeyondLevel2 = false): void {
+  userJoinedPool(user: Ref, pool: Ref, head: Head): void {
     const frame = encodeFrame({ type: 'changed', chain: 'pool', ref: pool, head });
     for (const socket of this.#byUser.get(toHex(user[1])) ?? []) {
-      if (isBeyondLevel2 && socket.level < 3) continue;
       if (this.#watchedPool(socket, pool) === undefined) socket.push(frame);
     }
   }
@@ -343,21 +338,18 @@ export class SignalingHub {
     pool.pushBegins();
     const news = pool.online.update(this.#present(pool));
     if (news === undefined) return;
-    const list = pool.online.all();
+    const { changes } = pool.online;
     for (const socket of pool.sockets()) {
       yield;
       // All sockets have left meanwhile, and one that came back has a newer list.
-      if (pool.online.all() !== list) return;
-      if (this.#watching.get(socket)?.includes(pool)) news.push(socket);
+      if (pool.online.changes !== changes) return;
+      if (this.#watching.get(socket)?.includes(pool)) for (const frame of news) socket.push(frame);
     }
   }
 
   #present(pool: WatchedPool): readonly OnlineDevice[] {
     const present = this.#exchange.presence.devices(pool.ref);
-    const members = present.filter(({ user }) => pool.hasMember(user));
-    return members.map(({ user, device, node }) => {
-      return { user, device, node: this.#ports.nodeName(node) };
-    });
+    return present.filter(({ user }) => pool.hasMember(user));
   }
 }
 

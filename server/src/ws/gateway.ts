@@ -33,8 +33,8 @@ export interface GatewayPorts {
   readonly route: Route;
   readonly log: SessionLog;
   readonly counters: SessionCounters;
-  /** The part of the hello frame that is the same for all sockets. Those of level 1 get no `register`, `moved` or `phone`. */
-  hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time' | 'level'>>;
+  /** The part of the hello frame that is the same for all sockets. */
+  hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time'>>;
   /** The cluster's level. */
   level(): number;
   /** Names of the other nodes that are up. */
@@ -84,33 +84,25 @@ export class Gateway {
     return { anonymous: this.#sessions.size - device, device };
   }
 
-  accept(socket: SocketPort, origin: string, address: string, level = 1): Session {
+  accept(socket: SocketPort, origin: string, address: string): Session {
     const { route, log, counters, nowMs } = this.#ports;
     // The copy is on the heap, where it takes half the memory.
     const nonce = new Uint8Array(randomBytes(32));
-    const from = { origin, address, nonce, openedAtMs: nowMs(), level };
+    const from = { origin, address, nonce, openedAtMs: nowMs() };
     const session = new Session(socket, from, route, log, counters);
     this.#sessions.add(session);
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? 0) + 1);
     return session;
   }
 
-  async greet(session: Session): Promise<void> {
-    const { register, moved, phone, contact, noticeAt, noPaperOffer, ...shared } =
-      await this.#ports.hello();
-    const { nonce, level, origin } = session.from;
+  /** `version` is the one that the client has named, if any. Even a client that is refused gets `hello`, and learns from it who must update. */
+  async greet(session: Session, version = WIRE_VERSION): Promise<void> {
+    const { moved, ...shared } = await this.#ports.hello();
+    const { nonce, origin } = session.from;
     const own = { version: WIRE_VERSION, nonce, time: this.#ports.nowMs() };
-    // Released clients refuse a hello with an unknown field.
-    const rule = register === undefined ? {} : { register };
-    const place = moved === undefined || moved === origin || phone === origin ? {} : { moved };
-    const phones = phone === undefined ? {} : { phone };
-    const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place, ...phones };
-    const operator = level >= 3 && {
-      ...(contact && { contact }),
-      ...(noticeAt && { noticeAt }),
-      ...(noPaperOffer && { noPaperOffer }),
-    };
-    session.send({ type: 'hello', ...own, ...shared, ...newer, ...operator });
+    const isFormer = moved !== undefined && moved !== origin && shared.phone !== origin;
+    session.send({ type: 'hello', ...own, ...shared, ...(isFormer && { moved }) });
+    if (version !== WIRE_VERSION) session.end('PROTOCOL_VERSION');
   }
 
   close(session: Session): void {
@@ -161,10 +153,9 @@ export class Gateway {
     }
   }
 
-  /** Clients read the cluster's level and time from `hello`, so those that know more than level 1 are asked to connect anew. */
+  /** Asks clients to connect anew, so that they read the cluster's time again and repeat what a lower level has refused. */
   greetAnew(ownName: string): void {
-    for (const session of this.#sessions)
-      if (session.level >= 2) session.send({ type: 'drain', to: [ownName] });
+    for (const session of this.#sessions) session.send({ type: 'drain', to: [ownName] });
   }
 
   /** Asks clients to connect to any ready node. */

@@ -162,7 +162,7 @@ function handle(
     case 'pools':
       return handlePools(context, session);
     case 'admin':
-      return context.administration.answer(session.state.device, frame.request, session.level);
+      return context.administration.answer(session.state.device, frame.request);
     case 'unconnected':
       context.administration.failures.note(session.user, frame.relay);
       return { type: 'ok' };

@@ -15,7 +15,6 @@ import {
 } from '@rockpool/protocol';
 import { type BucketLimit, TokenBucket } from '../limits/token-bucket.ts';
 import type { HubSocket } from '../signaling/hub-socket.ts';
-import { codeForLevel } from './code-for-level.ts';
 import { readClientFrame, requestNumber } from './frame-reader.ts';
 import {
   type AuthenticatedDevice,
@@ -62,8 +61,6 @@ export interface SessionOrigin {
   /** The nonce of its hello frame. */
   readonly nonce: Bytes;
   readonly openedAtMs: number;
-  /** Protocol level of the client: 1 unless it requested another. */
-  readonly level: number;
 }
 
 type WithoutRe<F> = F extends { readonly re: number } ? Omit<F, 're'> : never;
@@ -118,10 +115,6 @@ export class Session implements HubSocket {
     return this.#ended;
   }
 
-  get level(): number {
-    return this.from.level;
-  }
-
   get user(): Ref {
     return this.#authenticated().user;
   }
@@ -145,12 +138,12 @@ export class Session implements HubSocket {
     if (!this.countFrame()) return;
     this.#counters.received(message.length);
     const read = binary
-      ? readClientFrame(message, this.level)
+      ? readClientFrame(message)
       : refuse('PROTOCOL_MALFORMED', 'the message is text, not binary');
     if (!read.ok) {
-      const re = read.code === 'PROTOCOL_UNKNOWN_FRAME' ? requestNumber(message) : undefined;
-      if (re !== undefined && this.level >= 2) {
-        this.#refuse(re, read);
+      if (read.code === 'PROTOCOL_UNKNOWN_FRAME') {
+        const re = requestNumber(message);
+        if (re !== undefined) this.#refuse(re, read);
         return;
       }
       this.#log.debug(
@@ -189,8 +182,7 @@ export class Session implements HubSocket {
     if (this.#ended) return;
     this.#ended = true;
     this.#counters.refused(code);
-    const sent = codeForLevel(code, this.level);
-    this.#socket.close(ERRORS[sent].close || CLOSE_POLICY, sent);
+    this.#socket.close(ERRORS[code].close || CLOSE_POLICY, code);
     setTimeout(() => this.#socket.terminate(), CLOSE_GRACE_MS).unref();
   }
 
@@ -219,7 +211,7 @@ export class Session implements HubSocket {
       const routed = this.#route(this, frame);
       const answer = routed instanceof Promise ? await routed : routed;
       if ('code' in answer && 'ok' in answer) this.#refuse(frame.re, answer);
-      else if (frame.type !== 'signal' || this.level < 2) this.send({ ...answer, re: frame.re });
+      else if (frame.type !== 'signal') this.send({ ...answer, re: frame.re });
     } catch (error) {
       const correlationId = randomUUID();
       this.#log.error(
@@ -238,7 +230,7 @@ export class Session implements HubSocket {
     this.send({
       type: 'error',
       re,
-      code: codeForLevel(code, this.level),
+      code,
       detail: plainDetail(detail),
       ...more,
     });

@@ -2,7 +2,7 @@
 // HTTP answer with an error code.
 
 import websocket, { type WebSocket } from '@fastify/websocket';
-import { type ErrorCode, FRAME_BYTES_MAX, LEVEL } from '@rockpool/protocol';
+import { type ErrorCode, FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
@@ -77,14 +77,20 @@ export async function websocketRoute(
     app.get(path, { websocket: true, preValidation: mayOpen }, (socket, request) => {
       const { headers, query } = request;
       const address = addressKey(addressOf(request));
-      const session = gateway.accept(socket, headers.origin ?? '', address, levelOf(query));
-      serve(socket, session, gateway, app.log);
+      const session = gateway.accept(socket, headers.origin ?? '', address);
+      serve(socket, session, gateway, app.log, versionOf(query));
     });
   }
 }
 
 /** Not within the route: functions that live as long as the socket would keep its whole upgrade request in memory. */
-function serve(socket: WebSocket, session: Session, gateway: Gateway, log: SessionLog): void {
+function serve(
+  socket: WebSocket,
+  session: Session,
+  gateway: Gateway,
+  log: SessionLog,
+  version: number | undefined,
+): void {
   // So would the plugin's listener.
   socket.removeAllListeners('error').on('error', (error) => {
     log.debug({ err: error }, 'the WebSocket of a client failed');
@@ -96,17 +102,15 @@ function serve(socket: WebSocket, session: Session, gateway: Gateway, log: Sessi
   const count = () => session.countFrame();
   socket.on('ping', count).on('pong', count);
   socket.on('close', () => gateway.close(session));
-  gateway.greet(session).catch((error: unknown) => {
+  gateway.greet(session, version).catch((error: unknown) => {
     log.error({ err: error }, 'the hello frame could not be sent');
     session.end('INTERNAL');
   });
 }
 
-/** The highest protocol level that client and node both support. 1 if the client requests none or an invalid one. */
-function levelOf(query: unknown): number {
-  const isNamed = typeof query === 'object' && query !== null && 'level' in query;
-  const level = isNamed && /^[1-9]\d{0,3}$/.test(String(query.level)) ? Number(query.level) : 1;
-  return Math.min(level, LEVEL);
+function versionOf(query: unknown): number | undefined {
+  const isNamed = typeof query === 'object' && query !== null && 'version' in query;
+  return isNamed ? Number(query.version) : undefined;
 }
 
 function asBytes(data: Buffer | ArrayBuffer | Buffer[]): Uint8Array {

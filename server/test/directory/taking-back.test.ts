@@ -21,7 +21,6 @@ import t from 'tap';
 import { appendLink } from '../../src/commands/append-link.ts';
 import type { CommandContext } from '../../src/commands/command-context.ts';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
-import { explainConflict } from '../../src/commands/explain-conflict.ts';
 import { readChain } from '../../src/commands/read-chain.ts';
 import { formerPoolsOf, poolState, poolsOf, userState } from '../../src/directory/queries.ts';
 import { outboxRow } from '../../src/directory/rows.ts';
@@ -252,20 +251,4 @@ t.test('[DIR-29] during the grace period a stolen device is shut out at once', a
   t.equal((await userState(cluster, anna.ref))?.devices.at(-1)?.ended?.by, 'recovery');
   t.equal((await poolState(cluster, pool.ref))?.members.length, 2);
   t.ok((await messagesIn(cluster)).some(({ kind }) => kind === 'memberLeft'));
-});
-
-t.test('[DIR-26] a released client is told to update where it would retry for ever', async (t) => {
-  const [anna, ben] = [person(), person()];
-  const { cluster, pool } = clusterWithPool(anna, ben);
-  const context = contextOf(cluster);
-  const frame = { type: 'statement', re: 1, chain: 'pool', ref: pool.ref } as const;
-  const explained = async (level: number) => {
-    const conflict = refuse('CHAIN_CONFLICT', 'another link came first');
-    return (await explainConflict(context, { ...frame, envelope: anna.genesis }, conflict, level))
-      .code;
-  };
-  t.equal(await explained(1), 'CHAIN_CONFLICT', 'another try may succeed');
-  t.equal(codeOf(append(cluster, pool, pool.change(anna, end(ben)), anna)), 'ok');
-  t.equal(await explained(1), 'CHAIN_UNKNOWN_KIND');
-  t.equal(await explained(2), 'CHAIN_CONFLICT');
 });

@@ -12,13 +12,12 @@ import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-const LEVEL_2 = '?level=2';
 
 /** A person with an account and one with an invite to their pool. */
 async function clusterWithAnna(count: 1 | 3, level?: number) {
   const cluster = await TestCluster.start(count, {}, level);
   const anna = createTestPerson(HERE);
-  const client = await cluster.client('1', ORIGIN, LEVEL_2);
+  const client = await cluster.client('1');
   const token = await cluster.firstAdminToken('1');
   t.match(await client.register(anna, { token }), { type: 'ok' });
   t.match(await client.auth(anna), { type: 'ok' });
@@ -40,29 +39,24 @@ t.test('an operator lists, suspends and resumes accounts', async (t) => {
   );
   t.equal(listed.errors, '1 account');
 
-  const other = await cluster.client('2', ORIGIN, LEVEL_2);
+  const other = await cluster.client('2');
   t.match(await other.auth(anna), { type: 'ok' });
-  const released = await cluster.client('3');
-  t.match(await released.auth(anna), { type: 'ok' });
   t.match(await accounts('suspend', id), { code: 0, out: /is suspended/ });
   const suspended = { code: 4403, reason: 'AUTH_SUSPENDED' };
   t.match(await client.closed, suspended, '[GW-18] the sockets of all nodes are closed');
   t.match(await other.closed, suspended);
-  t.match(await released.closed, { code: 4401, reason: 'AUTH_DEVICE_UNKNOWN' });
   for (const name of ['1', '2', '3']) {
-    const again = await cluster.client(name, ORIGIN, LEVEL_2);
+    const again = await cluster.client(name);
     t.match(await again.auth(anna), { type: 'error', code: 'AUTH_SUSPENDED' });
-    const old = await cluster.client(name);
-    t.match(await old.auth(anna), { type: 'error', code: 'AUTH_DEVICE_UNKNOWN' });
     const stranger = createTestPerson(HERE);
     const guess = await again.auth({ ...anna, device: stranger.device });
     t.match(guess, { code: 'AUTH_DEVICE_UNKNOWN' }, 'strangers do not learn of it');
-    await Promise.all([again.close(), old.close()]);
+    await again.close();
   }
   t.match(await accounts(), { out: / {2}suspended$/, errors: '1 account, 1 suspended' });
 
   t.match(await accounts('resume', id), { code: 0 });
-  const back = await cluster.client('3', ORIGIN, LEVEL_2);
+  const back = await cluster.client('3');
   t.match(await back.auth(anna), { type: 'ok' });
   await back.close();
 });
@@ -72,14 +66,10 @@ t.test('an operator decides who may create an account and how much each may have
   t.teardown(() => cluster.discard());
   const settings = async (...args: string[]) =>
     JSON.parse((await accounts('settings', '--json', ...args)).out);
-  t.same(
-    await settings(),
-    { register: 'invited', devices: 32, pools: 500 },
-    'as released clusters do',
-  );
+  t.same(await settings(), { register: 'invited', devices: 32, pools: 500 }, 'the defaults');
   const newcomer = async (admits: 'nothing' | 'invite') => {
     const person = createTestPerson(HERE);
-    const socket = await cluster.client('1', ORIGIN, LEVEL_2);
+    const socket = await cluster.client('1');
     const { register } = socket.hello;
     const invite = pool.invite(anna);
     if (admits === 'invite') {
@@ -95,10 +85,6 @@ t.test('an operator decides who may create an account and how much each may have
   t.same(await newcomer('invite'), [undefined, 'ok']);
   t.match(await settings('--register', 'admin'), { register: 'admin' });
   t.same(await newcomer('invite'), ['admin', 'AUTH_CLOSED'], '[AUTH-8]');
-  t.notOk(
-    'register' in (await cluster.client('1')).hello,
-    'released clients refuse unknown fields',
-  );
   t.match(await settings('--register', 'everybody'), { register: 'everybody' });
   t.same(await newcomer('nothing'), ['everybody', 'ok']);
 

@@ -34,7 +34,7 @@ const ask = (client: TestClient, request: AdminRequest) =>
 async function start(t: Test, ...how: Parameters<typeof TestCluster.start>) {
   const cluster = await TestCluster.start(...how);
   t.teardown(() => cluster.discard());
-  const open = (node = '1') => cluster.client(node, ORIGIN, '?level=2');
+  const open = (node = '1') => cluster.client(node);
   const arrive = async () => {
     const [person, client] = [createTestPerson(HERE), await open()];
     await client.register(person, { token: await cluster.firstAdminToken('1') });
@@ -63,12 +63,8 @@ t.test('one node', async (t) => {
       expiry: Date.now() + 3_600_000,
     });
     await anna.client.statement('user', anna.person.ref, added.envelope);
-    const [borrowed, stranger, released] = [await open(), await open(), await cluster.client('1')];
-    for (const welcome of [
-      ben.welcome,
-      await borrowed.auth(anna.person, added.device),
-      await released.auth(anna.person),
-    ]) {
+    const [borrowed, stranger] = [await open(), await open()];
+    for (const welcome of [ben.welcome, await borrowed.auth(anna.person, added.device)]) {
       t.same({ ...welcome, re: 0 }, { type: 'ok', re: 0 });
     }
     const requests: AdminRequest[] = [
@@ -85,8 +81,6 @@ t.test('one node', async (t) => {
       t.match(await ask(borrowed, request), NOT_ADMIN);
       t.match(await ask(stranger, request), { code: 'AUTH_REQUIRED' });
     }
-    released.sendRaw(encodeCbor({ type: 'admin', re: 9, request: OVERVIEW }));
-    t.match(await released.closed, { reason: 'PROTOCOL_UNKNOWN_FRAME' });
   });
 
   await t.test(
@@ -167,10 +161,7 @@ t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
     nodes,
     [1, 0, 2].map((sockets) => ({ figures: { sockets, version: /^\d/, backupMs: Number } })),
   );
-  await t.test('nodes that are older, silent or in trouble', (t) => otherNodes(t, cluster));
-  await t.test('a node of level 2 gets only the fields that it knows', (t) =>
-    olderAsker(t, cluster),
-  );
+  await t.test('nodes that are silent or in trouble', (t) => otherNodes(t, cluster));
   await t.test('services that fail or cannot be checked', (t) => services(t, cluster));
   await t.test('more nodes than a frame holds', (t) => manyNodes(t, cluster));
 
@@ -186,7 +177,6 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
   const peers = status.cluster.peers.map((peer) => ({
     ...peer,
     connected: true,
-    level: peer.node.name === '2' ? 1 : 2,
   }));
   const backup = { directory: '', failure: '€\n'.repeat(900) };
   const facts = {
@@ -197,18 +187,22 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
   const message = { v: 1, type: 'report', id: new Uint8Array(16), ...own } as const;
   t.ok(decodeNodeMessage(encodeNodeMessage(message)).ok, 'any error fits into a report');
 
-  const third = peers.find(({ level }) => level === 2)!.node.id;
+  const third = peers.find(({ node }) => node.name === '3')!.node.id;
   const asked: string[] = [];
   const nodes = { send: (node: string) => asked.push(node) > 0 };
   const reports = new NodeReports(nodes, async () => own, console);
   const rounds = [reports.collect(peers), reports.collect(peers)];
   reports.receive(third, message);
-  t.same(asked, [third], 'once, and no released node');
+  t.same(
+    asked,
+    peers.map(({ node }) => node.id),
+    'each once',
+  );
   t.match(
     overviewOf(facts, await rounds[1]!, 0),
     {
-      nodes: [{ state: 'ready' }, { state: 'older' }, { state: 'silent' }],
-      findings: [{ words: 'node 3 does not answer' }],
+      nodes: [{ state: 'ready' }, { state: 'silent' }, { state: 'silent' }],
+      findings: [{ words: /^nodes 2 and 3 do not answer/ }],
     },
     'the answer to another question does not count',
   );
@@ -285,21 +279,7 @@ async function manyNodes(t: Test, cluster: TestCluster): Promise<void> {
   t.ok(decodeServerFrame(encodeCbor({ type: 'overview', re: 1, overview })).ok);
 }
 
-async function olderAsker(t: Test, cluster: TestCluster): Promise<void> {
-  const own = reportOf(await askFacts(cluster.dataDir('1')), 0);
-  const sent: Uint8Array[] = [];
-  const nodes = { send: (_: string, message: Uint8Array) => sent.push(message) > 0 };
-  const newer = { unconnected: [], alerts: { sentMs: 0, open: [], failures: 0 } };
-  const id = new Uint8Array(16);
-  new NodeReports(nodes, async () => ({ ...own, ...newer }), console).receive('2', {
-    v: 1,
-    type: 'askReport',
-    id,
-  });
-  t.same(await until(() => sent[0]), encodeNodeMessage({ v: 1, type: 'report', id, ...own }));
-}
-
-t.test('three nodes at level 3', async (t) => {
+t.test('three nodes with a webhook', async (t) => {
   const posted: string[] = [];
   const webhook = createServer(async (request, response) => {
     posted.push(await text(request));
@@ -310,7 +290,7 @@ t.test('three nodes at level 3', async (t) => {
   const ROCKPOOL_ALERT_WEBHOOK = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`;
   const { cluster, arrive, accounts, anna } = await start(t, 3, { ROCKPOOL_ALERT_WEBHOOK });
   const ben = await arrive();
-  const open = (node: string, level = 3) => cluster.client(node, ORIGIN, `?level=${level}`);
+  const open = (node: string) => cluster.client(node);
 
   await t.test(
     '[ADM-5] failed connections are shown from two accounts on, whichever nodes they tell',
@@ -351,7 +331,6 @@ t.test('three nodes at level 3', async (t) => {
     await until(async () => (await page()).ok);
     t.match(await (await page()).text(), '&lt;b>We\n&amp; you');
     t.match((await open('2')).hello, { contact: 'Anna', noticeAt: ORIGIN });
-    t.notOk('contact' in (await open('2', 1)).hello);
     t.match(await ask(anna.client, { op: 'operator', contact: '', notice: '' }), OK);
     await until(async () => (await page()).status === 404);
   });
@@ -374,13 +353,7 @@ t.test('three nodes at level 3', async (t) => {
       for (const change of ['resume', 'promote'])
         t.match(await accounts(change, ben.id), { code: 1 });
       t.notMatch((await accounts()).out, ben.id);
-      for (const [at, code] of [
-        'AUTH_DEVICE_UNKNOWN',
-        'AUTH_SUSPENDED',
-        'AUTH_DELETED',
-      ].entries()) {
-        t.match(await (await open('1', at + 1)).auth(ben.person), { code });
-      }
+      t.match(await (await open('1')).auth(ben.person), { code: 'AUTH_DELETED' });
     },
   );
 });

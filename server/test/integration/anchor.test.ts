@@ -11,7 +11,7 @@ const body = new Uint8Array([1, 2, 3]);
 
 const cluster = await TestCluster.start(1);
 t.teardown(() => cluster.discard());
-const open = () => cluster.client('1', ORIGIN, '?level=2');
+const open = () => cluster.client('1');
 
 async function arrive() {
   const person = createTestPerson({ origin: ORIGIN, rpId: 'localhost' });
@@ -70,11 +70,4 @@ t.test('[OWN-8] invites reach only such a device, and only a few of each account
   t.match(await admin.anchor.push('signal'), { pool: ANCHOR_POOL, user: ben.person.ref, body });
   for (let sent = 0; sent < RATE_LIMITS.anchorInvites.points; sent++) await invite();
   t.match(await invite(), { code: 'LIMIT_RATE' });
-});
-
-t.test('[WS-7] a socket of level 1 knows none of this, like a released node', async (t) => {
-  const client = await cluster.client('1');
-  await client.auth(ben.person);
-  void client.request({ type: 'anchor' }).catch(() => {});
-  t.match(await client.closed, { reason: 'PROTOCOL_UNKNOWN_FRAME' });
 });

@@ -96,7 +96,7 @@ t.test('rockpool restore restores people and pools with a new cluster id', async
   t.match(await client.auth(anna), { type: 'error' }, 'the account is still suspended');
   await accounts('resume', accountId(anna.ref));
   t.match(await client.auth(anna), { type: 'ok' });
-  const stranger = await cluster.client('1', ORIGIN, '?level=2');
+  const stranger = await cluster.client('1');
   t.match(await stranger.recover(paper), { type: 'chain', ref: anna.ref }, 'the paper key');
   await stranger.close();
   t.match(await client.request({ type: 'pools' }), { type: 'pools', pools: [pool.ref] });

@@ -10,7 +10,7 @@ const MOVED = { ROCKPOOL_PUBLIC_ORIGIN: NEW, ROCKPOOL_FORMER_HOSTS: 'old.example
 const cluster = await TestCluster.start(1, MOVED);
 t.teardown(() => cluster.discard());
 
-const clientAt = (origin: string) => cluster.client('1', origin, '?level=2');
+const clientAt = (origin: string) => cluster.client('1', origin);
 
 async function registerAt(origin: string) {
   const person = createTestPerson({ origin, rpId: 'old.example' });
@@ -29,7 +29,6 @@ t.test(
     t.equal(related.headers.get('rockpool-cluster'), clusterId);
     t.match((await clientAt(OLD)).hello, { rpId: 'old.example', moved: NEW });
     t.equal((await clientAt(NEW)).hello.moved, undefined);
-    t.equal((await cluster.client('1', OLD)).hello.moved, undefined, 'not for released clients');
   },
 );
 

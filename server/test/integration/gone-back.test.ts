@@ -85,10 +85,7 @@ t.test('[GW-28] nodes that went back in time append lost removals, and nothing e
   await submit(anna, 'pool', pool.change(anna, end(ben)));
   await submit(anna, 'pool', pool.invite(anna).envelope);
   await putBack();
-  const [thief, removed] = [
-    await cluster.client('1'),
-    await cluster.client('1', ORIGIN, '?level=2'),
-  ];
+  const [thief, removed] = [await cluster.client('1'), await cluster.client('1')];
   t.match(await thief.auth(anna, phone), { type: 'ok' }, 'the phone is back');
   await removed.auth(ben);
   t.equal(await offer('user', anna.ref, anna.links), 'ok');
@@ -159,7 +156,7 @@ t.test(
       `http://127.0.0.1:${cluster.running.get('2')?.metricsPort}/metrics`,
     );
     t.match(await metrics.text(), /^rockpool_lost_chains 1$/m);
-    const admin = await cluster.client('1', ORIGIN, '?level=2');
+    const admin = await cluster.client('1');
     await admin.auth(anna);
     const overview = await admin.request({ type: 'admin', request: { op: 'overview' } });
     t.match(JSON.stringify(overview), advice);

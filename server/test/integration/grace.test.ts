@@ -121,7 +121,7 @@ t.test('[GW-15] newer links come back into a restored cluster, and nothing is lo
   t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' }, 'again');
   t.match(await account(), { type: 'ok' });
   t.match(await nobody.auth(ben), { type: 'ok' });
-  const joined = await cluster.client('1', ORIGIN, '?level=2');
+  const joined = await cluster.client('1');
   await joined.auth(ben);
   const issued = await joined.request({ type: 'tickets', pools: [pool.ref] });
   t.ok(
@@ -171,7 +171,7 @@ t.test('[DIR-33] a join by an invite that was withdrawn counts for nothing', asy
   const ben = createTestPerson(HERE);
   const join = { envelope: pool.join(ben, invite), time: Date.now() };
   await restored(cluster, file);
-  const holder = await cluster.client('1', ORIGIN, '?level=2');
+  const holder = await cluster.client('1');
   const evidence = [...anna.links, ...ben.links];
   const joined = { ...pool, links: [...pool.links, join] };
   t.match(await offer(holder, 'pool', joined, { evidence }), { type: 'ok' });

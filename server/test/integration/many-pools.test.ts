@@ -1,4 +1,4 @@
-import { type ClientFrame, equalRefs } from '@rockpool/protocol';
+import type { ClientFrame } from '@rockpool/protocol';
 import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
@@ -12,7 +12,7 @@ const HERE = { origin: ORIGIN, rpId: 'localhost' };
 async function withAda(t: Test, level?: number) {
   const cluster = await TestCluster.start(1, {}, level);
   t.teardown(() => cluster.discard());
-  const connect = (level = 3) => cluster.client('1', ORIGIN, `?level=${level}`);
+  const connect = () => cluster.client('1');
   const [ada, owner] = [createTestPerson(HERE), await connect()];
   await owner.register(ada, { token: await cluster.firstAdminToken('1') });
   await owner.auth(ada);
@@ -88,7 +88,6 @@ t.test('from level 3 on, a person has 500 pools', async (t) => {
     await client.close();
   };
   await growTo(64);
-  const first = await poolsOf(owner);
   t.match(await create(owner), { code: 'CHAIN_QUOTA' });
   t.match(await operate('accounts', 'settings', '--pools', '65'), {
     code: 1,
@@ -96,28 +95,7 @@ t.test('from level 3 on, a person has 500 pools', async (t) => {
   });
   await operate('upgrade', 'finish');
 
-  await t.test('[CMD-11] a released client keeps the first 64', async (t) => {
-    const [released, next] = [await connect(2), createTestPool(ada)];
-    await released.auth(ada);
-    t.match(await create(released), { code: 'CHAIN_QUOTA' });
-    t.match(await create(owner, next), { type: 'ok' });
-    await owner.push('changed', ({ ref }) => equalRefs(ref, next.ref));
-    await growTo(70);
-    t.match(await released.push('changed'), { chain: 'user' }, 'it has not heard of the pool');
-    t.same(await poolsOf(released), first);
-    t.match(await released.fetch('pool', next.ref), { code: 'CHAIN_UNKNOWN' });
-    t.match(await released.fetch('pool', first[63]!), { type: 'chain' });
-    const later = { type: 'fetch', chain: 'pool', ref: next.ref, from: 1, fresh: 0 } as const;
-    t.match(await released.request(later), { type: 'chain' }, 'it follows a chain that it holds');
-    const overview = { type: 'admin', request: { op: 'overview' } } as const;
-    t.match(await released.request(overview), { overview: { settings: { pools: 64 } } });
-    t.match(await owner.request(overview), { overview: { settings: { pools: 500 } } });
-    await released.request({ type: 'watch', pools: first });
-    t.notOk('also' in (await released.push('online')));
-    await released.close();
-  });
-
-  for (const count of [180, 290, 400, 500]) await growTo(count);
+  for (const count of [70, 180, 290, 400, 500]) await growTo(count);
   t.match(await create(owner), { code: 'CHAIN_QUOTA' }, '[CMD-9]');
   const pools = await poolsOf(owner);
   const heads = pools.map((ref) => ['pool', ref, [[0, ref[1]]]] as const);

@@ -30,7 +30,7 @@ async function start(t: Test, nodes: 1 | 3, settings = {}, level?: number) {
   t.teardown(() => cluster.discard());
   const [ada, ben] = [createTestPerson(HERE), createTestPerson(HERE)];
   const pool = createTestPool(ada);
-  const [owner, guest] = [await cluster.client('1', ORIGIN, '?level=2'), await cluster.client('1')];
+  const [owner, guest] = [await cluster.client('1'), await cluster.client('1')];
   await owner.register(ada, { token: await cluster.firstAdminToken('1') });
   await owner.auth(ada);
   await owner.statement('pool', pool.ref, pool.genesis);

@@ -2,7 +2,13 @@ import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { decodeServerFrame, encodeCbor, FRAME_BYTES_MAX, type Ref } from '@rockpool/protocol';
+import {
+  decodeServerFrame,
+  encodeCbor,
+  FRAME_BYTES_MAX,
+  type Ref,
+  WIRE_VERSION,
+} from '@rockpool/protocol';
 import { createTestDevice, createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import t from 'tap';
 import WebSocket from 'ws';
@@ -66,22 +72,15 @@ t.test('[CMD-2] the first-admin link makes one account, for one person', async (
   await client.close();
 });
 
-t.test('[WS-7] the address of a socket contains its level', async (t) => {
-  const levels: readonly (readonly [query: string, level: 1 | 2])[] = [
-    ['', 1],
-    ['?level=1', 1],
-    ['?level=2', 2],
-    ['?level=99', 2],
-    ['?level=0', 1],
-    ['?level=two', 1],
-    ['?level=2&level=2', 1],
-  ];
-  for (const [query, level] of levels) {
+t.test('[WS-7] a client that names another version gets the hello, and is refused', async (t) => {
+  for (const version of [WIRE_VERSION - 1, WIRE_VERSION + 1, 'two']) {
+    const client = await cluster.client('1', ORIGIN, `?version=${version}`);
+    t.equal(client.hello.version, WIRE_VERSION);
+    t.match(await client.closed, { code: 4426, reason: 'PROTOCOL_VERSION' });
+  }
+  for (const query of ['', `?version=${WIRE_VERSION}`]) {
     const client = await cluster.client('1', ORIGIN, query);
-    await client.auth(anna);
-    t.match(await client.request({ type: 'watch', pools: [pool.ref] }), { type: 'ok' });
-    const told = await client.push(level === 1 ? 'presence' : 'online');
-    t.equal(told.devices.length, 1, query);
+    t.match(await client.auth(anna), { type: 'ok' });
     await client.close();
   }
 });
@@ -114,11 +113,11 @@ t.test(
 
 t.test('[GW-1] a node takes a socket that asks for any node, and says which it is', async (t) => {
   for (const path of ['/n/1/ws', '/n/another-node/ws']) {
-    const socket = new WebSocket(`${http.replace('http', 'ws')}${path}?level=2`, {
+    const socket = new WebSocket(`${http.replace('http', 'ws')}${path}`, {
       origin: ORIGIN,
     });
     const [hello] = await once(socket, 'message');
-    t.match(decodeServerFrame(hello), { value: { type: 'hello', name: '1', level: 4 } });
+    t.match(decodeServerFrame(hello), { value: { type: 'hello', name: '1' } });
     socket.close();
     const refused = await refusedUpgrade({ origin: 'https://evil.example' }, path);
     t.match(refused, { status: 403, body: { code: 'AUTH_ORIGIN' } });
@@ -268,7 +267,7 @@ t.test('[HUB-6] a signal to a device that is not in the pool is refused', async 
   t.match(await client.request({ ...signal, to: anna.device.id }), { code: 'SIGNAL_NOT_MEMBER' });
   t.match(await client.request({ type: 'watch', pools: [pool.ref] }), { type: 'ok' });
   t.match(await client.request({ ...signal, to: nobody }), { code: 'SIGNAL_NOT_MEMBER' });
-  t.match(await client.request({ ...signal, to: anna.device.id }), { type: 'ok' });
+  client.signal(pool.ref, anna.device.id, signal.body);
   t.match(await client.push('signal'), { from: anna.device.id });
   await client.close();
 });

@@ -52,10 +52,7 @@ t.test('[NEAR-5] a page without an account meets a member at another node, once'
   const cluster = await TestCluster.start(3);
   t.teardown(() => cluster.discard());
   const anna = createTestPerson(HERE);
-  const [member, guest] = [
-    await cluster.client('1', ORIGIN, '?level=2'),
-    await cluster.client('2', ORIGIN, '?level=2'),
-  ];
+  const [member, guest] = [await cluster.client('1'), await cluster.client('2')];
   await member.register(anna, { token: await cluster.firstAdminToken('1') });
   await member.auth(anna);
   t.match(await guest.request({ type: 'handOver' }), { code: 'AUTH_REQUIRED' });

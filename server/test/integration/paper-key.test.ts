@@ -21,7 +21,7 @@ async function setPaperKey(key: typeof paper): Promise<void> {
   anna.append(change);
 }
 
-const newSocket = (name: string) => cluster.client(name, ORIGIN, '?level=2');
+const newSocket = (name: string) => cluster.client(name);
 
 t.test('the paper key brings a new device into its account, at every node', async (t) => {
   await setPaperKey(paper);
@@ -44,12 +44,6 @@ t.test('a replaced paper key is void at every node', async (t) => {
     t.match(await client.recover(paper), { code: 'AUTH_PAPER_KEY' });
     await client.close();
   }
-});
-
-t.test('[WS-7] a socket of level 1 knows no paper key, like a released node', async (t) => {
-  const client = await cluster.client('1');
-  void client.recover(paper).catch(() => {});
-  t.match(await client.closed, { reason: 'PROTOCOL_UNKNOWN_FRAME' });
 });
 
 t.test('[GW-10] who guesses paper keys has to wait', async (t) => {

@@ -9,11 +9,10 @@ t.teardown(() => cluster.discard());
 
 t.test('[CFG-3] pages at the origin for phones open sockets, and others learn of it', async (t) => {
   const person = createTestPerson({ origin: PUBLIC, rpId: 'pool.example' });
-  const laptop = await cluster.client('1', PUBLIC, '?level=2');
+  const laptop = await cluster.client('1', PUBLIC);
   await laptop.register(person, { token: await cluster.firstAdminToken('1') });
   t.equal(laptop.hello.phone, PHONE);
-  t.equal((await cluster.client('1', PUBLIC)).hello.phone, undefined, 'not released clients');
-  const phone = await cluster.client('1', PHONE, '?level=2');
+  const phone = await cluster.client('1', PHONE);
   t.equal(phone.hello.moved, undefined);
   t.match(await phone.auth(person), { type: 'ok' });
   const related = await fetch(`http://127.0.0.1:${cluster.port('1')}/.well-known/webauthn`);

@@ -46,16 +46,11 @@ t.test('two people at different nodes stay connected when one node stops', async
 
   await watch(first, pool);
   await watch(second, pool);
-  const seen = await first.push('presence', ({ devices }) => devices.length === 2);
-  t.same(
-    seen.devices.map(({ node }) => node).sort(),
-    ['1', '2'],
-    '[HUB-1] presence names the node that holds each socket',
-  );
-  await second.push('presence', ({ devices }) => devices.length === 2);
+  t.equal(await first.online(2), 2, '[HUB-1] devices at other nodes are shown');
+  await second.online(2);
   t.match(await second.fetch('user', anna.ref), { type: 'chain', links: { length: 1 } });
 
-  t.match(await signal(first, pool.ref, bela.device.id, 'knock'), { type: 'ok' });
+  first.signal(pool.ref, bela.device.id, text('knock'));
   const knock = await second.push('signal');
   t.same(knock.body, text('knock'), '[HUB-5] a signal crosses nodes, its body untouched');
   t.same(knock.from, anna.device.id);
@@ -73,7 +68,7 @@ t.test('two people at different nodes stay connected when one node stops', async
     ({ chain, head }) => chain === 'user' && head[0] === 1,
   );
   t.same(changed.head, anna.head, '[HUB-7] a member learns of the new link');
-  await second.push('presence', ({ devices }) => devices.length === 3);
+  await second.online(3);
 
   t.comment('node 2 stops');
   const draining = cluster.stopNode('2');
@@ -82,14 +77,14 @@ t.test('two people at different nodes stay connected when one node stops', async
   t.match(await second.closed, { code: 4503, reason: 'CLUSTER_DRAINING' });
   await draining;
   await first.push('nodes', ({ nodes }) => nodes.some(({ name, up }) => name === '2' && up === 0));
-  await first.push('presence', ({ devices }) => devices.length === 2);
+  await first.online(2);
   await cluster.ready();
 
   const moved = await cluster.client('3');
   t.match(await moved.auth(bela), { type: 'ok' });
   await watch(moved, pool);
-  await first.push('presence', ({ devices }) => devices.length === 3);
-  t.match(await signal(moved, pool.ref, anna.device.id, 'still here'), { type: 'ok' });
+  await first.online(3);
+  moved.signal(pool.ref, anna.device.id, text('still here'));
   t.same((await first.push('signal')).body, text('still here'));
   const more = pool.invite(anna, { device: anna.device });
   const told = await first.statement('pool', pool.ref, more.envelope);
@@ -104,7 +99,7 @@ t.test('two people at different nodes stay connected when one node stops', async
   const again = await cluster.client('2');
   t.match(await again.auth(bela), { type: 'ok' });
   await watch(again, pool);
-  await again.push('presence', ({ devices }) => devices.length === 3);
+  await again.online(3);
 
   t.comment('one node of three is left');
   await again.close();
@@ -112,8 +107,8 @@ t.test('two people at different nodes stay connected when one node stops', async
   const last = await cluster.client('3');
   t.match(await last.auth(bela), { type: 'ok' }, 'a known device still signs in');
   await watch(last, pool);
-  t.match(await signal(last, pool.ref, add.device.id, 'alone'), { type: 'ok' }, 'and signals');
-  t.same((await third.push('signal')).body, text('alone'));
+  last.signal(pool.ref, add.device.id, text('alone'));
+  t.same((await third.push('signal')).body, text('alone'), 'and signals');
   const late = pool.invite(anna, { device: add.device });
   const refused = await third.statement('pool', pool.ref, late.envelope);
   t.match(
@@ -131,15 +126,6 @@ t.test('two people at different nodes stay connected when one node stops', async
 async function watch(client: TestClient, pool: { readonly ref: readonly [number, Uint8Array] }) {
   const answer = await client.request({ type: 'watch', pools: [pool.ref] });
   if (answer.type !== 'ok') throw new Error(JSON.stringify(answer));
-}
-
-function signal(
-  client: TestClient,
-  pool: readonly [number, Uint8Array],
-  to: Uint8Array,
-  words: string,
-) {
-  return client.request({ type: 'signal', pool, to, body: text(words) });
 }
 
 function enrol(

@@ -10,14 +10,12 @@ import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { Upgrade } from '../../src/upgrade.ts';
 import { run } from '../kit/run-command.ts';
-import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+import { TestCluster } from '../kit/test-cluster.ts';
 
 t.test('an operator finishes the upgrade of a cluster of level 1', async (t) => {
   const cluster = await TestCluster.start(1, {}, 1);
   t.teardown(() => cluster.discard());
   const upgrade = (...args: string[]) => run('upgrade', ...args, '--data', cluster.dataDir('1'));
-  const helloOf = async (query: string) => (await cluster.client('1', ORIGIN, query)).hello;
-  t.equal((await helloOf('?level=2')).level, 1);
 
   const { out } = await upgrade('--json');
   t.match(JSON.parse(out), { level: { cluster: 1, newest: LEVEL, isHeld: false }, peers: [] });
@@ -25,11 +23,10 @@ t.test('an operator finishes the upgrade of a cluster of level 1', async (t) => 
   const renewKey = () => run('renew-key', '--data', cluster.dataDir('1'));
   t.match(await renewKey(), { code: 1, errors: /KEY_LEVEL.*Update all nodes/ });
 
-  const open = await cluster.client('1', ORIGIN, '?level=2');
+  const open = await cluster.client('1');
   t.match(await upgrade('finish'), { code: 0, out: `level ${LEVEL}\n` });
-  t.same((await open.push('drain')).to, ['1'], '[GW-19] clients connect anew to learn the level');
+  t.same((await open.push('drain')).to, ['1'], '[GW-19] clients connect anew');
   t.match(await upgrade('finish'), { code: 0 }, 'a second time there is nothing to do');
-  t.equal((await helloOf('?level=2')).level, LEVEL);
   const { metricsPort } = cluster.running.get('1')!;
   const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
   t.match(metrics, `rockpool_level{of="cluster"} ${LEVEL}`);

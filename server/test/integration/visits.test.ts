@@ -8,7 +8,7 @@ const body = Uint8Array.of(1, 2, 3);
 
 const cluster = await TestCluster.start(3);
 t.teardown(() => cluster.discard());
-const open = (node: string) => cluster.client(node, ORIGIN, '?level=2');
+const open = (node: string) => cluster.client(node);
 
 const person = createTestPerson({ origin: ORIGIN, rpId: 'localhost' });
 const pool = createTestPool(person);

@@ -12,6 +12,7 @@ import { routeNodeMessages } from '../../src/node-messages/route-node-messages.t
 import type { HubSocket } from '../../src/signaling/hub-socket.ts';
 import { PresenceExchange } from '../../src/signaling/presence-exchange.ts';
 import { type HubDirectory, SignalingHub } from '../../src/signaling/signaling-hub.ts';
+import { onlineAfter } from './online-after.ts';
 
 export const id = (fill: number) => new Uint8Array(32).fill(fill);
 const ref = (fill: number): Ref => [slotOf(id(fill)), id(fill)];
@@ -30,11 +31,9 @@ export class FakeSocket implements HubSocket {
   readonly #sent: Uint8Array[] = [];
   readonly #frames: ServerFrame[] = [];
   readonly ends: string[] = [];
-  readonly level: number;
-  constructor(user: Ref, device: number | Uint8Array, level = 1) {
+  constructor(user: Ref, device: number | Uint8Array) {
     this.user = user;
     this.device = typeof device === 'number' ? id(device) : device;
-    this.level = level;
   }
   push(frame: Uint8Array): void {
     this.#sent.push(frame);
@@ -53,6 +52,10 @@ export class FakeSocket implements HubSocket {
   }
   end(code: string): void {
     this.ends.push(code);
+  }
+  /** The ids (hex) of the devices that this socket knows to be online. */
+  get online(): ReadonlySet<string> {
+    return onlineAfter(this.frames);
   }
   last<T extends ServerFrame['type']>(type: T) {
     return this.frames.findLast((frame) => frame.type === type) as
@@ -132,7 +135,6 @@ export class HubNetwork {
         self: name,
         send,
         monotonicMs: () => this.monotonicMs(),
-        nodeName: (node) => node,
         relayed: (route) => void this.relayed.push(route),
         nowMs: () => this.nowMs,
       },

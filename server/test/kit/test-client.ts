@@ -16,7 +16,9 @@ import {
   socketProofBytes,
 } from '@rockpool/protocol';
 import type { TestDevice, TestKey, TestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import WebSocket from 'ws';
+import { onlineAfter } from './online-after.ts';
 
 type WithoutRe<F> = F extends { readonly re: number } ? Omit<F, 're'> : never;
 type FrameOf<T extends ServerFrameType> = Extract<ServerFrame, { type: T }>;
@@ -34,6 +36,8 @@ export class TestClient {
   readonly origin: string;
   readonly closed: Promise<Closed>;
   readonly #frames: ServerFrame[] = [];
+  /** All frames so far, also those that were taken. */
+  readonly #received: ServerFrame[] = [];
   readonly #waiting = new Set<() => void>();
   #re = 0;
   #hello: ServerHello | undefined;
@@ -49,6 +53,7 @@ export class TestClient {
       const decoded = decodeServerFrame(new Uint8Array(data));
       if (!decoded.ok) throw new Error(`unreadable server frame: ${decoded.detail}`);
       this.#frames.push(decoded.value);
+      this.#received.push(decoded.value);
       for (const look of [...this.#waiting]) look();
     });
   }
@@ -79,6 +84,19 @@ export class TestClient {
     const re = this.#re;
     this.sendRaw(encodeCbor({ ...frame, re }));
     return this.#take((answer) => 're' in answer && answer.re === re);
+  }
+
+  /** A node answers a signal only if it refuses it. */
+  signal(pool: Ref, to: Bytes, body: Bytes): void {
+    this.#re += 1;
+    this.sendRaw(encodeCbor({ type: 'signal', re: this.#re, pool, to, body }));
+  }
+
+  /** Waits until this many devices are online in the one pool that this socket watches. */
+  async online(count: number): Promise<number> {
+    const size = () => onlineAfter(this.#received).size;
+    await until(`${count} devices are online`, () => size() === count);
+    return size();
   }
 
   sendRaw(bytes: Bytes | string): void {

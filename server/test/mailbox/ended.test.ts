@@ -18,10 +18,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   t.teardown(() => cluster.discard());
   const node = `http://127.0.0.1:${cluster.port('1')}`;
   const arrive = async () => {
-    const [person, client] = [
-      createTestPerson(HERE),
-      await cluster.client('1', ORIGIN, '?level=2'),
-    ];
+    const [person, client] = [createTestPerson(HERE), await cluster.client('1')];
     await client.register(person, { token: await cluster.firstAdminToken('1') });
     await client.auth(person);
     const write = async (chain: 'user' | 'pool', ref: Ref, link: Uint8Array) =>
@@ -122,7 +119,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
 t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => {
   const cluster = await TestCluster.start(3);
   t.teardown(() => cluster.discard());
-  const [person, client] = [createTestPerson(HERE), await cluster.client('1', ORIGIN, '?level=2')];
+  const [person, client] = [createTestPerson(HERE), await cluster.client('1')];
   await client.register(person, { token: await cluster.firstAdminToken('1') });
   await client.auth(person);
   const pool = createTestPool(person);

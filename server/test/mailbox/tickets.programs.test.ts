@@ -14,7 +14,7 @@ t.test('[BOX-1] members get tickets that the mailbox takes, also without Web Pus
   const { origin } = await testMailbox(t, { nodes: [node] });
   const [ada, ben] = [createTestPerson(HERE), createTestPerson(HERE)];
   const pool = createTestPool(ada);
-  const connect = () => cluster.client('1', ORIGIN, '?level=2');
+  const connect = () => cluster.client('1');
   const [owner, guest] = [await connect(), await connect()];
   const ticketsOf = async (client: typeof owner) => {
     const answer = await client.request({ type: 'tickets', pools: [pool.ref, ada.ref, ben.ref] });

@@ -1,8 +1,7 @@
 // Always-on devices that offer to join anybody's pool (docs/internals/protocol/own-devices.md). Their right to do so is checked at each use,
 // because an account may have been demoted, or have become full, since.
 
-import { type Bytes, equalBytes, findDevice, LEVEL, type Ref, refuse } from '@rockpool/protocol';
-import { poolsMaxAt } from '../../directory/account-rows.ts';
+import { type Bytes, equalBytes, findDevice, type Ref, refuse } from '@rockpool/protocol';
 import type { Outcome, Session } from '../session.ts';
 import type { GatewayContext } from './gateway-context.ts';
 
@@ -19,13 +18,9 @@ async function anchorKeys({ commands, administration }: GatewayContext, { user, 
   return isAllowed ? entry.keys : undefined;
 }
 
-async function isFull(
-  { commands: { view } }: GatewayContext,
-  user: Ref,
-  level = LEVEL,
-): Promise<boolean> {
+async function isFull({ commands: { view } }: GatewayContext, user: Ref): Promise<boolean> {
   const { pools } = await view.accountSettings();
-  return (await view.poolsOf(user)).length >= Math.min(pools, poolsMaxAt(level));
+  return (await view.poolsOf(user)).length >= pools;
 }
 
 async function availableKeys(context: GatewayContext, device: Device) {
@@ -39,7 +34,7 @@ export async function handleAnchorOffer(
   if ((await anchorKeys(context, session)) === undefined) {
     return refuse('AUTH_NOT_ADMIN', 'this is no always-on device of an administrator');
   }
-  if (await isFull(context, session.user, session.level))
+  if (await isFull(context, session.user))
     return refuse('CHAIN_QUOTA', 'the user is in too many pools');
   if (!session.ended) context.hub.anchors.add(session);
   return { type: 'ok' };

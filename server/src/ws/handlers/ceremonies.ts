@@ -62,7 +62,7 @@ export async function handleAuth(
       session.end('AUTH_DEVICE_UNKNOWN');
     } else if (await context.commands.view.isSuspended(user)) session.end('AUTH_SUSPENDED');
   }
-  const mayBeAdmin = session.level >= 2 && (await context.commands.view.wasAdminLately(frame.user));
+  const mayBeAdmin = await context.commands.view.wasAdminLately(frame.user);
   const isAdmin = mayBeAdmin && (await context.administration.allows(authenticated));
   return isAdmin ? { type: 'ok', admin: 1 } : { type: 'ok' };
 }
@@ -193,8 +193,7 @@ export async function handleRecover(
   session: Session,
   frame: Frame<'recover'>,
 ): Handled {
-  const { cluster, view, verify, nowMs, realm } = commands;
-  if (cluster.level < 2) return refuse('CHAIN_LEVEL', 'accounts have paper keys from level 2 on');
+  const { view, verify, nowMs, realm } = commands;
   const socket = proofSocket(realm, nodeId, session);
   const proved = verifyPaperProof(socket, frame, nowMs(), verify);
   if (!proved.ok) return proved;

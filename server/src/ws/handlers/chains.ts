@@ -1,20 +1,11 @@
 // Frames that append links, return lost ones, and read chains and the user's list of pools.
 
-import {
-  type ClientFrame,
-  equalRefs,
-  peekPoolStatement,
-  type Ref,
-  type Refusal,
-  refuse,
-} from '@rockpool/protocol';
+import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendLink } from '../../commands/append-link.ts';
 import { compareChains } from '../../commands/compare-chains.ts';
-import { explainConflict } from '../../commands/explain-conflict.ts';
 import { lateOffer } from '../../commands/late-offer.ts';
 import { offerLinks } from '../../commands/offer-links.ts';
 import { readChain } from '../../commands/read-chain.ts';
-import { MANY_POOLS_LEVEL, poolsMaxAt } from '../../directory/account-rows.ts';
 import { graceEndMs, isCollecting } from '../../directory/grace.ts';
 import type { ChainName, ChainPage } from '../../directory/queries.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
@@ -32,33 +23,13 @@ export async function handleStatement(
   const user = userOf(session.state);
   if (user === undefined)
     return refuse('AUTH_REQUIRED', 'no user has authenticated on this socket');
-  if (await isHiddenFrom(session, commands, frame)) {
-    const peeked = peekPoolStatement(frame.envelope);
-    if (peeked.ok && ['pool.genesis', 'pool.join'].includes(peeked.value.statement.kind))
-      return refuse('CHAIN_QUOTA', 'the user is in too many pools for this version of the client');
-  }
   const appended = await appendLink(commands, user, frame);
-  if (!appended.ok) {
-    const refusal = await explainConflict(commands, frame, appended, session.level);
-    return withGraceRetry(commands, frame.ref, refusal);
-  }
+  if (!appended.ok) return withGraceRetry(commands, frame.ref, appended);
   if (frame.chain === 'pool') {
     commands.view.poolChanged(frame.ref);
     session.state = { ...session.state, joined: remember(session.state.joined, frame.ref) };
   }
   return { type: 'ok', ...appended.value };
-}
-
-/** [CMD-11] */
-async function isHiddenFrom(
-  { level, state }: Session,
-  { cluster, view }: GatewayContext['commands'],
-  { chain, ref }: Frame<'statement' | 'fetch'>,
-): Promise<boolean> {
-  const user = userOf(state);
-  if (chain === 'user' || user === undefined) return false;
-  if (level >= MANY_POOLS_LEVEL || cluster.level < MANY_POOLS_LEVEL) return false;
-  return !state.joined.some((pool) => equalRefs(pool, ref)) && view.isBeyondLevel2(user, ref);
 }
 
 /** Adds to a refusal with CHAIN_GRACE how long the client has to wait. */
@@ -88,9 +59,6 @@ export async function handleFetch(
   session: Session,
   frame: Frame<'fetch'>,
 ): Handled {
-  // A client that holds the chain already must go on learning who is removed.
-  if (frame.from === 0 && (await isHiddenFrom(session, commands, frame)))
-    return chainAnswer(frame.chain, frame.ref, frame.from, undefined);
   const { state } = session;
   const pools = [...state.joined, ...hub.watchedBy(session)];
   const reader = { user: userOf(state), proved: state.proved, pools };
@@ -109,8 +77,7 @@ export async function handleChains(
 }
 
 export async function handlePools({ commands }: GatewayContext, session: Session): Handled {
-  const pools = await commands.view.poolsOf(session.user);
-  return { type: 'pools', pools: pools.slice(0, poolsMaxAt(session.level)) };
+  return { type: 'pools', pools: await commands.view.poolsOf(session.user) };
 }
 
 export function chainAnswer(

@@ -5,11 +5,11 @@ import {
   type Bytes,
   encodeCbor,
   isErrorCode,
-  LEVEL,
   readServerFrame,
   refuse,
   type ServerFrame,
   type ServerHello,
+  WIRE_VERSION,
 } from '@rockpool/protocol';
 import type { Clock, Socket, SocketPort } from '../../base/ports.ts';
 import {
@@ -64,7 +64,7 @@ export class NodeConnection {
     this.#clock = clock;
     this.#events = events;
     this.#cancelHeartbeat = clock.after(HELLO_TIMEOUT_MS, () => this.close());
-    this.#socket = sockets.open(`${path}?level=${LEVEL}`, {
+    this.#socket = sockets.open(`${path}?version=${WIRE_VERSION}`, {
       onOpen: () => {},
       onFrame: (frame) => this.#receive(frame),
       onClose: (code) => this.#end(code),

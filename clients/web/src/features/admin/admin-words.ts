@@ -14,7 +14,6 @@ export const NODE_TONES = {
   waiting: 'bad',
   away: 'bad',
   silent: 'bad',
-  older: 'fair',
 } as const satisfies Record<NodeLine['state'], string>;
 
 /** An English text in a right-to-left page begins with U+2066. */
