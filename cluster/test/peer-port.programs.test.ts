@@ -103,6 +103,20 @@ async function exchange(setup: Setup, bytes: Uint8Array): Promise<string | undef
   return refused;
 }
 
+t.test('[PEER-2] a frame of an unknown kind is ignored', async (t) => {
+  const { nodes, port, key, hello } = await setUp(t);
+  const heard = Promise.withResolvers<Uint8Array>();
+  nodes.running.get(0)!.nodes.onMessage((_, message) => heard.resolve(message));
+  const socket = await dial(port, key);
+  t.teardown(() => void socket.destroy());
+  const payload = Uint8Array.of(7);
+  socket.write(encodePeerFrame(hello));
+  for (const kind of [99, FRAME_KIND.application]) {
+    socket.write(encodePeerFrame({ ...hello, kind, payload }));
+  }
+  t.same([...(await heard.promise)], [7]);
+});
+
 t.test('[PEER-1] an unknown key, or none, is refused with a coded log line', async (t) => {
   const setup = await setUp(t);
   const stranger = await dial(setup.port, await makeNodeKey('stranger'));

@@ -157,7 +157,7 @@ export class DrivenNodes {
       },
       nodes: () => meta,
       isConnected: () => true,
-      places: { machineOf: () => 'h', zoneOf: () => '', toldBy: () => ({}) },
+      places: { machineOf: () => 'h', zoneOf: () => '' },
       proposeTarget: () => {},
       departed: () => {},
       fatal: fail,

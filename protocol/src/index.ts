@@ -371,6 +371,7 @@ export {
   type SocketProof,
   socketProofShape,
 } from './wire/client-frames.ts';
+export { readHelloVersion } from './wire/hello-version.ts';
 export {
   decodeServerFrame,
   type NodeState,

@@ -19,6 +19,7 @@ function nodeThatReads(duringRead: (hub: SignalingHub) => unknown, catchUp = asy
       await duringRead(hub);
       return anna.state;
     },
+    wasAdminLately: async () => false,
     isSuspended: async () => false,
     deviceActive: async () => false,
     catchUp,

@@ -16,8 +16,6 @@ import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
 
-/** Beside a released leader, which delays nothing, it may take many tries to find a moment without writes. */
-const TRIES_MAX = 500;
 /** A delay is in vain only if disks or the network stall. */
 const DELAYS_MAX = 3;
 const EMPTY_BYTES = new Uint8Array(0);
@@ -34,8 +32,8 @@ export interface BackupPorts {
    * with ClusterError.
    */
   current(group: number): Promise<void>;
-  /** Asks all leaders to delay new commands. Returns what ends that early; undefined if they cannot be asked. */
-  delayCommands(forMs: number): (() => void) | undefined;
+  /** Asks all leaders to delay new commands. Returns what ends that early. */
+  delayCommands(forMs: number): () => void;
   /** A consistent snapshot of all groups on the disk. */
   snapshotGroups(groups: readonly number[]): Promise<readonly SnapshotRows[]>;
 }
@@ -61,15 +59,13 @@ export async function startBackup(
 
 async function consistentSnapshots(ports: BackupPorts): Promise<readonly GroupSnapshot[]> {
   const { clock } = ports;
-  for (let [tries, delays] = [0, 0]; tries < TRIES_MAX && delays < DELAYS_MAX; tries += 1) {
+  for (let delays = 0; delays < DELAYS_MAX; delays += 1) {
     // Commands that were delayed in vain get their turn before the next delay.
     if (delays > 0) await new Promise<void>((resolve) => clock.after(DELAY_MS_MAX, resolve));
     // A quiet cluster needs no delay, and nobody should wait while this node catches up.
     const snapshots = await snapshotsIfQuiet(ports);
     if (snapshots !== undefined) return snapshots;
     const endDelay = ports.delayCommands(DELAY_MS_MAX);
-    if (endDelay === undefined) continue;
-    delays += 1;
     const helped = await snapshotsDuringDelay(ports).finally(endDelay);
     if (helped !== undefined) return helped;
   }

@@ -26,10 +26,7 @@ export class Places {
     this.#heard.set(nodeId, { place, bootNumber: this.#ports.bootOf(nodeId) });
   }
 
-  /**
-   * What the node has said since its last start, after which it may run elsewhere or in another version.
-   * undefined for a released node, which says nothing.
-   */
+  /** What the node has said since its last start, after which it may run elsewhere. */
   toldBy(nodeId: string): Place | undefined {
     const { self, own, bootOf } = this.#ports;
     if (nodeId === self) return own;

@@ -12,7 +12,6 @@ import { LeaderBalance, type LedGroup } from './leader-balance.ts';
 import { nextChange, voterTargetOf } from './placement.ts';
 import type { Places } from './places.ts';
 import { Presences } from './presence.ts';
-import { UnknownLeader } from './unknown-leader.ts';
 import { VoteShares } from './vote-shares.ts';
 
 /** Once per second with the default tick. */
@@ -36,7 +35,7 @@ export interface ReconcilerPorts {
   readonly isConnected: (node: string) => boolean;
   /** Such a node would not take the lead. */
   readonly hasWrongClock: (node: string) => boolean;
-  readonly places: Pick<Places, 'machineOf' | 'zoneOf' | 'toldBy'>;
+  readonly places: Pick<Places, 'machineOf' | 'zoneOf'>;
   nodes(): NodesView;
   wake(group: number): void;
   /** As far as this node knows, no group has the node as a member. */
@@ -55,7 +54,6 @@ export class Reconciler {
   readonly #ports: ReconcilerPorts;
   readonly #balance = new LeaderBalance();
   readonly #presences: Presences;
-  readonly #unknown = new UnknownLeader();
   #ticks = 0;
   #dueTick = EVERY_TICKS;
 
@@ -73,8 +71,6 @@ export class Reconciler {
     // Leaders that decide at the same moment overshoot together. With intervals that differ, they do not do so again.
     this.#dueTick = this.#ticks + EVERY_TICKS + Math.max(0, nodes.staying.indexOf(self));
     this.#presences.observe(this.#ticks, nodes.staying, isConnected);
-    this.#unknown.observe(nodes.staying.filter((node) => !isConnected(node)));
-    this.#handOverIfUnknown();
     this.#handOverIfFull();
     const all = [...this.#members.values()];
     if (all.some(({ raft }) => raft.role === 'leader')) {
@@ -95,7 +91,6 @@ export class Reconciler {
   /** The connection to the node broke. */
   lost(node: string): void {
     this.#presences.lost(node);
-    this.#unknown.lost(node);
   }
 
   #updateTarget({ level, staying, voterTarget }: NodesView): void {
@@ -103,20 +98,6 @@ export class Reconciler {
     const { machineOf, zoneOf } = this.#ports.places;
     const target = voterTargetOf({ staying, presenceOf: this.#presences.of, machineOf, zoneOf });
     if (target !== undefined && target !== voterTarget) this.#ports.proposeTarget(target);
-  }
-
-  /** The meta group goes to the next voter in their order, so that each has its turn. */
-  #handOverIfUnknown(): void {
-    const raft = this.#members.get(META_GROUP)?.raft;
-    const status = raft?.status();
-    if (status === undefined || !isSettledLeader(status)) return;
-    const { voters } = status.configuration;
-    const own = voters.indexOf(this.#ports.self);
-    const inTurn = [...voters.slice(own + 1), ...voters.slice(0, own)];
-    const successor = inTurn.find((voter) => isCaughtUp(status, voter));
-    if (successor === undefined || !this.#unknown.takeHandover()) return;
-    this.#ports.wake(META_GROUP);
-    raft?.transfer(successor);
   }
 
   /** A node stops when a write fails, and its groups would then wait for an election. */
@@ -143,9 +124,6 @@ export class Reconciler {
     if (!isSettledLeader(status)) return;
     const { self, isConnected, places } = this.#ports;
     const { group } = member;
-    // A released node takes no introductions, and catches up only from a leader of the meta group that it knows. The
-    // node that is away may be one, so that group's votes are not moved for equal shares until all nodes are back.
-    const ignoresShares = group === META_GROUP && !this.#isWhole(nodes);
     const change = nextChange({
       group,
       configuration: status.configuration,
@@ -157,7 +135,7 @@ export class Reconciler {
       presenceOf: this.#presences.of,
       machineOf: places.machineOf,
       zoneOf: places.zoneOf,
-      shares: ignoresShares ? new VoteShares([], places.machineOf) : shares,
+      shares,
       leader: self,
     });
     if (change === undefined) return;
@@ -166,17 +144,12 @@ export class Reconciler {
     shares.add(member.raft.status().configuration.voters, 1);
   }
 
-  #isWhole({ staying }: NodesView): boolean {
-    return staying.every((node) => this.#presences.of(node) === 'steady');
-  }
-
   /** Returns the group whose transfer it has begun. */
   #spreadLeaders(groups: readonly GroupView[]): number | undefined {
     const { self, isConnected, places, hasWrongClock } = this.#ports;
     const mayLead = (node: string) => {
-      const isReleased = places.toldBy(node) === undefined;
       const isFit = !hasWrongClock(node) && !this.#isFull(node);
-      return this.#presences.of(node) === 'steady' && !isReleased && isFit;
+      return this.#presences.of(node) === 'steady' && isFit;
     };
     const led = groups.map(({ member: { group }, status }): LedGroup => {
       const { leader, configuration } = status;

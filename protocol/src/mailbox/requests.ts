@@ -138,9 +138,9 @@ const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_PA
 const written = { writtenMs: uint() };
 const timeLimit = { keptMs: uint(), beforeMs: uint() };
 const done = map({ v });
-/** [BKP-13] The device reads listings in pages. A mailbox of 0.4.0 ignores that. */
+/** [BKP-13] A mailbox of 0.5.0 lists in pages only if this is set. Later ones always do. */
 const paged = { paged: oneOf(1) };
-/** In the answer to a paged `look`, a stream without ranges has gone. */
+/** In the answer to a `look`, a stream without ranges has gone. */
 const backupListed = { ...listed, ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX) };
 
 /** The requests of docs/internals/protocol/backup.md, by the last part of their path. */
@@ -162,7 +162,7 @@ export const BACKUP_REQUESTS = {
         more: oneOf(1),
         /** [BKP-14] The mailbox has read its index anew since the cursor, and may have lost what was put after that. */
         reloaded: oneOf(1),
-        /** [BKP-19] The bytes that the asker's shared folders may still add. Only for a paged `look` at files. */
+        /** [BKP-19] The bytes that the asker's shared folders may still add. Only for a `look` at files. */
         room: uint(),
       },
     ),

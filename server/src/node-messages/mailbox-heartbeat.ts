@@ -54,7 +54,7 @@ export const heartbeatShape = map(
     /** When it last had all the backups; 0 if never. */
     copiedMs: uint(),
   },
-  /** 0.4.0 sends no `copy`, and its nodes refuse a message of another node that has it. */
+  /** [STBY-8] A node of 0.5.0 may pass a heartbeat on without `copy`. */
   { choice: choiceShape, copy: copyShape },
 );
 export type Heartbeat = ShapeType<typeof heartbeatShape>;

@@ -4,7 +4,6 @@ import {
   equalRefs,
   peekPoolStatement,
   type Ref,
-  refuse,
   toHex,
 } from '@rockpool/protocol';
 import {

@@ -202,7 +202,7 @@ async function otherNodes(t: Test, cluster: TestCluster): Promise<void> {
     overviewOf(facts, await rounds[1]!, 0),
     {
       nodes: [{ state: 'ready' }, { state: 'silent' }, { state: 'silent' }],
-      findings: [{ words: /^nodes 2 and 3 do not answer/ }],
+      findings: [{ words: 'node 2 does not answer' }, { words: 'node 3 does not answer' }],
     },
     'the answer to another question does not count',
   );

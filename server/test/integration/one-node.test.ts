@@ -124,25 +124,20 @@ t.test('[GW-1] a node takes a socket that asks for any node, and says which it i
   }
 });
 
-t.test(
-  '[GW-3] truncated, unknown and oversized messages end the socket with their codes',
-  async (t) => {
-    const whole = encodeCbor({ type: 'ping', re: 1 });
-    const cases: [Uint8Array | string, number, string][] = [
-      [whole.subarray(0, whole.length - 1), 4400, 'PROTOCOL_MALFORMED'],
-      [encodeCbor({ type: 'dance', re: 1 }), 4400, 'PROTOCOL_UNKNOWN_FRAME'],
-      [encodeCbor({ type: 'ping', re: 1, more: 1 }), 4400, 'PROTOCOL_MALFORMED'],
-      ['{"type":"ping"}', 4400, 'PROTOCOL_MALFORMED'],
-      [new Uint8Array(FRAME_BYTES_MAX + 1), 4413, 'PROTOCOL_TOO_LARGE'],
-      [new Uint8Array(FRAME_BYTES_MAX * 2 + 1), 1009, ''],
-    ];
-    for (const [message, code, reason] of cases) {
-      const client = await cluster.client('1');
-      client.sendRaw(message);
-      t.same(await client.closed, { code, reason });
-    }
-  },
-);
+t.test('[GW-3] truncated and oversized messages end the socket with their codes', async (t) => {
+  const whole = encodeCbor({ type: 'ping', re: 1 });
+  const cases: [Uint8Array | string, number, string][] = [
+    [whole.subarray(0, whole.length - 1), 4400, 'PROTOCOL_MALFORMED'],
+    ['{"type":"ping"}', 4400, 'PROTOCOL_MALFORMED'],
+    [new Uint8Array(FRAME_BYTES_MAX + 1), 4413, 'PROTOCOL_TOO_LARGE'],
+    [new Uint8Array(FRAME_BYTES_MAX * 2 + 1), 1009, ''],
+  ];
+  for (const [message, code, reason] of cases) {
+    const client = await cluster.client('1');
+    client.sendRaw(message);
+    t.same(await client.closed, { code, reason });
+  }
+});
 
 t.test('[GW-5] a socket without authentication gets an error and stays open', async (t) => {
   const client = await cluster.client('1');

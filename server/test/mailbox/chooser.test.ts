@@ -42,7 +42,6 @@ async function returningLeader(t: Test, afterMs: number) {
     };
     const cluster = {
       nodes,
-      level: 3,
       ready: () => true,
       isLeader: () => isLeader,
       groupOf: () => 0,
@@ -99,4 +98,20 @@ t.test('[STBY-7] the standby of a removed machine is not missed once it stops', 
 t.test('[STBY-1] an old heartbeat is not passed on as a sign of life', async (t) => {
   const { leader } = await returningLeader(t, 7_000);
   t.same(leader.services, []);
+});
+
+t.test('[STBY-8] a node that connects is greeted', (t) => {
+  const sent: unknown[] = [];
+  const peer = { node: { id: 'two' }, connected: true };
+  const listeners: ((changed: typeof peer) => void)[] = [];
+  const nodes = {
+    peers: () => [{ ...peer, node: { ...peer.node, peerAddress: 'two:7400' } }],
+    onPeerChange: (listener: (typeof listeners)[number]) => listeners.push(listener),
+    onMembersChange: () => {},
+    send: (id: string, bytes: Bytes) => sent.push([id, decodeNodeMessage(bytes)]),
+  };
+  new MailboxChooser({ nodes } as unknown as Cluster, { info() {} });
+  for (const listener of listeners) listener(peer);
+  t.same(sent, [['two', { ok: true, value: { v: 1, type: 'mailbox' } }]]);
+  t.end();
 });

@@ -81,7 +81,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   t.match(await accounts('delete', deleted, '--yes'), { code: 0 });
   t.match(await accounts('suspend', suspended), { code: 0 });
 
-  // The stand-in gives the tickets, and like a released node it cannot say what has ended.
+  // The stand-in gives the tickets, but it cannot say what has ended.
   const first = await testMailbox(t);
   const all = Object.entries({ ...ended, ...staying });
   for (const [, pool] of all) t.equal(await deviceOf(first.as(1, { pool })).put(item(0, 1)), 200);
@@ -99,9 +99,9 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   };
   const logs = (words: string) => () => first.logged.join().includes(words);
   const names = all.map(([name]) => name);
-  const released = first.node.origin;
-  t.same(await later(0, [released], logs('looked for later')), names);
-  t.same(await later(8, [released, node], logs('erased in 7 days')), names);
+  const standIn = first.node.origin;
+  t.same(await later(0, [standIn], logs('looked for later')), names);
+  t.same(await later(8, [standIn, node], logs('erased in 7 days')), names);
   t.same(await later(14, [node], logs('the backups are loaded')), names, 'it waits for 7 days');
   t.same(await later(16, [node], logs('the backups are loaded')), Object.keys(staying));
 

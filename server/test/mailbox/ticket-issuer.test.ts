@@ -13,10 +13,16 @@ t.test('[BOX-1] a newcomer gets a ticket from a node that has not applied the jo
   const pool = createTestPool(ada);
   const cluster = new RestoredCluster();
   const view = new DirectoryView(cluster as unknown as Cluster, Date.now);
-  cluster.loadPool(pool, [ada]);
   pool.admit(ben, ada);
+  cluster.loadPool(pool, [ada], pool.links.length - 1);
   cluster.barrier = async () => {
-    cluster.loadPool(pool, [ada, ben]);
+    const { envelope } = pool.links.at(-1)!;
+    cluster.apply(pool.ref[0], {
+      kind: 'appendPoolLink',
+      ref: pool.ref,
+      envelope,
+      evidence: ben.links,
+    });
     view.poolChanged(pool.ref);
   };
   const issuer = new TicketIssuer(

@@ -1,14 +1,9 @@
-// [BKP-13] to [BKP-15] What a `look` lists of one pool's backup. Streams are kept in the order of their newest change, so a page
+// [BKP-13] [BKP-14] What a `look` lists of one pool's backup. Streams are kept in the order of their newest change, so a page
 // and a cursor are the same thing: a place in that order.
 
-import {
-  BACKUP_PAGE_RANGES,
-  MAILBOX_RANGES_MAX,
-  MAILBOX_STREAMS_MAX,
-} from '@rockpool/protocol/limits';
+import { BACKUP_PAGE_RANGES, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { type BackupAnswer, type BackupRequest, mergeRanges } from '@rockpool/protocol/mailbox';
 import { ID_END } from '../catalog/entries.ts';
-import { COUNTS_MAX } from '../requests.ts';
 import type { Facts, StreamName } from './names.ts';
 
 export interface Item extends Facts {
@@ -21,16 +16,13 @@ export interface Item extends Facts {
 
 export interface Stream extends StreamName {
   readonly items: Set<Item>;
-  /** The order of the oldest item that it has had since the index was read. */
-  begunAt: number;
   changedAt: number;
 }
 
 type Listing = Omit<BackupAnswer<'look'>, 'v' | 'switch' | 'limit'>;
-type IsAsked = (stream: Stream) => boolean;
 /**
  * The device knows the changes up to `after`. It holds no stream that had gone by `goneAfter`, which is later while it pages
- * through everything. `check` tells whether the device's listing can be continued; each form of `look` has its own.
+ * through everything. `check` tells whether the device's listing can be continued.
  */
 type Cursor = readonly [incarnation: number, after: number, goneAfter: number, check: number];
 
@@ -51,7 +43,6 @@ export class Listings {
   /** Of the listed items. */
   #sum = 0;
 
-  /** `streams` has the oldest first. */
   constructor(incarnation: number, streams: ReadonlyMap<string, Stream>) {
     this.#incarnation = incarnation;
     this.#streams = streams;
@@ -92,12 +83,10 @@ export class Listings {
     this.#forgottenAt = Math.max(this.#forgottenAt, lastAt);
   }
 
-  look(viewer: string, { kinds, cursor, paged }: BackupRequest<'look'>): Listing {
-    const isAsked = (stream: Stream) => kinds.includes(stream.kind) && isFor(viewer, stream);
-    return paged ? this.#page(isAsked, decode(cursor)) : this.#released(isAsked, decode(cursor));
-  }
-
-  #page(isAsked: IsAsked, cursor: Cursor | undefined): Listing {
+  look(viewer: string, request: BackupRequest<'look'>): Listing {
+    const isAsked = (stream: Stream) =>
+      request.kinds.includes(stream.kind) && isFor(viewer, stream);
+    const cursor = decode(request.cursor);
     const isReloaded = cursor !== undefined && cursor[0] !== this.#incarnation;
     const goesOn =
       cursor && this.#remembers(cursor) && (!isReloaded || cursor[3] === this.#sumAt(cursor[1]));
@@ -119,35 +108,6 @@ export class Listings {
       ...{ cursor: encode(next), whole: goesOn ? 0 : 1, streams },
       ...(next[3] === UNFINISHED && { more: 1 }),
       ...(goesOn && isReloaded && { reloaded: 1 }),
-    };
-  }
-
-  /** 0.4.0 takes one answer, and learns only from a whole one that a stream has left its listing. */
-  #released(isAsked: IsAsked, cursor: Cursor | undefined): Listing {
-    const isKnown = cursor?.[0] === this.#incarnation && this.#remembers(cursor);
-    const changed = isKnown ? this.#changedAfter(cursor[1]).filter(isAsked).toArray() : [];
-    const nextWith = (last: number) => encode([this.#incarnation, this.#clock, this.#clock, last]);
-    if (isKnown && changed.length === 0)
-      return { cursor: nextWith(cursor[3]), whole: 0, streams: [] };
-    const { keys = [], others = [] } = Object.groupBy(
-      [...this.#streams.values()].filter(isAsked),
-      ({ kind }) => (kind === 'key' ? 'keys' : 'others'),
-    );
-    const shown = [...keys, ...others]
-      .values()
-      .filter(isListed)
-      .take(MAILBOX_STREAMS_MAX)
-      .toArray();
-    // A stream that enters a full listing pushes the last one out.
-    const last = shown[MAILBOX_STREAMS_MAX - 1]?.begunAt ?? 0;
-    const goesOn = isKnown && cursor[3] === last && changed.every(isListed);
-    const streams = shown.filter((it) => !goesOn || it.changedAt > cursor[1]).map(listingOf);
-    const fits = streams.reduce((sum, it) => sum + it.ranges.length, 0) <= COUNTS_MAX.boxItems;
-    const rangesMax = fits ? MAILBOX_RANGES_MAX : Math.floor(COUNTS_MAX.boxItems / streams.length);
-    return {
-      cursor: nextWith(last),
-      whole: goesOn ? 0 : 1,
-      streams: streams.map((it) => ({ ...it, ranges: it.ranges.slice(-rangesMax) })),
     };
   }
 

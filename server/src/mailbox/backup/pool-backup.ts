@@ -98,9 +98,6 @@ export class PoolBackup {
     }
     this.#relistAll();
     this.#applyLimit();
-    const oldestFirst = [...this.#streams].sort(([, a], [, b]) => a.begunAt - b.begunAt);
-    this.#streams.clear();
-    for (const [key, stream] of oldestFirst) this.#streams.set(key, stream);
     this.#listings.onLoaded();
   }
 
@@ -112,7 +109,7 @@ export class PoolBackup {
   look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
     const { switch: switched, limit } = this.#state;
-    const tellsRoom = request.paged === 1 && request.kinds.includes('file');
+    const tellsRoom = request.kinds.includes('file');
     return {
       v: 1,
       ...this.#listings.look(viewer, request),
@@ -151,8 +148,7 @@ export class PoolBackup {
     return data === undefined ? 'missing' : 'damaged';
   }
 
-  /** `isPaged`: the device sees all streams, however many there are. */
-  async put(account: string, items: readonly BackupItem[], isPaged = false): Promise<void> {
+  async put(account: string, items: readonly BackupItem[]): Promise<void> {
     const { objects, usage } = this.#host;
     if (this.#state.switch?.on === 0) throw new Refusal('off');
     const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
@@ -160,7 +156,7 @@ export class PoolBackup {
       facts: { from, to, writtenMs, bytes: data.length, order: this.#next(), crc: crc32(data) },
       data,
     }));
-    const reserved = this.#reserve(rows, isPaged);
+    const reserved = this.#reserve(rows);
     const writes = rows.map((it) =>
       objects.put(this.#path(itemName(it.stream, it.facts)), it.data),
     );
@@ -173,14 +169,10 @@ export class PoolBackup {
   }
 
   /** Counts the rows before they are written, because other pools write meanwhile. Throws if they do not fit. */
-  #reserve(
-    rows: readonly { stream: StreamName; facts: Facts }[],
-    isPaged: boolean,
-  ): readonly Charge[] {
+  #reserve(rows: readonly { stream: StreamName; facts: Facts }[]): readonly Charge[] {
     const { usage } = this.#host;
     const charges: Charge[] = [];
     const begun = new Map<string, StreamName>();
-    const unreplacing: StreamName[] = [];
     let share = Infinity;
     for (const { stream, facts } of rows) {
       const known = this.#streams.get(keyOf(stream)) ?? begun.get(keyOf(stream));
@@ -190,17 +182,13 @@ export class PoolBackup {
       charges.push(...usage.chargesOfItem(this.#pool, stream, facts.bytes));
       const freed = this.#replacedBy(stream, facts).reduce((sum, { bytes }) => sum + bytes, 0);
       if (freed < facts.bytes) share = Math.min(share, SHARES[stream.kind]);
-      if (freed === 0) unreplacing.push(stream);
     }
     usage.add(charges, 1);
     // A deletion replaces an item, which must work in a full backup too.
     const fit = (some: readonly Charge[]) =>
       usage.fit(some, share) && usage.fit(some.filter(countsDeleted), 1);
-    // A device that does not see all streams would upload the content of the others again.
-    const seesAll = isPaged || unreplacing.every((it) => usage.fitsReleasedListing(this.#pool, it));
-    if (seesAll && fit(charges)) return charges;
-    // 0.4.0 would take the status for a limit as a failure of the server.
-    const isAtLimit = isPaged && !fit(charges.filter(countsLimit));
+    if (fit(charges)) return charges;
+    const isAtLimit = !fit(charges.filter(countsLimit));
     usage.add(charges, -1);
     throw new Refusal(isAtLimit ? 'atLimit' : 'full');
   }
@@ -315,14 +303,12 @@ export class PoolBackup {
     const stream = this.#streams.get(keyOf(name)) ?? {
       ...name,
       items: new Set(),
-      begunAt: Infinity,
       changedAt: 0,
     };
     if (stream.items.size === 0) usage.add([usage.chargeOfStream(this.#pool, stream)], 1);
     const item = { ...facts, stream, deletion: undefined, isDamaged: false, isListed: false };
     this.#streams.set(keyOf(name), stream);
     stream.items.add(item);
-    stream.begunAt = Math.min(stream.begunAt, item.order);
     this.#count(item, 1);
     this.#relist(item);
     // Its uploader takes it for listed until a look names its stream.

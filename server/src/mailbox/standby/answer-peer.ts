@@ -4,7 +4,7 @@ import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import type { Backups } from '../backup/backups.ts';
 import { parseName, ROOT } from '../backup/names.ts';
 import { Refusal } from '../refusal.ts';
-import { FOLLOW_WAIT_MS, followShape } from './changes.ts';
+import { followShape } from './changes.ts';
 import type { Feed } from './feed.ts';
 
 export interface PeerRequest {
@@ -36,7 +36,6 @@ export async function answerPeer(
   const journal = backups?.journal;
   if (kind === undefined || !backups || !journal) throw new Refusal('unknown');
   const json = (value: unknown) => Buffer.from(JSON.stringify(value));
-  if (kind === 'changes') return json(await journal.since(Number(rest), FOLLOW_WAIT_MS));
   if (path === 'pools') return json(await journal.folders(ROOT));
   const pool = kind === 'pools' ? /^[\da-f]{64}$/.exec(rest)?.[0] : parseName(rest)?.pool;
   if (pool === undefined) throw new Refusal('malformed');

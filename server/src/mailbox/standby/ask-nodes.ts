@@ -10,7 +10,7 @@ import { CBOR_TYPE } from '../../push/signers.ts';
 import type { Link } from './link.ts';
 import { ASK_TIMEOUT_MS, type RoleParts } from './role.ts';
 
-/** How nodes below level 3 answer, and a proxy that leads nowhere. */
+/** How a proxy answers that leads nowhere, and a node of 0.5.0 whose cluster has not reached level 3. */
 const NOT_CHOOSING = [400, 404];
 
 export function askingNodes(nodes: readonly string[], secret: string): RoleParts<Link>['askNodes'] {

@@ -33,7 +33,6 @@ export const ASK_TIMEOUT_MS = 2_000;
 const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
-const IN_STEP_LEAD_MS = 24 * 3600_000;
 
 export interface RoleParts<L extends Link> {
   readonly address: string;
@@ -255,9 +254,7 @@ export class Role<L extends Link> {
       needsLeader,
       hasSurplus: hasSurplus === undefined ? undefined : Number(hasSurplus),
     };
-    // A leader of 0.4.0 goes by this time alone, and must prefer a standby that has the mail.
-    const copiedMs = this.#copiedMs + (follower?.isInStep ? IN_STEP_LEAD_MS : 0);
-    const beat = encodeCbor({ ...this.#file, address, state, copiedMs, copy });
+    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs, copy });
     const askPeer = (peer: string) => {
       const link = connect(peer);
       return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());

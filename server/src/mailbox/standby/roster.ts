@@ -94,13 +94,7 @@ export class Roster {
     if (active?.isRunning)
       return active.address === choice?.address ? {} : { next: active, waitMs: DOUBT_MS };
     const [next] = all.filter(({ isRunning }) => isRunning).sort(bestFirst);
-    // After a power cut, machines start one after another.
-    const mayReturn = active
-      ? active.state === 'stopping'
-      : !this.#heard.has(choice?.address ?? '');
-    // No standby has the mail of 0.4.0, so only its own return is worth waiting for.
-    const isReleased = !(active ?? next)?.copy && this.#holders === undefined;
-    const isBest = choice === undefined || next?.isHolder || (isReleased && !mayReturn);
+    const isBest = choice === undefined || next?.isHolder;
     return { next, waitMs: isBest ? DOUBT_MS : RESTART_MAX_MS };
   }
 }
