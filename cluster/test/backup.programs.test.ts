@@ -214,7 +214,7 @@ t.test(
       clusterId: '01'.repeat(16),
       nowMs: () => 1,
       clock: SYSTEM_CLOCK,
-      delayCommands: () => undefined,
+      delayCommands: () => () => {},
       // The applied index changes during the first `busyReads` attempts.
       appliedIndex: () => (reads < busyReads ? -1 : 0),
       current: async () => {
@@ -241,7 +241,7 @@ t.test('a backup that is closed unread releases its snapshots', async (t) => {
     clusterId: '01'.repeat(16),
     nowMs: () => 1,
     clock: SYSTEM_CLOCK,
-    delayCommands: () => undefined,
+    delayCommands: () => () => {},
     appliedIndex: () => 0,
     current: async () => {},
     snapshotGroups: async (groups) => {

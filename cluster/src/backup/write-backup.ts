@@ -16,6 +16,8 @@ import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
 
+/** Tries during one delay. */
+const TRIES_MAX = 500;
 /** A delay is in vain only if disks or the network stall. */
 const DELAYS_MAX = 3;
 const EMPTY_BYTES = new Uint8Array(0);

@@ -25,7 +25,7 @@ t.test('[BKP-1] [BKP-2] the index comes back from the objects, after years', asy
   const { cursor, ...before } = await as(2).ask('look', { kinds });
   t.same((await as(2).ask('look', { kinds, cursor })).streams, []);
   await restart(3000 * DAY_MS);
-  t.has(await as(2).ask('look', { kinds, cursor }), before);
+  t.has(await as(2).ask('look', { kinds }), before);
   t.same(await as(2).data(), [[0, 2]]);
   t.same([await as(2).ranges('file'), await as(3).ranges('file')], [[[0, 1]], []]);
   t.same(await as(1, 101).data(), [], 'another pool has its own');

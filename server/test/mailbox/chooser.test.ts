@@ -21,6 +21,8 @@ const ACTIVE: Heartbeat = {
   choice: CHOICE,
 };
 const STANDBY: Heartbeat = { ...ACTIVE, id: '2'.repeat(32), address: 'two:7410' };
+const position = { term: 1, index: 1 };
+const holders = { since: position, count: 1, ids: [ACTIVE.id, STANDBY.id] };
 
 /** The node of the active mailbox gets a heartbeat, and `afterMs` later a leader connects that has just started. */
 async function returningLeader(t: Test, afterMs: number) {
@@ -55,7 +57,7 @@ async function returningLeader(t: Test, afterMs: number) {
     method: 'POST',
     url: HEARTBEAT_PATH,
     headers: { authorization, 'content-type': CBOR_TYPE },
-    body: Buffer.from(encodeCbor(ACTIVE)),
+    body: Buffer.from(encodeCbor({ ...ACTIVE, copy: { position, percent: 0, holders } })),
   });
   t.equal(statusCode, 200);
   clock.nowMs += afterMs;
@@ -68,6 +70,7 @@ t.test(
   '[STBY-2] a node that has just returned replaces a mailbox that dies within seconds',
   async (t) => {
     const { leader, clock } = await returningLeader(t, 1_000);
+    t.match(leader.services, [{ url: ACTIVE.address, state: 'up' }]);
     for (; clock.nowMs <= 13_000; clock.nowMs += 2_000) leader.receive('node', { beat: STANDBY });
     t.equal(leader.services.find(({ kind }) => kind === 'mailbox')?.url, STANDBY.address);
   },

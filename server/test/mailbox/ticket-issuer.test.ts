@@ -6,11 +6,11 @@ import type { CommandContext } from '../../src/commands/command-context.ts';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { TicketIssuer } from '../../src/mailbox/ticket-issuer.ts';
 import type { PushSecret } from '../../src/push/push-secret.ts';
-import { RestoredCluster } from '../directory/restored-cluster.ts';
+import { NOW, RestoredCluster } from '../directory/restored-cluster.ts';
 
 t.test('[BOX-1] a newcomer gets a ticket from a node that has not applied the join', async (t) => {
-  const [ada, ben] = [createTestPerson(), createTestPerson()];
-  const pool = createTestPool(ada);
+  const [ada, ben] = [createTestPerson({ nowMs: NOW }), createTestPerson({ nowMs: NOW })];
+  const pool = createTestPool(ada, { nowMs: NOW });
   const cluster = new RestoredCluster();
   const view = new DirectoryView(cluster as unknown as Cluster, Date.now);
   pool.admit(ben, ada);

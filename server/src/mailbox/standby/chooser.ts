@@ -129,7 +129,7 @@ export class MailboxChooser {
 
   /**
    * A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one. It must also know
-   * that the active mailbox has run, or it would wait a minute for one that dies just now.
+   * which standbys are in step, or it would wait a minute for a mailbox that dies just now.
    */
   #greet(): void {
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);
