@@ -7,7 +7,8 @@ export const WIRE_VERSION = 2;
  * cluster accepts those of its own level, which rises when its nodes are upgraded. 1 is the first release.
  */
 export const LEVEL = 4;
-/** The level that devices name to each other. Level 3 has changed nothing between them. */
-export const PEER_LEVEL = 2;
-/** Version of the frames between peers, shown in the first control frame. */
-export const CHANNEL_VERSION = 1;
+/**
+ * Version of the frames between peers, shown in the first control frame. Devices refuse peers of another version. Releases
+ * up to 0.5.0 accept 1 and 2.
+ */
+export const CHANNEL_VERSION = 3;

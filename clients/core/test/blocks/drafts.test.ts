@@ -4,7 +4,7 @@ import { draftProofs } from '../../src/blocks/files/draft-blocks.ts';
 import { DRAFT_BYTES_MIN } from '../../src/blocks/limits.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../../testing/files.ts';
-import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { fileOf, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 
 const CONTENT = randomBytes(DRAFT_BYTES_MIN + 1234);
@@ -94,18 +94,4 @@ t.test('[FILE-10] only those get a draft who would get the file by itself', asyn
   goOn(false);
   await world.time.settled(offering);
   await stopAll(a, b, c);
-});
-
-t.test('a released device gets no draft, and then the whole file', async (t) => {
-  const world = new TestWorld();
-  const device = world.device.bind(world);
-  world.device = () => Object.assign(device(), { level: 1 });
-  const { a, b } = await twoInAPool(world);
-  const requests = requestsTo(a);
-  const { offering, goOn } = await halfRead(a);
-  t.same(requests, []);
-  goOn(true);
-  await untilComplete(b, (await a.succeeds(offering)).entryId);
-  t.equal(requests.length, BLOCKS, 'each block is requested once');
-  await stopAll(a, b);
 });

@@ -8,12 +8,7 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import {
-  findMemberDevice,
-  gainedByUpdate,
-  mayLackOwnMessages,
-  unsentIn,
-} from '@rockpool/client-core';
+import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';
@@ -54,12 +49,12 @@ export interface PoolMembers {
     readonly invite?: string;
     /** Omitted if there are none. */
     readonly connections?: readonly Connection[];
-    /** What some device of theirs is not known to do until it is updated. Omitted if there is nothing. */
+    /** `chats` if some device of theirs is set to join no private chat by itself. Omitted otherwise. */
     readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
-  /** What leaving now would cost. Agents of released versions omit it. */
-  readonly leaving?: {
+  /** What leaving now would cost.  */
+  readonly leaving: {
     readonly unsentMessages: number;
     readonly hasUnsentDeletions: boolean;
     readonly isBehind: boolean;
@@ -138,9 +133,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
     members: pool.members.map((member) => {
       const { userId: id, name, role, isMe, online, inviteId } = member;
       const connections = connectionsOf(member, pool);
-      const lacks = gainedByUpdate(member.devices).filter(
-        (ability) => ability !== 'mailbox' || pool.mailbox?.isOn,
-      );
+      const lacks = [...new Set(member.devices.flatMap((it) => it.lacks ?? []))];
       return {
         id,
         name,

@@ -1,5 +1,6 @@
-// Where the pool's chain ends the logs of former members and of devices that were shut out, and who has the say on what lies
-// beyond. Whoever holds such a device's key could go on writing with old dates, so `pool.end` says which records count.
+// Reads the `pool.end` statements that all releases have signed. They end the logs of former members and of devices that were
+// shut out, and tell who has the say on what lies beyond. Whoever holds such a device's key could go on writing with old dates,
+// so they say which records count.
 
 import {
   type Bytes,
@@ -9,7 +10,7 @@ import {
   type StoredLink,
   toHex,
 } from '@rockpool/protocol';
-import { deviceOf, logIdOf } from '../../records/logs/device-log.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
 import { type End, NOTHING } from '../../records/logs/log-ends.ts';
 import { endsByName, mixedName } from './end-names.ts';
 
@@ -25,7 +26,7 @@ export interface ChainEndsHost {
 interface Ended {
   readonly firstSeq: number;
   newest: PoolEnd;
-  /** By name (hex), from the newest statement that has it. Only b3f8dd52 gives several ends one name. */
+  /** By name (hex), from the newest statement that has it. Statements of 0.2.0 give several ends one name. */
   readonly logs: Map<string, readonly End[]>;
   /** The ids (hex) of the rulings that they name. */
   readonly rulings: Set<string>;
@@ -111,8 +112,8 @@ export class ChainEnds {
   }
 
   /**
-   * If several ends share a name, takes the one that matches the last record held here. Until then, the newest keys have the
-   * first, and a log of replaced keys may reach the longest.
+   * Reads the statements of 0.2.0 too: if several ends share a name, takes the one that matches the last record held here. Until
+   * then, the newest keys have the first, and a log of replaced keys may reach the longest.
    */
   #endIn(ended: Ended | undefined, logKey: string): End | undefined {
     if (ended === undefined) return undefined;
@@ -123,14 +124,6 @@ export class ChainEnds {
     if (held || ends.length < 2 || !this.#host.isReplaced(deviceOf(logKey))) return held ?? ends[0];
     const among = ends.flatMap(({ count, id }) => (count > 0 ? [id] : []));
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
-  }
-
-  /** The name under which a correction must give a log's end. */
-  nameOf(logKey: string): Bytes {
-    const isReplaced = this.#host.isReplaced(deviceOf(logKey));
-    const [subject, mixed] = [this.subjectOf(logKey), mixedName(logKey)];
-    const isMixed = isReplaced || this.#ended.get(subject?.id ?? '')?.logs.has(toHex(mixed));
-    return isMixed && !subject?.isDevice ? mixed : logIdOf(logKey)[1];
   }
 
   /** Undefined unless a statement is about the log's device or its user. */

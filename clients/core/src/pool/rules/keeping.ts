@@ -40,10 +40,7 @@ const rowShape = map({
   deletedBeforeMs: uint(),
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
-/**
- * The prefix of the keys in `done`. Release b3f8dd52 wrote keys without it and did not delete notes, so those logs are processed
- * again. A new version of the row would make that release forget this device's limit after a rollback.
- */
+/** The prefix of the keys in `done`. 0.2.0 stored keys without it and did not delete notes, so those logs are processed again. */
 const DONE_VERSION = '2:';
 /** This key is in `done` once this device has deleted the messages that it got from before its person joined. */
 const DONE_WITHHELD = `${DONE_VERSION}withheld`;
@@ -59,8 +56,6 @@ export interface KeepingHost {
   readonly rules: Rules;
   readonly authors: RecordAuthors;
   logs(): PoolLogs;
-  /** The seq of the link that a first log cites, which may be older than its author knows. */
-  firstLogsCite(): number;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
   /** Messages from before this time are being deleted. */
@@ -158,11 +153,9 @@ export class Keeping {
   }
 
   /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
-  isPrivate({ poolSeq, ms }: Written): boolean {
-    const { authors, firstLogsCite } = this.#host;
-    const opened = authors.openedChat;
-    if (opened === undefined || poolSeq >= opened.seq) return false;
-    return ms < opened.timeMs || firstLogsCite() >= opened.seq;
+  isPrivate({ poolSeq }: Written): boolean {
+    const opened = this.#host.authors.openedChat;
+    return opened !== undefined && poolSeq < opened.seq;
   }
 
   isPrivateFrom(device: string, written: Written): boolean {
@@ -173,7 +166,7 @@ export class Keeping {
 
   /**
    * [CHAT-7] The former chat, if this device keeps it from a user (hex). Only the devices of its two people do, so that a
-   * third person loses nothing that a released device has given them.
+   * third person loses nothing that they already have.
    */
   chatClosedTo(user: string | undefined): OpenedChat | undefined {
     const { authors, device } = this.#host;

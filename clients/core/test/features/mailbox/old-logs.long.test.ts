@@ -68,19 +68,6 @@ t.test(
   },
 );
 
-t.test('[BOX-22] a status names each log while a released device is in use', async (t) => {
-  const { a, b } = await threeApart();
-  await renew(4, [a, b]);
-  await visit(b, async (it) => {
-    const released = { v: 1, version: '0.4.0', abilities: ['mailbox'] } as const;
-    pretend(it.room.programs, 'isNamedAs', () => true);
-    await it.world.time.settled(it.room.writeSecond('program', released));
-  });
-  await visit(a, async (it) => {
-    t.ok(((await entriesOfStatus(it)) ?? 0) > [...it.room.logs.logs()].length);
-  });
-});
-
 t.test('the lengths of replaced keys are dropped, and old messages stay delivered', async (t) => {
   const { world, a, b, userB } = await threeApart();
   const ids = await visit(a, async (it) => [

@@ -27,13 +27,7 @@ import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
 import { DATE_FORM, parseUntil } from '../paid-access/access-end.ts';
 import { extend, PAID_ACCESS } from '../paid-access/requests.ts';
-import {
-  connectionRow,
-  faultInWords,
-  leavingWarnings,
-  mayEraseInWords,
-  updateInWords,
-} from './pool-words.ts';
+import { connectionRow, faultInWords, leavingWarnings } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
 /** A question would stop scripts that run in a terminal, so the person gets this long to press Ctrl-C instead. */
@@ -237,8 +231,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   show: inPool([], async (use, pool, _, options) => {
     const { role, members, invites } = await membersOf(use, pool);
     const { id, name, reports } = pool;
-    // An agent of an older version refuses the question.
-    const ends = await use.agent.request(PAID_ACCESS.accessEnds, { pool: id }).catch(() => []);
+    const ends = await use.agent.request(PAID_ACCESS.accessEnds, { pool: id });
     const untilOf = (invite = '') => ends.find((it) => it.invite === invite)?.untilMs;
     if (options.json === true) {
       return use.terminal.out(
@@ -255,10 +248,9 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     }
     const people = members.map((member) => {
       const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
-      const update = member.lacks ? `, ${updateInWords(member.lacks)}` : '';
       const untilMs = member.role === 'member' ? untilOf(member.invite) : undefined;
       const until = untilMs ? `, until ${localTime(untilMs)}` : '';
-      return [member.name, shortId(member.id), member.role, state + update + until];
+      return [member.name, shortId(member.id), member.role, state + until];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
     const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
@@ -347,8 +339,6 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       choice,
     );
     await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
-    const erasing = members.filter((it) => it !== person && it.lacks?.includes('removals'));
-    if (erasing.length > 0) use.terminal.error(mayEraseInWords(erasing));
     const withdrawn = options['keep-invites'] === true ? [] : invites;
     for (const { id: invite } of withdrawn) {
       await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
@@ -368,8 +358,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   leave: inPool([], async (use, pool, _, options) => {
     const facts = await membersOf(use, pool);
     const me = facts.members.find(({ isMe }) => isMe);
-    // Some released agents cannot list their cache.
-    const uses = facts.leaving && pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
+    const uses = pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
     const warnings = leavingWarnings(
       facts,
       uses.find((it) => it.pool.id === pool.id),
@@ -420,9 +409,8 @@ async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions)
 
 /** Resolves to false if the servers have no mailbox. */
 async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
-  // An agent of an older version refuses the question.
-  const state = await agent.request(MAILBOX.mailbox, { pool }).catch(() => undefined);
-  if (state?.server === undefined) return false;
+  const state = await agent.request(MAILBOX.mailbox, { pool });
+  if (state.server === undefined) return false;
   terminal.error(
     `With the mailbox, messages arrive although people are not online together. The server cannot read them. To turn it on: rockpool pools mailbox ${shortId(pool)} on`,
   );
@@ -430,8 +418,7 @@ async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<b
 }
 
 async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
-  // An agent of an older version refuses the question.
-  if ((await agent.request(POOLS.hasServerAnchor, {}).catch(() => false)) !== true) return;
+  if (!(await agent.request(POOLS.hasServerAnchor, {}))) return;
   terminal.error(
     `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
   );

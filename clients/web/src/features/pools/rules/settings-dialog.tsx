@@ -4,12 +4,10 @@ import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { Advanced } from '../../../ui/advanced.tsx';
-import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { listInWords } from '../../../ui/words.ts';
 import { PictureField } from '../../profiles/picture-field.tsx';
 import { KeptField } from './kept-field.tsx';
 import { ImportanceField, RuleFields, RuleList } from './pool-rules.tsx';
@@ -23,17 +21,12 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
   const { rockpool } = useServices();
   const { poolSettings } = useSlots();
   const isOwner = pool.role === 'owner';
-  const older = pool.members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
   return (
     <Dialog title={t(props.pool.chat ? 'title.chat' : 'title')} onClose={props.onClose}>
       {isOwner && <PoolPicture pool={pool} />}
       <section className="dialog-form pool-settings">
         <h3>{t('forAll')}</h3>
         {isOwner ? <RuleFields pool={pool} /> : <RuleList pool={pool} />}
-        <p className="soft small">{t('olderVersions')}</p>
-        {older.length > 0 && (
-          <Caution>{t('olderHere', { names: listInWords(older.map(({ name }) => name)) })}</Caution>
-        )}
       </section>
       <Advanced>
         {isOwner && <ImportanceField pool={pool} />}
