@@ -276,7 +276,7 @@ export interface ClusterStatus {
   readonly groups: readonly GroupStatus[];
   /** Names of the nodes whose disk is nearly full. */
   readonly full: readonly string[];
-  /** False: changes are refused for lack of space. Nodes up to 0.4.0 lack it, and refuse them while any disk is full. */
+  /** False: changes are refused for lack of space. */
   readonly majorityHasRoom?: boolean;
   readonly peers: readonly PeerState[];
   /** Number of refusals by the peer port since the start, by code. */

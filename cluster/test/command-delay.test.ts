@@ -3,16 +3,14 @@ import t from 'tap';
 import { CommandDelay } from '../src/driver/command-delay.ts';
 import { decodeCommandDelay, encodeCommandDelay } from '../src/format/command-delay.ts';
 
-/** Node a, which is connected to b and c, but not to d. It and b lead. */
-function nodeA(released = '') {
+/** Node a, which is connected to b and c, but not to d. */
+function nodeA() {
   const state = { nowMs: 0, sent: [] as string[], ended: 0 };
   const delay = new CommandDelay({
     self: 'a',
     clock: { monotonicMs: () => state.nowMs },
-    places: { toldBy: (node) => (released.includes(node) ? undefined : {}) },
     isConnected: (node) => 'bc'.includes(node),
     nodes: () => ({ staying: ['a', 'b', 'd'], leaving: ['c'] }),
-    leaders: () => ['a', 'b'],
     send: (node, payload) => state.sent.push(`${node} ${decodeCommandDelay(payload)}`),
     ended: () => {
       state.ended += 1;
@@ -52,23 +50,13 @@ t.test('[PEER-14] a delay ends in time, when its node says so, or with the conne
 });
 
 t.test('[PEER-14] a node asks all that it reaches, until the last of its backups is done', (t) => {
-  const { delay, state } = nodeA('d');
+  const { delay, state } = nodeA();
   const [first, second] = [delay.begin(500), delay.begin(500)];
-  first?.();
+  first();
   t.equal(delay.isOn, true);
-  second?.();
+  second();
   t.equal(delay.isOn, false);
   t.same(state.sent, ['b 500', 'c 500', 'b 500', 'c 500', 'b 0', 'c 0']);
   t.equal(state.ended, 1);
-  t.end();
-});
-
-t.test('[PEER-14] a released node is not asked, and while it leads nobody is', (t) => {
-  const following = nodeA('c');
-  following.delay.begin(500);
-  t.same([following.delay.isOn, following.state.sent], [true, ['b 500']]);
-  const { delay, state } = nodeA('b');
-  t.equal(delay.begin(500), undefined);
-  t.same([delay.isOn, state.sent], [false, []]);
   t.end();
 });

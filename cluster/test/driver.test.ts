@@ -107,7 +107,7 @@ async function doubtedVoter() {
       isDeparting: () => false,
     }),
     isConnected: () => true,
-    places: { machineOf: (node) => node, zoneOf: () => '', toldBy: () => ({}) },
+    places: { machineOf: (node) => node, zoneOf: () => '' },
     proposeTarget: () => {},
     departed: nothing,
     fatal: (error) => {

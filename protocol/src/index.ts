@@ -255,7 +255,6 @@ export {
   POOL_INVITES_OPEN_MAX,
   POOL_MEMBERS_MAX,
   POOL_NAME_BYTES_MAX,
-  PRESENCE_DEVICES_MAX,
   RECORD_BODY_BYTES_MAX,
   RECORD_FUTURE_MAX_MS,
   RECORD_HEADER_BYTES_MAX,
@@ -348,7 +347,7 @@ export {
   type SecondKind,
   secondBodyShapes,
 } from './records/second-bodies.ts';
-export { CHANNEL_VERSION, LEVEL, PEER_LEVEL, VERSION, WIRE_VERSION } from './version.ts';
+export { CHANNEL_VERSION, LEVEL, VERSION, WIRE_VERSION } from './version.ts';
 export {
   type AccountPage,
   type AdminRequest,
@@ -377,8 +376,6 @@ export {
   decodeServerFrame,
   type NodeState,
   nodeStateShape,
-  type OnlineDevice,
-  onlineDeviceShape,
   readServerFrame,
   type ServerFrame,
   type ServerFrameType,

@@ -4,16 +4,13 @@
 
 import { decodeCommandDelay, encodeCommandDelay } from '../format/command-delay.ts';
 import type { Clock } from './clock.ts';
-import type { Places } from './places.ts';
 import type { NodesView } from './reconciler.ts';
 
 export interface CommandDelayPorts {
   readonly self: string;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly places: Pick<Places, 'toldBy'>;
   readonly isConnected: (nodeId: string) => boolean;
   nodes(): Pick<NodesView, 'staying' | 'leaving'>;
-  leaders(): readonly string[];
   send(nodeId: string, payload: Uint8Array): void;
   /** A delay was ended early. */
   ended(): void;
@@ -39,13 +36,8 @@ export class CommandDelay {
     return false;
   }
 
-  /**
-   * Starts the delay on this node and all connected ones, and returns the function that ends it. Returns undefined
-   * if a node of an earlier release leads a group. Such a node cannot delay commands, so the backup would gain nothing.
-   */
-  begin(forMs: number): (() => void) | undefined {
-    const { places, leaders } = this.#ports;
-    if (leaders().some((nodeId) => places.toldBy(nodeId) === undefined)) return undefined;
+  /** Starts the delay on this node and all connected ones, and returns the function that ends it. */
+  begin(forMs: number): () => void {
     this.#users += 1;
     this.#ask(forMs);
     return () => {
@@ -67,11 +59,11 @@ export class CommandDelay {
   }
 
   #ask(forMs: number): void {
-    const { self, places, nodes, isConnected, send } = this.#ports;
+    const { self, nodes, isConnected, send } = this.#ports;
     const { staying, leaving } = nodes();
     const payload = encodeCommandDelay(forMs);
     for (const nodeId of [...staying, ...leaving]) {
-      if (isConnected(nodeId) && places.toldBy(nodeId) !== undefined) send(nodeId, payload);
+      if (isConnected(nodeId)) send(nodeId, payload);
     }
     this.#set(self, forMs);
   }

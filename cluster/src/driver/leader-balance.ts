@@ -2,8 +2,7 @@
 // The first node of a cluster, or the last one of a rolling restart, would otherwise lead nearly everything.
 //
 // Each transfer lowers the sum of the squares of the machines' shares, so the transfers end. That holds only if
-// all nodes count alike. So a node that does not reach every leader transfers nothing, and none is made to a
-// released node, which counts by hosts and might give the group back.
+// all nodes count alike. So a node that does not reach every leader transfers nothing.
 
 import type { NodeId } from '../core/entry.ts';
 

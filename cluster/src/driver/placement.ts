@@ -15,7 +15,7 @@ const VOTERS = 3;
 const MORE_VOTERS = 5;
 /** Of five voters, so that the others are a majority. */
 const ZONE_VOTERS_MAX = 2;
-/** Without a target, the meta group has five voters from so many nodes on, as released leaders decide. */
+/** Without a target, the meta group has five voters from so many nodes on. */
 const META_VOTERS_FROM = 9;
 
 /** The most important part comes first; a later one only decides between equals. */

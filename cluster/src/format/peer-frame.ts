@@ -27,13 +27,12 @@ export const FRAME_KIND = {
   snapshotChunk: 7,
   snapshotAnswer: 8,
   idleGroups: 9,
-  /** This kind and the next go only to nodes that have told their place: released ones close the connection. */
   commandDelay: 10,
   introduction: 11,
 } as const;
 
-export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];
-const FRAME_KINDS: ReadonlySet<number> = new Set(Object.values(FRAME_KIND));
+/** One of FRAME_KIND, or a kind of a newer node, which is ignored. */
+export type FrameKind = number;
 
 export interface FrameHeader extends StoreClaim {
   readonly clusterId: string;
@@ -48,7 +47,7 @@ export interface PeerFrame extends FrameHeader {
   readonly payload: Uint8Array;
 }
 
-export type FrameRefusal = 'version' | 'size' | 'checksum' | 'kind' | 'truncated';
+export type FrameRefusal = 'version' | 'size' | 'checksum' | 'truncated';
 
 export type DecodedFrame =
   | { readonly ok: true; readonly frame: PeerFrame }
@@ -108,12 +107,7 @@ export function decodePeerFrame(bytes: Uint8Array): DecodedFrame {
   const kind = reader.u8();
   const payload = reader.rest();
   if (reader.bad) return { ok: false, reason: 'truncated' };
-  if (!isFrameKind(kind)) return { ok: false, reason: 'kind' };
   return { ok: true, frame: { ...header, kind, payload } };
-}
-
-function isFrameKind(kind: number): kind is FrameKind {
-  return FRAME_KINDS.has(kind);
 }
 
 /** Splits a byte stream into frames. A length over the limit is refused before anything is buffered. */

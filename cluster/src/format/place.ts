@@ -1,6 +1,5 @@
 // Where a node runs, [PEER-13]. It travels in the address field of a hello, as the text "place 1 MACHINE ZONE ".
-// Released nodes close the connection at any other new field or kind of frame, but ignore an address that is
-// not host:port. Because of its last space, this text never is.
+// Because of its last space, this text is never host:port. A node of 0.5.0 reads no other form.
 
 /** Where a node runs, as far as it was told. Each name is printable ASCII without spaces, of up to 120 characters. */
 export interface Place {

@@ -7,7 +7,7 @@ import { fingerprintsOf, makeNodeKey, type NodeKey } from '../peer/node-key.ts';
 import { replaceNodeKey } from './node-files.ts';
 import type { NodeReports } from './node-reports.ts';
 
-/** Older nodes accept only the listed key itself. */
+/** The command that lists a new key came with this level. */
 const RENEWAL_LEVEL = 2;
 
 export interface KeyRenewalParts {

@@ -31,7 +31,6 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
 import type { Config } from '../config.ts';
-import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
 import { decodeEvent } from '../directory/events.ts';
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
@@ -70,7 +69,7 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
   const { config, commands, limits, pushSecret, addressOf } = options;
   const { services, notifyService, contact = defaultContact(config.publicOrigin) } = config.push;
   const forwarder = new Forwarder({ services, limits, log: app.log });
-  const isOff = () => services.length === 0 || commands.cluster.level < PUSH_LEVEL;
+  const isOff = () => services.length === 0;
   let last: Keys | undefined;
   const currentKeys = async () => {
     const keys = await pushSecret.pushKeys();

@@ -25,7 +25,7 @@ t.test('[BKP-1] [BKP-2] the index comes back from the objects, after years', asy
   const { cursor, ...before } = await as(2).ask('look', { kinds });
   t.same((await as(2).ask('look', { kinds, cursor })).streams, []);
   await restart(3000 * DAY_MS);
-  t.has(await as(2).ask('look', { kinds, cursor }), before);
+  t.has(await as(2).ask('look', { kinds }), before);
   t.same(await as(2).data(), [[0, 2]]);
   t.same([await as(2).ranges('file'), await as(3).ranges('file')], [[[0, 1]], []]);
   t.same(await as(1, 101).data(), [], 'another pool has its own');
@@ -35,8 +35,8 @@ t.test('[BKP-1] [BKP-2] the index comes back from the objects, after years', asy
 t.test('[BKP-13] [BKP-14] a cursor outlasts a deletion and a restart', async (t) => {
   const { as, restart } = await testBackups(t);
   const look = (cursor?: Uint8Array) =>
-    as(2).ask('look', { kinds: ['records'], paged: 1, ...(cursor && { cursor }) });
-  await as(1).ask('put', { items: [item(0, 1), item(0, 1, { name: Uint8Array.of(2) })], paged: 1 });
+    as(2).ask('look', { kinds: ['records'], ...(cursor && { cursor }) });
+  await as(1).ask('put', { items: [item(0, 1), item(0, 1, { name: Uint8Array.of(2) })] });
   const { cursor } = await look();
   await as(1).ask('drop', { parts: [part(1)] });
   for (const reloaded of [undefined, 1]) {
@@ -122,14 +122,13 @@ for (const quota of ['QUOTA', 'POOL_QUOTA', 'ACCOUNT_QUOTA']) {
       });
       const put = (kind: 'file' | 'records' | 'key' | 'values', at: number, bytes: number) =>
         as(1, 1).put(item(at, at + 1, { kind, data: new Uint8Array(bytes) }));
-      const room = async () => (await as(1, 1).ask('look', { kinds: ['file'], paged: 1 })).room;
+      const room = async () => (await as(1, 1).ask('look', { kinds: ['file'] })).room;
       const rooms = [await room()];
       for (const at of [0, 1, 2]) {
         t.equal(await put('file', at, 300_000), 200);
         rooms.push(await room());
       }
       t.same(rooms, [700_000, 400_000, 100_000, 0], 'shared folders stop earlier');
-      t.equal((await as(1, 1).ask('look', { kinds: ['file'] })).room, undefined, 'as for 0.4.0');
       t.equal(await put('file', 3, 1), 507);
       t.same([await put('records', 0, 75_000), await put('records', 1, 5_000)], [200, 200]);
       await restart();

@@ -70,7 +70,11 @@ t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', as
   await says(/has copied 99 %/);
   standby = {};
   await says(/192.0.2.1:7410 answers\nmail and the backups of pools have one copy/);
-  t.equal((await run('1', 'may-stop')).code, 0, 'a standby of 0.4.0 will never have the mail');
+  t.equal(
+    (await run('1', 'may-stop')).code,
+    0,
+    'nothing is known of a copy that could be waited for',
+  );
   const { code, out } = await run('1', 'remove', '3');
   t.equal(code, 0);
   t.match(out, /has left the cluster. Keep its data: /);

@@ -18,15 +18,21 @@ function node() {
 }
 const [a, b, c] = [{}, {}, {}];
 
+/** The heartbeat of an active mailbox with which these are in step. */
+function inStep(count: number, ...ids: string[]): Partial<Heartbeat> {
+  const position = { term: 1, index: 1 };
+  return { copy: { position, percent: 0, holders: { since: position, count, ids } } };
+}
+
 t.test('[STBY-2] a standby with a copy takes over from a silent mailbox, and stays', async (t) => {
   const run = node();
   t.equal(run(60, { a, b, c }, false), undefined, 'only the leader chooses');
-  t.equal(run(4, { a, b, c }), 'a');
-  t.equal(run(8, { b: { copiedMs: 0 }, c }), 'a');
-  t.equal(run(2, { b: { copiedMs: 0 }, c }), 'c');
+  t.equal(run(4, { a: inStep(1, 'a', 'c'), b, c }), 'a');
+  t.equal(run(8, { b, c }), 'a');
+  t.equal(run(2, { b, c }), 'c');
   const choice = { term: TERMS.first, id: 'a', address: 'a:7410' };
-  t.equal(run(600, { a: { choice }, b, c }), 'c');
-  t.equal(run(4, { a, b: { copiedMs: 2 }, c: { state: 'broken' } }), 'b');
+  t.equal(run(600, { a: { choice }, b, c: inStep(2, 'c', 'b') }), 'c');
+  t.equal(run(4, { a, b, c: { state: 'broken' } }), 'b');
 });
 
 t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow start', async (t) => {
@@ -42,7 +48,7 @@ t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow sta
   t.equal(restarted(58, { b: { choice } }), 'a');
   t.equal(restarted(6, { b: { choice } }), 'b');
   const emptied = { address: 'a:7410', copiedMs: 0 } as const;
-  t.equal(node()(4, { b: { choice }, emptied }), 'b', 'nobody waits for a lost disk');
+  t.equal(node()(64, { b: { choice }, emptied }), 'b', 'an empty disk does not take over');
 });
 
 t.test(
@@ -64,10 +70,6 @@ t.test(
     alone(4, { a: at(9, holding()), b: stale, c: at(8) });
     t.equal(alone(64, { b: stale, c: at(8) }), 'a');
     t.equal(alone(4, { b: stale, c: at(8) }), 'c', 'the position counts, and not the clock');
-
-    const upgraded = node();
-    upgraded(4, { a: at(9, holding('c')), b: { choice, copiedMs: 9 }, c: at(9) });
-    t.equal(upgraded(10, { b: { choice, copiedMs: 9 }, c: at(9) }), 'c', '0.4.0 has no mail');
   },
 );
 

@@ -108,8 +108,6 @@ export interface ChannelEvents {
 
 export interface Channel {
   readonly label: string;
-  /** What the side that created the channel named as its protocol; empty or undefined if nothing. */
-  readonly protocol?: string;
   readonly bufferedBytes: number;
   /** False when the channel is not open; the frame is dropped. The caller may reuse the buffer after the call. */
   send(frame: Bytes): boolean;
@@ -136,8 +134,8 @@ export interface PeerConnection {
   /** Rejects an invalid candidate, or one before a remote description. Neither affects the connection. */
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
-  /** `once` makes an unordered channel without retransmission. The other side can read `protocol`. */
-  createChannel(label: string, events: ChannelEvents, sent?: 'once', protocol?: string): Channel;
+  /** `once` makes an unordered channel without retransmission. */
+  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel;
   /** Sets the servers for the next ICE restart. False if the platform cannot change them on an open connection. */
   takePaths(paths: IcePaths): boolean;
   /** Restarts ICE. If the platform cannot, it closes the connection and reports that through `onState`. */
@@ -385,11 +383,11 @@ export interface Platform {
    */
   readonly onlySends?: true;
   /**
-   * Pools that are not in use are closed, and their views have `isAsleep`. If a released version has used the store since this one,
-   * the platform must first remove the rows that begin with `SUMMARY_ROWS`.
+   * Pools that are not in use are closed, and their views have `isAsleep`. If a release up to 0.4.0 has used the store since
+   * this one, the platform must first remove the rows that begin with `SUMMARY_ROWS`.
    */
   readonly poolsSleep?: true;
-  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers, as on 0.3.0. */
+  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers. */
   readonly joinsOnRequest?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;

@@ -4,7 +4,6 @@ import { DUPLICATES_AT_ONCE } from '../../src/mailbox/backup/limits.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { offer } from '../../testing/files.ts';
-import { MemoryBackups } from '../../testing/mailbox/memory-backups.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
@@ -63,13 +62,7 @@ t.test('[BKP-17] duplicates go once their survivors were read, and nothing is lo
   t.same(await textsAt(phone), ['one', 'two']);
 });
 
-t.test('[BKP-17] all duplicates go in one visit, also at a mailbox of 0.4.0', async (t) => {
-  // Without `paged`, the whole listing comes again after each drop.
-  const { answer } = MemoryBackups.prototype;
-  MemoryBackups.prototype.answer = function (name, asked, asker) {
-    return answer.call(this, name, { ...(asked as object), paged: undefined } as never, asker);
-  };
-  t.teardown(() => Object.assign(MemoryBackups.prototype, { answer }));
+t.test('[BKP-17] all duplicates go in one visit', async (t) => {
   const { world, mailbox, a } = await threeApart();
   const invite = async (it: TestClient) =>
     [it.pool.id, await it.succeeds(it.rockpool.invite(it.pool.id, 4))] as const;

@@ -1,6 +1,6 @@
 // A remover may lack what others have received from the removed. Nothing that they have seen vanishes for that reason.
 
-import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
+import { LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../../src/identity/submit-link.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../../src/records/limits.ts';
@@ -102,7 +102,7 @@ t.test('[REC-16] an owner is asked once, and then everybody has it', async (t) =
       ({ key, length }) => length > (chainEnds.endOf(key)?.count ?? length),
     ),
     [],
-    '[POOL-9] the chain says so too, for released devices',
+    '[POOL-9] the chain says so too',
   );
   await owner.stop();
   witness = await restart(witness, placeB);
@@ -306,17 +306,6 @@ async function withRenewedKeys() {
   return pool;
 }
 
-/** The logs of a former member that b3f8dd52 would cut. It ends all logs of an incarnation at the first entry of that name. */
-function cutByReleased({ room }: TestClient, former: TestClient): readonly string[] {
-  const entries = room.chainEnds.newest(userOf(former))?.logs ?? [];
-  const countOf = (name: Uint8Array) => entries.find(([it]) => toHex(it) === toHex(name))?.[1] ?? 0;
-  return [...room.logs.logs()]
-    .filter(({ device }) => room.authors.userOf(toHex(device)) === userOf(former))
-    .flatMap(({ key, incarnation }) =>
-      room.logs.confirmedLength(key) > countOf(incarnation) ? key : [],
-    );
-}
-
 const SEASONS = ['in spring', 'in summer', 'and again', 'in autumn'];
 
 t.test('[POOL-15] what a former member wrote with each of their keys stays', async (t) => {
@@ -328,7 +317,6 @@ t.test('[POOL-15] what a former member wrote with each of their keys stays', asy
     await settle(newcomer);
     for (const client of [a, b, newcomer]) t.same(shown(client), SEASONS);
     t.equal(a.pool.unconfirmed, undefined);
-    t.same(cutByReleased(a, c), []);
     await stopAll(a, b, c, newcomer);
   }
 });
@@ -385,7 +373,6 @@ t.test(
     await settle(newcomer);
     for (const client of [owner, witness, newcomer])
       t.same(shown(client), [...SEASONS, 'in winter']);
-    t.same(cutByReleased(witness, c), []);
     await stopAll(owner, witness, newcomer);
   },
 );
@@ -405,7 +392,6 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   const owner = await reopen(placeA);
   await settle(owner);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same(cutByReleased(owner, c), []);
   const witness = await reopen(placeB);
   await settle(witness);
   t.same(shown(witness), ['one', 'two', 'three', 'four ?']);
@@ -414,7 +400,6 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await settle(newcomer);
   for (const client of [owner, witness, newcomer])
     t.same(shown(client), ['one', 'two', 'three', 'four']);
-  t.same(cutByReleased(witness, c), []);
   await stopAll(owner, witness, newcomer);
 });
 
@@ -436,12 +421,16 @@ t.test('[POOL-15] so is one who lacks a log of older keys', async (t) => {
   await stopAll(a, b, c, newcomer);
 });
 
-t.test('a second removal repeats the ends of the first', async (t) => {
+t.test('the ends of a first removal hold after a second one by an empty device', async (t) => {
   const { world, placeA, placeC, a, b, c } = await threeInAPool();
   await say(c, 'first membership');
   const { place, client: second } = await furtherDevice(placeA);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  const [fragment, first] = [await a.inviteFragment(), a.room.chainEnds.newest(userOf(c))];
+  const keys = [...a.room.logs.logs()]
+    .filter(({ device }) => toHex(device) === c.room.deviceId)
+    .map(({ key }) => key);
+  const endsAt = ({ room }: TestClient) => keys.map((key) => room.chainEnds.endOf(key));
+  const [fragment, first] = [await a.inviteFragment(), endsAt(a)];
   await stopAll(a, b, c, second);
   const back = placeC.open(fragment);
   await back.until('it has started', () => back.view.stage === 'signedIn');
@@ -450,9 +439,8 @@ t.test('a second removal repeats the ends of the first', async (t) => {
   const { client: empty } = await furtherDevice(place);
   await empty.until('it has the pool', () => empty.view.pools.length === 1);
   await act(empty, (it, pool) => it.endMembership(pool, userOf(c)));
-  const link = empty.engine.chains.pool(empty.room.ref)?.links.at(-1);
-  t.match(peekPoolStatement(link!.envelope), { value: { statement: { logs: first?.logs } } });
-  t.ok(first?.logs.length);
+  t.same(endsAt(empty), first);
+  t.ok(first.some((end) => end !== undefined && end.count > 0));
   await empty.stop();
   t.equal(world.peers.openCount, 0);
 });

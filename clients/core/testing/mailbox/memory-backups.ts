@@ -115,7 +115,7 @@ export class MemoryBackups {
           more,
         };
       },
-      put: ({ items, paged }: BackupRequest<'put'>) => backup.put(user, items, paged === 1),
+      put: ({ items }: BackupRequest<'put'>) => backup.put(user, items),
       drop: ({ parts }: BackupRequest<'drop'>) =>
         backup.delete(parts.flatMap((part) => backup.find(user, part))),
       switch: (asked: BackupRequest<'switch'>) => backup.set({ switch: asked }),

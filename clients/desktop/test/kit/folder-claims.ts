@@ -9,7 +9,7 @@ import {
   isWanted,
 } from '../../src/features/shared-folders/folder-settings.ts';
 import { type Contents, type Labels, labelsOf, nameIn } from './folder-contents.ts';
-import { CURRENT, type TestDevice, type TestNetwork } from './folder-devices.ts';
+import type { TestDevice, TestNetwork } from './folder-devices.ts';
 
 /** A person has changed this path, or something below it. */
 interface Touch {
@@ -57,7 +57,7 @@ export class Claims {
     this.#contents = contents;
     this.#onFalse = onFalse;
     network.onDelivered = (to) => this.check(to);
-    for (const device of network.devices.filter(({ program }) => program === CURRENT)) {
+    for (const device of network.devices) {
       const watched = { touches: [], disks: [], had: new Set<string>() };
       this.#watched.set(device, watched);
       device.onTurnEnded = () => {
@@ -115,7 +115,7 @@ export class Claims {
 
   #againstLacks(device: TestDevice, other: TestDevice, files: number, own: Disk) {
     const watched = this.#watched.get(other);
-    if (watched === undefined) return ['a released agent tells no progress'];
+    if (watched === undefined) return ['that device is not watched'];
     const following = device.folders.followings(device.folder).find((it) => it.device === other.id);
     if (following?.progress !== undefined) {
       return fewest(watched.disks, (disk) => {

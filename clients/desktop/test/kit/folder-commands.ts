@@ -10,7 +10,6 @@ import {
 import { recallHistory } from '../../src/features/shared-folders/recovery.ts';
 import { applyRewound, rewoundTo } from '../../src/features/shared-folders/rewind.ts';
 import { labelsOf, nameIn } from './folder-contents.ts';
-import { CURRENT } from './folder-devices.ts';
 import { presentPath } from './folder-edits.ts';
 import type { Step } from './folder-run.ts';
 
@@ -52,7 +51,7 @@ export async function attend(step: Step): Promise<void> {
   const { device, dice } = step;
   if (!device.isRunning) return;
   if (!device.hasFolder) {
-    await command(step, 'joins', () => device.join({ isRecovering: device.program === CURRENT }));
+    await command(step, 'joins', () => device.join({ isRecovering: true }));
   } else if (device.state === 'paused') {
     await onFolder(step, 'ends the pause', async ({ folder }) => {
       await folder.change({ isPaused: false });
@@ -71,7 +70,7 @@ async function resume(step: Step, how: 'fetch' | 'delete'): Promise<void> {
     const [known, found] = [nameIn(run.contents.labelOf(held)), nameIn(labels[path])];
     // `--send` deletes what the disk has lost. `--fetch` moves to the bin what has overwritten files.
     if (how === 'delete' && !here.has(known)) run.contents.release(known);
-    const isUndone = how === 'fetch' && state === 'emptied' && device.program === CURRENT;
+    const isUndone = how === 'fetch' && state === 'emptied';
     if (isUndone && found !== known) run.contents.release(found);
   }
   run.hasForgotten = true;

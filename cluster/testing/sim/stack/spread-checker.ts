@@ -68,8 +68,7 @@ export function unevenness(
     const lacks = wantedIn(at, kept, group) - kept.length;
     const canFill = running.filter((node) => !kept.includes(node)).length >= lacks;
     if (lacks !== 0 && canFill) return `group ${at} has ${kept.length} voters that stay`;
-    const hasShares = at > 0 || running.length === staying.length;
-    const vote = lacks === 0 ? dueVote(groups, at, running, hasShares) : undefined;
+    const vote = lacks === 0 ? dueVote(groups, at, running) : undefined;
     const fault = vote ?? dueLeader(groups, group, running);
     if (fault !== undefined) return `in group ${at} ${fault}`;
   }
@@ -98,12 +97,10 @@ function placesKnownTo(judge: SimMachine, live: readonly SimMachine[]): PlaceOf 
   };
 }
 
-/** `hasShares`: false if only the safety of the group counts. */
 function dueVote(
   groups: readonly Group[],
   at: number,
   live: readonly SimMachine[],
-  hasShares: boolean,
 ): string | undefined {
   const { voters, leader } = groups[at] as Group;
   const learners = live.filter((node) => !voters.includes(node));
@@ -112,7 +109,7 @@ function dueVote(
     for (const to of learners) {
       const moved = voters.with(voters.indexOf(from), to);
       const rating = (each: readonly Group[]) => {
-        return ratingOf(each, leader, live).slice(0, hasShares ? undefined : -2);
+        return ratingOf(each, leader, live);
       };
       const after = rating(groups.with(at, { voters: moved, leader }));
       const difference = rating(groups).map((part, index) => part - (after[index] ?? 0));

@@ -1,11 +1,6 @@
 // [STBY-5] A directory of objects that tells of its changes, so that standbys can follow.
 
-import { randomInt } from 'node:crypto';
-import { SYSTEM_CLOCK, Waiters } from '../standby/clock.ts';
 import type { DirectoryObjects, Objects } from './objects.ts';
-
-const NAMES_MAX = 20_000;
-const NAMES_PER_ANSWER_MAX = 500;
 
 type Directory = Pick<
   DirectoryObjects,
@@ -23,11 +18,6 @@ export class Journal implements Objects {
   listener: Listener | undefined;
   readonly #directory: Directory;
   readonly #freeBytesMin: number;
-  readonly #waiting = new Waiters(SYSTEM_CLOCK);
-  /** For standbys of 0.4.0. */
-  readonly #names: string[] = [];
-  /** The position of the first name. It begins anywhere, so that no position of an earlier run fits. */
-  #first = randomInt(1, 2 ** 47);
 
   constructor(directory: Directory, freeBytesMin: number) {
     this.#directory = directory;
@@ -41,13 +31,13 @@ export class Journal implements Objects {
   readonly freeBytes = () => this.#directory.freeBytes();
 
   async put(name: string, data: Uint8Array): Promise<void> {
-    await this.#directory.put(name, data).finally(() => this.#note(name));
+    await this.#directory.put(name, data);
     this.listener?.changed(name, data);
   }
 
   async remove(name: string): Promise<void> {
     await this.listener?.willErase(name);
-    await this.#directory.remove(name).finally(() => this.#note(name));
+    await this.#directory.remove(name);
     this.listener?.changed(name);
   }
 
@@ -56,20 +46,5 @@ export class Journal implements Objects {
     const fits = (await this.freeBytes()) - data.length >= this.#freeBytesMin * 0.75;
     if (fits) await this.put(name, data);
     return fits;
-  }
-
-  /** Waits for a change. Without `names`, the position is too old, and whole lists must be compared. */
-  async since(position: number, waitMs: number): Promise<{ next: number; names?: string[] }> {
-    if (position === this.#first + this.#names.length) await this.#waiting.wait(waitMs);
-    const at = position - this.#first;
-    if (!(at >= 0 && at <= this.#names.length)) return { next: this.#first + this.#names.length };
-    const names = this.#names.slice(at, at + NAMES_PER_ANSWER_MAX);
-    return { next: position + names.length, names };
-  }
-
-  #note(name: string): void {
-    if (this.#names.push(name) > NAMES_MAX)
-      this.#first += this.#names.splice(0, NAMES_MAX / 2).length;
-    this.#waiting.wake();
   }
 }

@@ -18,9 +18,7 @@ import type { ServiceHealth } from '../../observability/service-health.ts';
 import { acceptOnlyCbor, sendCbor } from '../../push/cbor-routes.ts';
 import { Roster } from './roster.ts';
 
-/** Released nodes would log each heartbeat as an invalid message. */
-const LEVEL_MIN = 3;
-/** 0.4.0 never sends this, and ignores it. */
+/** [STBY-8] A node of 0.5.0 passes on `copy` and `holders` only to nodes that have sent this. */
 const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
 type Told = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
@@ -30,8 +28,6 @@ export class MailboxChooser {
   readonly #log: Pick<FastifyBaseLogger, 'info'>;
   readonly #nowMs: () => number;
   readonly #roster = new Roster();
-  /** The connected nodes that take heartbeats with `copy`. */
-  readonly #knowingCopies = new Set<string>();
   /** The mailbox of a removed machine goes on until it is stopped, and is not missed then. */
   #removedHosts = new Set<string | undefined>();
   /** The active mailbox's last heartbeat to this node. Those from other nodes are not repeated, or they could circulate. */
@@ -45,9 +41,8 @@ export class MailboxChooser {
     this.#cluster = cluster;
     this.#log = log;
     this.#nowMs = nowMs;
-    cluster.nodes.onPeerChange(({ node, connected }) => {
+    cluster.nodes.onPeerChange(({ connected }) => {
       if (connected) this.#greet();
-      else this.#knowingCopies.delete(node.id);
     });
     const hostsOfPeers = () =>
       new Set(cluster.nodes.peers().map(({ node }) => parseAddress(node.peerAddress)?.host));
@@ -83,13 +78,8 @@ export class MailboxChooser {
     });
   }
 
-  readonly receive = (node: string, message: Told): void => {
-    if (message.beat?.copy) this.#knowingCopies.add(node);
+  readonly receive = (_node: string, message: Told): void => {
     if (message.beat || message.choice) this.#hear(message);
-    else if (!this.#knowingCopies.has(node)) {
-      this.#knowingCopies.add(node);
-      this.#greet();
-    }
   };
 
   /** Undefined if this node cannot speak for the cluster. */
@@ -120,7 +110,6 @@ export class MailboxChooser {
       const shown = Buffer.from(headers.authorization?.replace('Bearer ', '') ?? '', 'hex');
       if (shown.length !== key?.length || !timingSafeEqual(shown, key))
         return reply.code(403).send();
-      if (this.#cluster.level < LEVEL_MIN) return reply.code(404).send();
       const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatShape, Infinity);
       if (!beat.ok) return reply.code(422).send();
       const answer = await this.answer(beat.value);
@@ -140,33 +129,19 @@ export class MailboxChooser {
 
   /**
    * A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one. It must also know
-   * that the active mailbox has run, or it would wait a minute for one that dies just now.
+   * which standbys are in step, or it would wait a minute for a mailbox that dies just now.
    */
   #greet(): void {
-    if (this.#cluster.level < LEVEL_MIN) return;
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);
     if (this.#roster.choice === undefined) return;
     const { beat, heardMs = -Infinity } = this.#activeBeat ?? {};
     this.#tell(this.#nowMs() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
   }
 
-  #tell(whole?: Heartbeat): void {
+  #tell(beat?: Heartbeat): void {
     const { choice, holders } = this.#roster;
-    for (const { id } of connectedPeers(this.#cluster)) {
-      const knowsCopies = this.#knowingCopies.has(id);
-      // It may have missed the greeting, because the cluster's level was lower then.
-      if (!knowsCopies) this.#cluster.nodes.send(id, GREETING);
-      const beat = whole && (knowsCopies ? whole : withoutCopy(whole));
-      const message = {
-        ...(beat && { beat }),
-        ...(choice && { choice }),
-        ...(knowsCopies && holders && { holders }),
-      };
-      this.#cluster.nodes.send(id, encodeNodeMessage({ v: 1, type: 'mailbox', ...message }));
-    }
+    const told = { ...(beat && { beat }), ...(choice && { choice }), ...(holders && { holders }) };
+    const message = encodeNodeMessage({ v: 1, type: 'mailbox', ...told });
+    for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, message);
   }
-}
-
-function withoutCopy({ copy: _, ...beat }: Heartbeat): Heartbeat {
-  return beat;
 }

@@ -2,7 +2,6 @@
 // One step follows another, so nothing that it has fetched can overtake a later deletion.
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
-import { NO_POSITION } from '../../node-messages/mailbox-heartbeat.ts';
 import type { Journal } from '../backup/journal.ts';
 import { withoutNames } from '../backup/names.ts';
 import { tableOf } from '../rows.ts';
@@ -45,7 +44,7 @@ export interface FollowerParts {
 export class Follower {
   /** Resolves after `stop`. */
   readonly ended: Promise<void>;
-  /** It has all that the active mailbox can give, which with 0.4.0 is only the backups. */
+  /** It has all that the active mailbox can give. */
   isWhole = false;
   /** Nothing is gained by waiting longer for it. */
   isSettled = false;
@@ -95,9 +94,9 @@ export class Follower {
     for (let hasWarned = false; !link.closed.aborted; ) {
       try {
         [this.#answer, this.#compared] = [undefined, 0];
-        const first = await this.#step().catch(unlessUnknown);
+        await this.#step();
         this.#fullSinceMs = undefined;
-        await (first ? this.#follow() : this.#followReleased());
+        await this.#follow();
       } catch (error) {
         this.#parts.failed();
         this.#failedAt = this.isWhole ? 0 : this.#compared;
@@ -154,21 +153,6 @@ export class Follower {
     }
     for (const keys of surplus)
       await replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
-  }
-
-  /** 0.4.0 lets only its backups be copied. Mail that stayed here would miss its deletions. Returns once that mailbox has restarted. */
-  async #followReleased(): Promise<void> {
-    const { replica } = this.#parts;
-    this.isSettled = true;
-    if (replica.position.term > 0) await replica.repeat([], NO_POSITION);
-    for (let page = await replica.page(COMPARED.from); page.keys.length > 0; ) {
-      await replica.prune(page.keys);
-      page = await replica.page(page.to);
-    }
-    const copied = () => {
-      [this.isWhole, this.#failingSinceMs] = [this.#fullSinceMs === undefined, undefined];
-    };
-    await (this.#backups ? this.#backups.followReleased(copied) : copied());
   }
 
   async #progress(count: number): Promise<void> {

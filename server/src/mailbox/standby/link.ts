@@ -7,7 +7,7 @@ export interface Link {
   close(): void;
 }
 
-/** The other mailbox has no such request: it is of 0.4.0, or keeps no backups in a directory. */
+/** The other mailbox has no such request: it keeps no backups in a directory. */
 export class UnknownRequest extends Error {}
 
 /** The other mailbox's disk is full. */

@@ -5,7 +5,6 @@ import {
   BACKUP_PAGE_RANGES,
   MAILBOX_ANSWER_BYTES_MAX,
   MAILBOX_PARTS_MAX,
-  MAILBOX_STREAMS_MAX,
 } from '@rockpool/protocol/limits';
 import {
   BACKUP_REQUESTS,
@@ -66,12 +65,9 @@ class Server {
     return read.value;
   };
 
-  /** A device of 0.4.0 does not send `paged`, and a mailbox of 0.4.0 does not read it. */
-  readonly askAsReleased: Ask = (name, request) => this.ask(name, { ...request, paged: undefined });
-
   async fill(kind: Kind, count: number, first = 0): Promise<void> {
     const items = numbers(count, first).map((number) => item(kind, number));
-    while (items.length > 0) await this.ask('put', { items: items.splice(0, 256), paged: 1 });
+    while (items.length > 0) await this.ask('put', { items: items.splice(0, 256) });
   }
 
   drop(kind: Kind, number: number, [from, to] = [0, 1000]): Promise<object> {
@@ -86,12 +82,9 @@ class Server {
   }
 }
 
-t.test('[BKP-13] [BKP-15] a backup that is larger than one answer', async (t) => {
+t.test('[BKP-13] a backup that is larger than one answer', async (t) => {
   const server = new Server();
-  const released = boxOver(server.askAsReleased, ['key', 'records']);
-  // The names descend, so that the order of the store is not that of their age.
-  await server.fill('records', 12_042, 10_000);
-  await t.resolves(released.put([item('records', 30_000)]), 'it is no longer full where 0.4.0 was');
+  await server.fill('records', 12_043, 10_000);
   await server.fill('records', 5_000);
   await server.fill('key', 10);
 
@@ -106,30 +99,6 @@ t.test('[BKP-13] [BKP-15] a backup that is larger than one answer', async (t) =>
     t.equal(await server.costOf(box), 17_053 - 2 * BACKUP_PAGE_RANGES + 1);
     t.same([box.streams.size, new Set(sizes)], [17_052, new Set([0])]);
     t.equal(box.own('records', nameOf(10_000)), undefined);
-  });
-
-  await t.test('a released device keeps the keys and the oldest streams', async (t) => {
-    const sizes = () => [released.streams.size, released.ofKind('key').length];
-    await released.look();
-    const before = contentOf(released);
-    t.same(sizes(), [MAILBOX_STREAMS_MAX, 10]);
-    await server.fill('records', 1, 40_000);
-    t.equal(await server.costOf(released), 0);
-    server.store.restart();
-    await released.look();
-    t.ok(`${contentOf(released)}` === `${before}`, 'also after a restart');
-    await server.fill('key', 1, 10);
-    await released.look();
-    t.same(sizes(), [MAILBOX_STREAMS_MAX, 11]);
-  });
-
-  await t.test('it can only replace items, and an updated one can add them', async (t) => {
-    for (const it of [item('records', 50_000), item('records', 10_001, 1), item('key', 11)]) {
-      await t.rejects(released.put([it]), /The mailbox is full/);
-      await t.resolves(boxOver(server.ask).put([it]));
-    }
-    await t.resolves(released.put([item('records', 10_001)]));
-    await t.resolves(released.put([item('file', 0)]), 'files have a listing of their own');
   });
 });
 
@@ -167,42 +136,39 @@ t.test('[BKP-13] a cursor that is older than the remembered erasures begins anew
   t.same([await server.costOf(box), box.streams.size], [1, 1]);
 });
 
-t.test(
-  '[BKP-13] [BKP-14] [BKP-15] whatever happens, a cursor leads to the whole listing',
-  async (t) => {
-    const server = new Server();
-    const below = (end: number) => (randomBytes(1)[0] ?? 0) % end;
-    const boxes = [server.ask, server.ask, server.askAsReleased].map((ask) => boxOver(ask));
-    const anyBox = () => boxes[below(boxes.length)] as Box;
-    const put = async () => {
-      const writtenMs = server.nowMs - below(40) * DAY_MS;
-      await anyBox().put([{ ...item('file', below(8), below(3)), writtenMs }]);
-    };
-    const setSwitch = (on: number) => server.ask('switch', { v: 1, on, setting: Uint8Array.of(1) });
-    const compare = async (box = anyBox()) => {
-      const fresh = boxOver(server.ask);
-      await Promise.all([box.look(), fresh.look()]);
-      if (`${contentOf(box)}` !== `${contentOf(fresh)}`) t.same(contentOf(box), contentOf(fresh));
-    };
-    const steps = [
-      ...[put, put, put, compare, compare, compare],
-      () => server.drop('file', below(8), [below(2), 2 + below(2)]),
-      () => server.ask('undo', {}),
-      () => server.ask('limit', { v: 1, keptMs: below(3) * 20 * DAY_MS, beforeMs: 0 }),
-      () =>
-        setSwitch(0)
-          .then(() => compare())
-          .then(() => setSwitch(1)),
-      () => server.store.restart(),
-      () => server.store.restart(() => below(16) === 0),
-      () => {
-        server.nowMs += below(5) * DAY_MS;
-      },
-    ];
-    for (const _ of numbers(4_000)) await steps[below(steps.length)]?.();
-    t.ok(server.looks.some(({ reloaded }) => reloaded));
-  },
-);
+t.test('[BKP-13] [BKP-14] whatever happens, a cursor leads to the whole listing', async (t) => {
+  const server = new Server();
+  const below = (end: number) => (randomBytes(1)[0] ?? 0) % end;
+  const boxes = [server.ask, server.ask, server.ask].map((ask) => boxOver(ask));
+  const anyBox = () => boxes[below(boxes.length)] as Box;
+  const put = async () => {
+    const writtenMs = server.nowMs - below(40) * DAY_MS;
+    await anyBox().put([{ ...item('file', below(8), below(3)), writtenMs }]);
+  };
+  const setSwitch = (on: number) => server.ask('switch', { v: 1, on, setting: Uint8Array.of(1) });
+  const compare = async (box = anyBox()) => {
+    const fresh = boxOver(server.ask);
+    await Promise.all([box.look(), fresh.look()]);
+    if (`${contentOf(box)}` !== `${contentOf(fresh)}`) t.same(contentOf(box), contentOf(fresh));
+  };
+  const steps = [
+    ...[put, put, put, compare, compare, compare],
+    () => server.drop('file', below(8), [below(2), 2 + below(2)]),
+    () => server.ask('undo', {}),
+    () => server.ask('limit', { v: 1, keptMs: below(3) * 20 * DAY_MS, beforeMs: 0 }),
+    () =>
+      setSwitch(0)
+        .then(() => compare())
+        .then(() => setSwitch(1)),
+    () => server.store.restart(),
+    () => server.store.restart(() => below(16) === 0),
+    () => {
+      server.nowMs += below(5) * DAY_MS;
+    },
+  ];
+  for (const _ of numbers(4_000)) await steps[below(steps.length)]?.();
+  t.ok(server.looks.some(({ reloaded }) => reloaded));
+});
 
 t.test('[BKP-13] a server that always has more pages is not asked for ever', async (t) => {
   for (const whole of [0, 1]) {
@@ -259,7 +225,7 @@ t.test('[BOX-23] all grants are read ahead, so that all can be stored', async (t
   t.equal((await readAhead()).size, count);
 
   const large = (from: number) => ({ ...item('key', 0, from), data: new Uint8Array(256 * 1024) });
-  for (const from of numbers(20, 1)) await server.ask('put', { items: [large(from)], paged: 1 });
+  for (const from of numbers(20, 1)) await server.ask('put', { items: [large(from)] });
   const names = [...(await readAhead()).keys()].map(({ name }) => numberOf(name));
   t.same(names, numbers(count - 1, 1), 'the end of a stream does not pass for all of it');
 });

@@ -20,7 +20,6 @@ import { canShare, share } from '../../../ui/share-sheet.ts';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
-import { updateFirst } from '../members/older-versions.ts';
 import type { MadeInvite } from './use-made-invite.ts';
 import './open-invites.css';
 
@@ -70,7 +69,6 @@ export function InviteDialog(props: {
     if (!asked.current && isOnline) void ask();
   });
   const newcomer = useNewcomer(props.pool, invite?.id);
-  const caution = updateFirst(props.pool, 'invite');
   const isSpent = invite === undefined && error === undefined && asked.current && !busy;
   return (
     <Dialog title={t('title', { pool: poolName(props.pool) })} onClose={props.onClose}>
@@ -107,7 +105,6 @@ export function InviteDialog(props: {
           <Button look={uses === invite.uses ? 'plain' : 'primary'} busy={busy} onClick={ask}>
             {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
           </Button>
-          {caution !== undefined && <Caution>{caution}</Caution>}
         </>
       )}
       <OtherChoices pool={props.pool} />

@@ -1,4 +1,5 @@
-// [CHAT-3] The messages of a chat that travel as whispers in a shared pool, because the partner has a released device.
+// [CHAT-3] The messages of a chat that travel as whispers in a shared pool, because the partner has a device that joins no chat
+// by itself.
 
 import { succeeded } from '../../../base/result.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
@@ -14,7 +15,7 @@ import { copyOf } from './copies.ts';
 
 type Whisper = Awaited<Acted<{ readonly poolId: Id; readonly options: SendOptions }>>;
 
-export function isReleased(partner: MemberView | undefined): boolean {
+export function joinsOnRequest(partner: MemberView | undefined): boolean {
   return partner?.devices.some(({ lacks }) => lacks?.includes('chats')) === true;
 }
 
@@ -26,7 +27,7 @@ export async function asWhisper(
 ): Promise<Whisper | undefined> {
   const shared = through?.room;
   const partner = shared?.view().members.find((it) => it.userId === userId);
-  if (!shared || !isReleased(partner)) return undefined;
+  if (!shared || !joinsOnRequest(partner)) return undefined;
   const thread = threads.find(({ poolId }) => poolId === shared.id);
   const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
   const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;
