@@ -59,10 +59,7 @@ export function isNewerVersion(version: string, than: string): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) > 0;
 }
 
-/**
- * At most one for each system that this release knows. Undefined if the answer is no such list. A node of an earlier release
- * answers 404, and has none.
- */
+/** At most one for each system that this release knows. Undefined if the answer is no such list; 404 means that there are none. */
 export function readInstallers(
   answer: { readonly status: number; readonly body: Uint8Array } | undefined,
 ): readonly Installer[] | undefined {

@@ -13,7 +13,7 @@ const PLAIN = /[\w/.:,=@+~-]/;
 export function settingsText(kind: ServiceKind, env: Environment): string {
   const settings = Object.entries(env).flatMap(([name, value]) => {
     if (!name.startsWith('ROCKPOOL_') || !value) return [];
-    // A node of an earlier release refuses the mailbox's variables, and the mailbox needs few of a node.
+    // Each service gets only the variables that it reads.
     if (kind === 'mailbox' ? !OF_MAILBOX.test(name) : name.startsWith('ROCKPOOL_MAILBOX'))
       return [];
     // systemd chooses the data directory of the node.

@@ -72,9 +72,9 @@ export const EXTRA_BLOCKS_MIN = 8;
 export const HANDED_OUT_KEPT_MS = 30_000;
 /** Blocks of one file that are requested, being verified or being written. */
 export const BLOCKS_PENDING_MAX = 64;
-/** Queued requests of one peer; more are refused. Earlier versions send up to 96 at once. */
+/** Queued requests of one peer; more are refused. */
 export const REQUESTS_SERVED_MAX = 128;
-/** Open requests to one device. Earlier versions refuse more. */
+/** Open requests to one device. */
 export const REQUESTS_PER_PEER_MAX = 64;
 /** Blocks that are read from the disk before the channel has room for them. */
 export const READ_AHEAD_BLOCKS = 4;

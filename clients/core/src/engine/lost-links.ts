@@ -112,7 +112,7 @@ export class LostLinks {
     const { ref } = chain;
     const answer = await ask({ type: 'offer', chain: 'user', ref, links: [link], evidence: [] });
     if (answer === 'offline' || answer.ok) return undefined;
-    // Nodes of earlier releases give one of these two answers to every offer outside a grace period.
+    // With these two answers the servers turn the offer down, and do not say that they lack the account.
     if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return false;
     if (answer.code !== 'CHAIN_UNKNOWN') return undefined;
     const { clock } = platform;

@@ -9,10 +9,7 @@ export const WANT_TIMEOUT_MS = 1_000;
 export const SILENCE_CHECK_MS = 10_000;
 /** Once a device has left this many of those checks unanswered, each is a strike. */
 export const SILENT_CHECKS_MAX = 5;
-/**
- * Frames of one peer that wait to be verified. Earlier versions accept 512, and send history without waiting
- * for confirmation.
- */
+/** Frames of one peer that wait to be verified. */
 export const INBOX_FRAMES_MAX = 2_048;
 /** Frames of records that may be sent to a peer before it confirms the first of them. */
 export const FRAMES_UNCONFIRMED_MAX = 128;

@@ -14,7 +14,7 @@ const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 export interface LogKeys {
   readonly records: string;
   record(logKey: string, seq: number): string;
-  /** Records beyond a gap. Earlier releases take a log's last row for its length, so these have rows of another name. */
+  /** Records beyond a gap. They have rows of another name, so that a log's last row gives its length. */
   readonly looseRecords: string;
   looseRecord(logKey: string, seq: number): string;
   readonly ownLog: string;

@@ -25,7 +25,7 @@ const FLAGS = [
   ['isThroughMember', 'isThroughMember'],
   ['wasSpare', 'wasSpare'],
 ] as const;
-/** A flag that begins like this names an audience. Earlier versions ignore such a flag, but would refuse a further field. */
+/** A flag that begins like this names an audience. */
 const REQUEST_FLAG = 'for:';
 const REQUEST_ID_DIGITS = 24;
 /** With `FLAGS`, they must fit into the row's list. */

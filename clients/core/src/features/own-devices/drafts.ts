@@ -51,7 +51,7 @@ export class Drafts {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
     const reply = this.#values.get('draft', `${this.#pool}.reply`, replyShape);
-    // Earlier versions change the text of a draft, and not what it answers.
+    // A stored reply may belong to an earlier text, because early releases stored a draft without one.
     const isOfDraft = reply !== undefined && reply.draft === draft.version;
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }

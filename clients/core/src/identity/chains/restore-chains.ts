@@ -189,7 +189,7 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
 
 /**
  * [CLI-30] Outside a grace period, offers the servers the first links of a chain that they lack. They append those that revoke.
- * Resolves to whether they say that they still lack some, which nodes of earlier releases never do.
+ * Resolves to whether they say that they still lack some.
  */
 export async function showLostLinks(all: RestorePorts, target: RestoredChain): Promise<boolean> {
   const ports = { ...all, ask: retryWhenLimited(all) };

@@ -90,7 +90,7 @@ export const FILES = requestTable({
   ),
   /**
    * Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost.
-   * With `orMailbox`, a file in the mailbox counts too. Commands of earlier releases would wait for such a file without end.
+   * With `orMailbox`, a file in the mailbox counts too.
    */
   delivery: request(
     map({ pool: anyId, entries: array(anyId, DELIVERIES_MAX) }, { device: anyId, orMailbox: flag }),

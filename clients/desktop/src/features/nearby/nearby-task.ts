@@ -89,7 +89,7 @@ export class NearbyTask {
       if (bytes === 0) granted[direction] = Math.min(0, granted[direction]);
       granted[direction] -= bytes;
       while (granted[direction] <= 0) {
-        // An agent that has stopped, or that is from an earlier release, sets no limits.
+        // An agent that has stopped sets no limits.
         const more = (await this.#ask(LIMITS.grant, { direction })) ?? UNLIMITED_GRANT_BYTES;
         if (more === 0) throw new AgentError('NEARBY_PAUSED');
         granted[direction] += more;

@@ -1,5 +1,5 @@
 // Translates what the engine and the nodes say, with the areas `engine-*`. It is loaded with a translation only.
-// A text of the engine is found by its id. Nodes and older tabs or agents send none, so their English is matched instead.
+// A text of the engine is found by its id. Nodes send none, so their English is matched instead.
 
 import type { Text } from '@rockpool/client-core';
 import { texts, type Values } from './texts.ts';
