@@ -423,8 +423,8 @@ t.test('[PEER-2] an impossible length, a flipped bit and unknown kinds are refus
     ok: false,
     reason: 'version',
   });
-  const alien = encodePeerFrame({ ...whole, kind: 99 as 1 }).subarray(4);
-  t.same(decodePeerFrame(alien), { ok: false, reason: 'kind' });
+  const alien = encodePeerFrame({ ...whole, kind: 99 }).subarray(4);
+  t.match(decodePeerFrame(alien), { ok: true }, 'a kind of a newer node is no fault');
   const tooMuch = new Uint8Array(PAYLOAD_BYTES_MAX + 1);
   t.throws(() => encodePeerFrame({ ...whole, payload: tooMuch }));
   t.end();

@@ -46,7 +46,7 @@ t.test('[PEER-13] a place holds until the next start of its node', (t) => {
   places.heard('b', { machine: 'm', zone: 'west' });
   t.same(placeOf('b'), ['m', 'west']);
   boot = 2;
-  t.same(placeOf('b'), ['host-b', ''], 'it may have gone back to a released version');
+  t.same(placeOf('b'), ['host-b', ''], 'it may have moved');
   t.equal(places.toldBy('b'), undefined);
   t.end();
 });

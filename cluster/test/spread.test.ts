@@ -25,7 +25,6 @@ interface Setting {
   readonly zoneOf?: (node: string) => string;
   readonly reaches?: (self: string, node: string) => boolean;
   readonly isLagging?: (node: string) => boolean;
-  readonly isReleased?: (node: string) => boolean;
 }
 
 const nodesOf = (count: number) => Array.from({ length: count }, (_, at) => String(at));
@@ -40,29 +39,18 @@ function groupsOf(first: readonly string[], random: Random): Group[] {
 
 /** One turn of a node. Returns how many changes it has made. */
 function decide(self: string, groups: Group[], setting: Setting): number {
-  const {
-    nodes,
-    reaches = () => true,
-    isLagging = () => false,
-    isReleased = () => false,
-  } = setting;
+  const { nodes, reaches = () => true, isLagging = () => false } = setting;
   const isHeard = (node: string) => node === self || reaches(self, node);
-  // Released nodes tell no place and hear none; then each node counts as a machine by its address.
-  const isKnown = (node: string) => isHeard(node) && !isReleased(node) && !isReleased(self);
-  const machineOf = (node: string) => (isKnown(node) ? setting.machineOf(node) : `host ${node}`);
-  const zoneOf = (node: string) => (isKnown(node) && setting.zoneOf?.(node)) || '';
+  const machineOf = (node: string) => (isHeard(node) ? setting.machineOf(node) : `host ${node}`);
+  const zoneOf = (node: string) => (isHeard(node) && setting.zoneOf?.(node)) || '';
   const isReady = (node: string) => isHeard(node) && !isLagging(node);
   const led = groups.map(({ configuration: { voters }, leader }, group) => {
-    const mayLead = (node: string) => isReady(node) && (isReleased(self) || !isReleased(node));
-    const successors = leader === self ? voters.filter(mayLead) : [];
+    const successors = leader === self ? voters.filter(isReady) : [];
     return { group, leader: isHeard(leader) ? leader : undefined, successors };
   });
   const transfer = nextTransfer(led, machineOf);
-  // A released node transfers only at a difference of five.
-  const ledBy = (node: string) => groups.filter(({ leader }) => leader === node).length;
-  const isMade = transfer && (!isReleased(self) || ledBy(self) - ledBy(transfer.to) >= 5);
-  if (isMade) groups[transfer.group]!.leader = transfer.to;
-  let changes = isMade ? 1 : 0;
+  if (transfer) groups[transfer.group]!.leader = transfer.to;
+  let changes = transfer ? 1 : 0;
   for (const [at, group] of groups.entries()) {
     if (group.leader !== self) continue;
     const voters = groups.flatMap(({ configuration }) => configuration.voters);
@@ -76,8 +64,7 @@ function decide(self: string, groups: Group[], setting: Setting): number {
       presenceOf: (node) => (isHeard(node) ? 'steady' : 'gone'),
       machineOf,
       zoneOf,
-      // Nor does it look at other groups.
-      shares: new VoteShares(isReleased(self) ? group.configuration.voters : voters, machineOf),
+      shares: new VoteShares(voters, machineOf),
     });
     if (change === undefined) continue;
     const next = nextConfiguration(group.configuration, change);
@@ -143,7 +130,7 @@ t.test('three voters are in as many zones and on as many machines as there are',
   t.end();
 });
 
-t.test('the moves end beside dead, lagging and released nodes, and with broken links', (t) => {
+t.test('the moves end beside dead and lagging nodes, and with broken links', (t) => {
   const cases = [fc.nat(), fc.integer({ min: 4, max: 12 }), drawn(6), drawn(8), drawn(12)] as const;
   const property = fc.property(...cases, (seed, count, machines, kinds, enemies) => {
     const isDead = (node: string) => kinds(node) === 7 && Number(node) >= 3;
@@ -154,7 +141,6 @@ t.test('the moves end beside dead, lagging and released nodes, and with broken l
       zoneOf: (node) => `zone ${machines(node) % 3}`,
       reaches: (self, node) => !isDead(node) && !isCut(self, node) && !isCut(node, self),
       isLagging: (node) => kinds(node) === 5,
-      isReleased: (node) => kinds(node) === 4,
     });
   });
   fc.assert(property, RUNS);

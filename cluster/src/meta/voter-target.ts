@@ -6,7 +6,7 @@ import { NodeError } from '../node-error.ts';
 import { CLUSTER_ROW, clusterRowKey } from './meta-records.ts';
 
 const SET_TARGET = 0x11;
-/** Released nodes would not store the target, and as leaders would demote the further voters. */
+/** The command that stores the target came with this level. Entries of lower levels must replay without it. */
 export const VOTER_TARGET_LEVEL = 3;
 
 export type VoterTarget = 3 | 5;

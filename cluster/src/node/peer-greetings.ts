@@ -77,15 +77,11 @@ export class PeerGreetings {
   }
 
   #introduceTo(nodeId: string): void {
-    const { meta, places } = this.#parts;
-    this.#send(nodeId, FRAME_KIND.introduction, () => {
-      const isReleased = places.toldBy(nodeId) === undefined;
-      return isReleased ? undefined : encodeIntroduction(meta.nodes);
-    });
+    this.#send(nodeId, FRAME_KIND.introduction, () => encodeIntroduction(this.#parts.meta.nodes));
   }
 
   /** Tries again while the peer is connected but its queue is full. */
-  #send(nodeId: string, kind: FrameKind, payloadNow: () => Uint8Array | undefined): void {
+  #send(nodeId: string, kind: FrameKind, payloadNow: () => Uint8Array): void {
     const transport = this.#parts.transport();
     const payload = transport?.isConnected(nodeId) ? payloadNow() : undefined;
     if (payload === undefined || transport?.send(nodeId, kind, payload)) return;

@@ -9,7 +9,7 @@ import type { ItemFacts, ItemRow, Switch } from './catalog/entries.ts';
 /** The version of all rows and of the block files. */
 export const FORMAT = 1;
 export const FORMAT_KEY = Buffer.from('f');
-/** Of a mailbox with standbys. 0.4.0 ignores this row, and the table of erasures. */
+/** Of a mailbox with standbys. */
 export const POSITION_KEY = Buffer.from('p');
 
 /** `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `e`: the erasure of a backup's object. */

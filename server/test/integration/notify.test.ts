@@ -24,13 +24,13 @@ const unlisted = await PushServiceStub.start();
 t.teardown(() => Promise.all([stub.close(), unlisted.close()]));
 
 /** Ada and Ben in a pool. */
-async function start(t: Test, nodes: 1 | 3, settings = {}, level?: number) {
+async function start(t: Test, nodes: 1 | 3, settings = {}) {
   const all = { ROCKPOOL_PUSH_SERVICES: stub.origin, ROCKPOOL_LOG_LEVEL: 'trace', ...settings };
-  const cluster = await TestCluster.start(nodes, all, level);
+  const cluster = await TestCluster.start(nodes, all);
   t.teardown(() => cluster.discard());
   const [ada, ben] = [createTestPerson(HERE), createTestPerson(HERE)];
   const pool = createTestPool(ada);
-  const [owner, guest] = [await cluster.client('1', ORIGIN, '?level=2'), await cluster.client('1')];
+  const [owner, guest] = [await cluster.client('1'), await cluster.client('1')];
   await owner.register(ada, { token: await cluster.firstAdminToken('1') });
   await owner.auth(ada);
   await owner.statement('pool', pool.ref, pool.genesis);
@@ -252,8 +252,7 @@ t.test(
   },
 );
 
-t.test('[PUSH-8] there are no keys below level 2, or without push services', async (t) => {
-  t.same(await (await start(t, 1, {}, 1)).node.keys(), { v: 1 });
+t.test('[PUSH-8] there are no keys without push services', async (t) => {
   t.same(await (await start(t, 1, { ROCKPOOL_PUSH_SERVICES: 'none' })).node.keys(), { v: 1 });
 });
 

@@ -18,10 +18,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   t.teardown(() => cluster.discard());
   const node = `http://127.0.0.1:${cluster.port('1')}`;
   const arrive = async () => {
-    const [person, client] = [
-      createTestPerson(HERE),
-      await cluster.client('1', ORIGIN, '?level=2'),
-    ];
+    const [person, client] = [createTestPerson(HERE), await cluster.client('1')];
     await client.register(person, { token: await cluster.firstAdminToken('1') });
     await client.auth(person);
     const write = async (chain: 'user' | 'pool', ref: Ref, link: Uint8Array) =>
@@ -84,7 +81,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   t.match(await accounts('delete', deleted, '--yes'), { code: 0 });
   t.match(await accounts('suspend', suspended), { code: 0 });
 
-  // The stand-in gives the tickets, and like a released node it cannot say what has ended.
+  // The stand-in gives the tickets, but it cannot say what has ended.
   const first = await testMailbox(t);
   const all = Object.entries({ ...ended, ...staying });
   for (const [, pool] of all) t.equal(await deviceOf(first.as(1, { pool })).put(item(0, 1)), 200);
@@ -102,9 +99,9 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   };
   const logs = (words: string) => () => first.logged.join().includes(words);
   const names = all.map(([name]) => name);
-  const released = first.node.origin;
-  t.same(await later(0, [released], logs('looked for later')), names);
-  t.same(await later(8, [released, node], logs('erased in 7 days')), names);
+  const standIn = first.node.origin;
+  t.same(await later(0, [standIn], logs('looked for later')), names);
+  t.same(await later(8, [standIn, node], logs('erased in 7 days')), names);
   t.same(await later(14, [node], logs('the backups are loaded')), names, 'it waits for 7 days');
   t.same(await later(16, [node], logs('the backups are loaded')), Object.keys(staying));
 
@@ -122,7 +119,7 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
 t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => {
   const cluster = await TestCluster.start(3);
   t.teardown(() => cluster.discard());
-  const [person, client] = [createTestPerson(HERE), await cluster.client('1', ORIGIN, '?level=2')];
+  const [person, client] = [createTestPerson(HERE), await cluster.client('1')];
   await client.register(person, { token: await cluster.firstAdminToken('1') });
   await client.auth(person);
   const pool = createTestPool(person);

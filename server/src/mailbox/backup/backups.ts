@@ -147,12 +147,12 @@ export class Backups {
     return { v: 1, people: (await Promise.all(people)).flat() };
   }
 
-  async put(asker: Asker, { items, paged }: BackupRequest<'put'>, bytes: number): Promise<void> {
+  async put(asker: Asker, { items }: BackupRequest<'put'>, bytes: number): Promise<void> {
     const user = hex(asker.user);
     if (items.some(isPersonal) && hex(asker.pool) !== user) throw new Refusal('forbidden');
     const share = Math.max(...items.map(({ kind }) => FREE_SHARES[kind]));
     if (this.#freeBytes - bytes < share * this.#options.freeBytesMin) throw new Refusal('full');
-    await this.change(asker, (backup) => backup.put(user, items, paged === 1));
+    await this.change(asker, (backup) => backup.put(user, items));
     this.#freeBytes -= bytes;
   }
 

@@ -46,7 +46,7 @@ export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): 
     nextRoundMs = nowMs() + ROUND_EVERY_MS;
   };
   const repeat = async () => {
-    // Released nodes do not know the question, and a failure of the store is logged where it happens.
+    // A node that does not answer is asked again later, and a failure of the store is logged where it happens.
     await askSome().catch((err) => log.debug({ err }, 'ended backups are looked for later'));
     if (!stopped.signal.aborted) timer = setTimeout(repeat, ASK_EVERY_MS);
   };

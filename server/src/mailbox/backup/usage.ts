@@ -1,10 +1,6 @@
 // [BKP-3] [BKP-6] What items count in the quotas of backups, and whether more fit.
 
-import {
-  BACKUP_ITEMS_MAX,
-  BACKUP_STREAMS_MAX,
-  MAILBOX_STREAMS_MAX,
-} from '@rockpool/protocol/limits';
+import { BACKUP_ITEMS_MAX, BACKUP_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { StreamName } from './names.ts';
 
 /** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
@@ -78,12 +74,6 @@ export class Usage {
   chargeOfStream(pool: string, stream: StreamName): Charge {
     if (stream.kind === 'file') return [`files ${pool}`, 1, POOL_LIMITS.files];
     return [`streams ${pool}`, isPersonal(stream) ? 0 : 1, POOL_LIMITS.streams];
-  }
-
-  /** [BKP-15] Whether the one answer that a device of 0.4.0 takes has room for this stream and all others of its sort. */
-  fitsReleasedListing(pool: string, stream: StreamName): boolean {
-    const [counter, amount] = this.chargeOfStream(pool, stream);
-    return this.fit([[counter, amount, MAILBOX_STREAMS_MAX]], SHARES[stream.kind]);
   }
 
   /** [BKP-19] */

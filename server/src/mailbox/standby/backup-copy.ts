@@ -62,22 +62,6 @@ export class BackupCopy {
     this.hasSurplus = hasSurplus;
   }
 
-  /** Follows the journal of a mailbox of 0.4.0, until that has restarted or moved on too far. */
-  async followReleased(copied: () => void): Promise<void> {
-    type Answer = Awaited<ReturnType<Journal['since']>>;
-    let answer = jsonOf<Answer>(await this.#ask('changes/0'));
-    await this.compare((await this.#ask('pools')) ?? Buffer.of(), async () => {});
-    do {
-      copied();
-      answer = jsonOf<Answer>(await this.#ask(`changes/${answer.next}`));
-      for (const name of new Set(answer.names)) {
-        const object = await this.#fetch(name);
-        if (object.data) await this.store([object]);
-        else if (parseName(name)) await this.#parts.objects.remove(name);
-      }
-    } while (answer.names !== undefined);
-  }
-
   /** Stores those that have data. */
   async store(all: readonly { name: string; data?: Uint8Array | undefined }[]): Promise<void> {
     const writes = all.map(async ({ name, data }) => {
@@ -136,7 +120,8 @@ export class BackupCopy {
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
       const data = await objects.get(name);
       if (data === undefined || !isSound(name, data)) continue;
-      // 0.4.0 keeps no record of erasures. If it has all the items but not their deletion, an owner may have undone that.
+      // Reads the copies that 0.4.0 stored, which have no record of erasures. If the active mailbox has all the items but not their
+      // deletion, an owner may have undone that.
       const isInDoubt = isDeletion(name) && replica.position.term === 0;
       const deleted = isInDoubt ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))

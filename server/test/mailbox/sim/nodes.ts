@@ -50,7 +50,6 @@ export class Node {
     this.#nodes = nodes;
     this.process = new Process(time);
     const cluster = {
-      level: 3,
       groupOf: () => 0,
       isLeader: () => this.#leads,
       ready: () => this.#missed <= MISSED_MAX,
