@@ -1,11 +1,9 @@
 // Lets the sources of a released commit use the packages of the clone around them, because `npm ci` takes a minute.
-import { cp, mkdir, readFile, symlink } from 'node:fs/promises';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 
 /** The launcher runs it by this path. */
 const BUNDLER = 'node_modules/vite';
-/** Each version stops this native library when its own connections have closed, so versions in one process need their own copy. */
-const COPIED = ['node_modules/node-datachannel', 'node_modules/@node-datachannel'];
 
 interface Locked {
   readonly integrity?: string;
@@ -23,7 +21,6 @@ export async function sharePackages(clone: string, root: string): Promise<boolea
     await mkdir(dirname(join(root, path)), { recursive: true });
     await symlink(target, join(root, path));
   };
-  for (const path of COPIED) await cp(join(clone, path), join(root, path), { recursive: true });
   await link(BUNDLER, join(clone, BUNDLER));
   // Node finds the packages of the clone's top folder by itself, but not those of one workspace.
   for (const [path, { link: isWorkspace, resolved = '' }] of needed) {
