@@ -309,7 +309,7 @@ export const MAILBOX_MUTANTS = [
     [
       [
         'a message goes into a forked pool',
-        "if (room.isSendingPaused) return failed('CHAIN_FORK');",
+        'if (room.isSendingPaused) return pausedFailure(room.view().alarm);',
         '',
       ],
       ['a message goes into a pool that was left', '!room?.isMember', '!room'],

@@ -10,7 +10,8 @@ t.test('people who come at different times for 120 days break no property', asyn
   const done = new Set<string>();
   for (const [seed, servers, flags] of [
     [1, DEFAULTS, ''],
-    [2, DEFAULTS, ''],
+    // This is the first seed that has a private chat and small disks.
+    [12, DEFAULTS, ''],
     [6, {}, '--mailbox none'],
   ] as const) {
     const { violation, counts } = await simulateMonth({ seed, people: 4, days: 120, ...servers });
