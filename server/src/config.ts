@@ -170,7 +170,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
   const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   const installers = read('ROCKPOOL_INSTALLERS', parseInstallers) ?? installersOfCompose(env);
-  // The compose file passes it on under a name that nodes of earlier releases ignore.
+  // The compose file of 0.5.0 passes it under this name, which must keep working.
   const offersPaper = read('ROCKPOOL_PAPER_OFFER', parseYesNo) && env['PAPER_OFFER'] !== 'no';
   if (problems.length > 0) return { ok: false, problems };
   const ownStunUrls = stun.port === 0 ? [] : [`stun:${hostname}:${stun.port}`];

@@ -59,7 +59,7 @@ export function emptyNodesJoin(env: Environment): boolean {
   return isInCompose(env) && Boolean(env['CLUSTER_SECRET_FILE']);
 }
 
-/** deploy/docker-compose.yml uses names without ROCKPOOL_, because a node of an earlier release would refuse those. */
+/** The compose file of 0.5.0 passes names without ROCKPOOL_, which must keep working. */
 function fromCompose(env: Environment): { readonly file: string; readonly nodes: string } {
   const file = (isInCompose(env) && env['CLUSTER_SECRET_FILE']) || '';
   // The file may be missing: the service `init` writes it, and `docker compose up --no-deps` skips that service.

@@ -21,7 +21,7 @@ export function parseInstallers(text: string): InstallersPlace | undefined | Pro
       );
 }
 
-/** The compose file passes it under another name, because a node of an earlier release would refuse this one. */
+/** The compose file of 0.5.0 passes it under another name, which must keep working. */
 export function installersOfCompose(env: Environment): ReturnType<typeof parseInstallers> {
   return parseInstallers(normalise((isInCompose(env) && env['INSTALLERS_AT']) || ''));
 }

@@ -106,8 +106,8 @@ function withoutKey(changed: Result<PoolState>): Result<Change> {
 }
 
 function levelOf(statement: PoolStatement): number {
-  const isReleasedKind = statement.kind === 'pool.genesis' || statement.kind === 'pool.join';
-  return isReleasedKind || (statement.kind === 'pool.invite' && statement.uses === 1) ? 1 : 2;
+  const isFirstKind = statement.kind === 'pool.genesis' || statement.kind === 'pool.join';
+  return isFirstKind || (statement.kind === 'pool.invite' && statement.uses === 1) ? 1 : 2;
 }
 
 interface Change {

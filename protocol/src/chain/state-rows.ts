@@ -106,7 +106,7 @@ const poolStateFields = {
   members: array(memberEntryShape, POOL_MEMBERS_MAX),
   invites: array(inviteEntryShape, POOL_INVITES_MAX),
 };
-/** Absent as long as nobody has left, so that the rows of such pools have the form that level 1 reads. */
+/** Absent as long as nobody has left, as in the rows that 0.1.0 stored, whose entries must replay alike. */
 const poolStateOptional = { former: array(formerMemberShape, CHAIN_LINKS_MAX, 1) };
 const poolStateShape = map(poolStateFields, poolStateOptional);
 export type PoolState = ShapeType<typeof poolStateShape>;

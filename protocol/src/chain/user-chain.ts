@@ -147,7 +147,7 @@ function checkNewDevice(
   return checkExpiry('device', statement.expiry, nowMs, lifeMaxMs);
 }
 
-/** Level 1 counts expired full devices too, and knows neither the paper key nor related origins. */
+/** The rules for the links that 0.1.0 stored count expired full devices too, and know neither the paper key nor related origins. */
 function levelOfDeviceAdd(state: UserState, { envelope }: OpenUserEnvelope, nowMs: number): number {
   const counted = state.devices.filter(
     ({ capability, expiry }) => capability === 'full' || expiry > nowMs,
@@ -158,7 +158,7 @@ function levelOfDeviceAdd(state: UserState, { envelope }: OpenUserEnvelope, nowM
   return counted.length >= USER_DEVICES_MAX || isNewSigner ? 2 : 1;
 }
 
-/** Whether a passkey signed on a page that its record lists, as level 1 demands. */
+/** Whether a passkey signed on a page that its record lists, as the rules of 0.1.0 demand. */
 export function isOriginListed({ credentials }: UserState, signature: PasskeySignature): boolean {
   const credential = credentials.find(({ id }) => equalBytes(id, signature.credential));
   return credential?.origins.includes(assertionOrigin(signature)) === true;

@@ -14,7 +14,7 @@ export function webhookProblems(text = ''): readonly string[] {
     : ['ROCKPOOL_ALERT_WEBHOOK must be one URL that begins with https:// or http://'];
 }
 
-/** The compose file passes it under another name, because a node of an earlier release would refuse this one. */
+/** The compose file of 0.5.0 passes it under another name, which must keep working. */
 export function webhookOfCompose(env: Environment): string {
   return normalise((isInCompose(env) && env['ALERT_WEBHOOK']) || '');
 }

@@ -214,7 +214,7 @@ async function changeSettings(
     decodeCommand(encodeCommand(command)).ok;
   if (!isValid)
     return { ok: false, code: 'CHAIN_MALFORMED', detail: 'a setting has no such value' };
-  // Older nodes would give this command another reply, so it must not reach the log.
+  // A command that the cluster's level does not allow must not reach the log.
   if ((changes.pools ?? 0) > poolsMaxAt(context.cluster.level))
     return levelTooLow(context.cluster.level);
   const done = await submitCommand(context, META, command);

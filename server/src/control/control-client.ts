@@ -50,14 +50,9 @@ export async function askFacts(dataDir: string): Promise<NodeFacts> {
   return (await ask(dataDir, { op: 'facts' })) as NodeFacts;
 }
 
-/** Lets the node ask the others about themselves, and learn their backup key. Empty for an older node. Rejects with ControlError. */
+/** Lets the node ask the others about themselves, and learn their backup key. Rejects with ControlError. */
 export async function askPeers(dataDir: string): Promise<readonly PeerFigures[]> {
-  try {
-    return (await ask(dataDir, { op: 'peers' })) as PeerFigures[];
-  } catch (error) {
-    if (error instanceof ControlError && error.code === 'PROTOCOL_MALFORMED') return [];
-    throw error;
-  }
+  return (await ask(dataDir, { op: 'peers' })) as PeerFigures[];
 }
 
 /** Creates a new first-admin link; the previous one stops working. Rejects with ControlError. */

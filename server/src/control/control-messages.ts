@@ -88,7 +88,7 @@ const FIELDS = {
 } as const satisfies Readonly<Record<ControlRequest['op'], readonly string[]>>;
 
 export interface NodeStatus {
-  /** Version of Rockpool. Older nodes do not send it. */
+  /** Version of Rockpool. */
   readonly version?: string;
   readonly ready: boolean;
   readonly pid: number;
@@ -108,9 +108,8 @@ export interface NodeStatus {
   readonly backupKey?: string;
   /** The key is not in this node's settings: it took it from another node. */
   readonly isBackupKeyLearned?: boolean;
-  /** stun:HOST:PORT, as clients are told. Older nodes do not send it. */
+  /** stun:HOST:PORT, as clients are told. */
   readonly stunUrls?: readonly string[];
-  /** Older nodes do not send it. */
   readonly services?: readonly ServiceHealth[];
 }
 
@@ -133,7 +132,7 @@ export interface NodeFacts {
   readonly disk: {
     readonly freeBytes: number;
     readonly freeBytesMin: number;
-    /** What must be free before changes are accepted again; missing at a node of an earlier release. */
+    /** What must be free before changes are accepted again. */
     readonly freeBytesToResume?: number;
   };
   /** Missing if the system has no limit. */
@@ -165,7 +164,7 @@ export interface BranchesAnswer {
 }
 
 export interface GraceEndAnswer {
-  /** False if there was no grace period. Older nodes do not send it. */
+  /** False if there was no grace period. */
   readonly ended?: boolean;
 }
 
@@ -234,12 +233,12 @@ export function readControlRequest(line: string): ControlRequest | undefined {
   return isWhole ? (value as unknown as ControlRequest) : undefined;
 }
 
-/** Sent as a second line, which released nodes ignore. It is as true as the user of the command is honest. */
+/** Sent as a second line. It is as true as the user of the command is honest. */
 export function writeOperator(name: string): string {
   return `${JSON.stringify({ by: name })}\n`;
 }
 
-/** The name of the user who ran the command; released commands do not send it. Never throws. */
+/** The name of the user who ran the command. Never throws. */
 export function readOperator(line: string): string {
   const by = parseObject(line)?.['by'];
   return typeof by === 'string' ? by.slice(0, OPERATOR_CHARS_MAX) : 'unknown';

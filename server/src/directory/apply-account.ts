@@ -26,7 +26,7 @@ import {
 import { done, type Handler, type Outcome, type Rows, refusedAs } from './outcome.ts';
 import { type Bytes, META_SLOT } from './ports.ts';
 
-/** Nodes of level 1 do not know these commands, so until the level rises nobody may apply them. */
+/** These commands came with this level, so entries of a lower one refuse them. */
 export const ACCOUNTS_LEVEL = 2;
 /** The same for `deleteAccount` and `setOperator`. */
 export const DELETION_LEVEL = 3;

@@ -24,7 +24,7 @@ export interface FrontDoorAnswer {
   };
   /** How far its clock is at least from ours; NaN if it names no time. */
   readonly clockOffMs: number;
-  /** Undefined if no node answers, or a released one. */
+  /** Undefined if no node answers. */
   readonly clusterId: string | undefined;
   /** Of HTTP; undefined if no answer came. */
   readonly status: number | undefined;

@@ -1,5 +1,5 @@
 // Where a node finds the services that clients use. Many routers do not lead a machine to its own public address, so the variables
-// HEALTH_… name shorter ways. They lack the prefix of settings, because an older node refuses unknown ones after a rollback.
+// HEALTH_… name shorter ways. They lack the prefix of settings, because the compose file of 0.5.0 passes them so.
 
 import { networkInterfaces } from 'node:os';
 import type { Environment } from '@rockpool/cli';

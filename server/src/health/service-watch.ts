@@ -148,8 +148,7 @@ export class ServiceWatch {
       isPlain,
     };
     const answer = await (isPlain ? askPlainFrontDoor(place) : askFrontDoor(place));
-    // During an upgrade it may lead to a node of the first release, which does not know the question.
-    const isUp = answer?.clusterId === this.#clusterId || answer?.status === 404;
+    const isUp = answer?.clusterId === this.#clusterId;
     return { ...answer, place, state: isUp ? 'up' : 'down' };
   }
 

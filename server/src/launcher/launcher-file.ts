@@ -22,7 +22,7 @@ export interface LocalNode {
 export interface LauncherFile {
   readonly version: 1;
   readonly nodes: readonly LocalNode[];
-  /** Whether a start that says nothing runs the mailbox. Releases up to 0.3.0 neither write nor read it, and run none. */
+  /** Whether a start that says nothing runs the mailbox. The file that releases up to 0.3.0 stored lacks it, which means no. */
   readonly mailbox?: boolean;
 }
 

@@ -62,7 +62,7 @@ export interface MailboxSettings {
   readonly logFormat: LogFormat;
 }
 
-/** By their options. No node may get one of these: a released node refuses to start with a variable that it does not know. */
+/** By their options. No node may get one of these: a node refuses to start with a variable that it does not know. */
 export const MAILBOX_VARIABLES = {
   quota: 'ROCKPOOL_MAILBOX_QUOTA',
   'pool-quota': 'ROCKPOOL_MAILBOX_POOL_QUOTA',

@@ -10,7 +10,7 @@ interface Entry {
   readonly fields: object;
 }
 
-/** Options of pino. `time` and the numeric `level` are for programs that read the logs of older nodes. */
+/** Options of pino. `time` and the numeric `level` are what tools for pino's logs read. */
 export function pinoFormat(format: LogFormat) {
   const timestamp = () => {
     const now = new Date();

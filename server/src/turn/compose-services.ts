@@ -1,5 +1,5 @@
 // Reads where the STUN server and the relay of deploy/docker-compose.yml are. These names do not start with ROCKPOOL_, because
-// a node of an earlier release would refuse them. Other programs use them too, so they count only in those containers.
+// the compose file of 0.5.0 passes them so. Other programs use them too, so they count only in those containers.
 
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';

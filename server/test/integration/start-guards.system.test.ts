@@ -1,7 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import { requirePrograms } from '@rockpool/system/testing';
@@ -62,20 +60,6 @@ t.test('the passkeys in released data are found, also beside a damaged node', as
     t.match(await init('other.localhost', dir, ...NODES), HOST_CHANGED);
     t.match(await init('localhost', dir, ...NODES), { code: 0 });
   }
-});
-
-t.test('a running node that knows no facts shows its passkeys in a backup', async (t) => {
-  const older = createServer((socket) => {
-    socket.once('data', (line) => {
-      if (line.includes('backup')) {
-        socket.write('{"ok":true,"value":{}}\n');
-        socket.end(readFileSync(join(RELEASED, 'e7a8086', 'backup')));
-      } else socket.end('{"ok":false,"code":"PROTOCOL_MALFORMED","detail":""}\n');
-    });
-  });
-  await once(older.listen(join(data, 'control.sock')), 'listening');
-  t.teardown(() => void older.close());
-  t.match(await init('other.localhost', data), HOST_CHANGED);
 });
 
 t.test('beside backups no cluster is made, and both printed commands work', async (t) => {
