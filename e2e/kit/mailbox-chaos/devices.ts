@@ -93,10 +93,13 @@ export class Devices {
         const read = decodeCbor(body, shapes[name].answer as Shape<MailboxAnswer<Name>>, Infinity);
         return read.ok ? read.value : assert.fail(`${box}/${name} is refused`);
       };
-      const { streams } = await ask(
-        'look',
-        box === 'mailbox' ? {} : { kinds: ['records', 'file'] },
-      );
+      const asked = box === 'mailbox' ? {} : { kinds: ['records', 'file'] };
+      let page = await ask('look', asked);
+      const streams = [...page.streams];
+      while ('more' in page) {
+        page = await ask('look', { ...asked, cursor: page.cursor });
+        streams.push(...page.streams);
+      }
       const listed = new Set(streams.map(({ name }) => toBase64url(name)));
       const known = this.#entries.filter((it) => it.box === box && it.isThere !== undefined);
       const wrong = known.filter(({ name, isThere }) => listed.has(toBase64url(name)) !== isThere);

@@ -26,8 +26,6 @@ export interface FrontDoorAnswer {
   readonly clockOffMs: number;
   /** Undefined if no node answers. */
   readonly clusterId: string | undefined;
-  /** Of HTTP; undefined if no answer came. */
-  readonly status: number | undefined;
   /** The public origin first. */
   readonly origins: readonly string[];
 }
@@ -42,14 +40,13 @@ export async function askFrontDoor(
   const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
   const refusal = socket.authorized ? undefined : String(socket.authorizationError);
   const askedMs = Date.now();
-  const { date = '', cluster = '', body = '', status } = await getOrigins(socket, place.hostname);
+  const { date = '', cluster = '', body = '' } = await getOrigins(socket, place.hostname);
   socket.destroy();
   return {
     place,
     certificate: { fromMs: Date.parse(from), toMs: Date.parse(to), refusal },
     clockOffMs: Math.max(askedMs - Date.parse(date), Date.parse(date) - Date.now()),
     clusterId: clusterIdIn(cluster),
-    status,
     origins: originsIn(body),
   };
 }
@@ -59,11 +56,11 @@ export async function askPlainFrontDoor({
   address,
   port,
   hostname,
-}: Place): Promise<Pick<FrontDoorAnswer, 'clusterId' | 'status'>> {
+}: Place): Promise<Pick<FrontDoorAnswer, 'clusterId'>> {
   const socket = createConnection(port, address);
-  const { cluster = '', status } = await getOrigins(socket, hostname);
+  const { cluster = '' } = await getOrigins(socket, hostname);
   socket.destroy();
-  return { status, clusterId: clusterIdIn(cluster) };
+  return { clusterId: clusterIdIn(cluster) };
 }
 
 function clusterIdIn(header: string): string | undefined {
@@ -81,7 +78,7 @@ function originsIn(body: string): readonly string[] {
 function getOrigins(
   socket: Socket,
   host: string,
-): Promise<{ date?: string; cluster?: string; body?: string; status?: number | undefined }> {
+): Promise<{ date?: string; cluster?: string; body?: string }> {
   return new Promise((resolve) => {
     const asked = { path: ORIGINS_PATH, headers: { host }, createConnection: () => socket };
     request({ ...asked, signal: AbortSignal.timeout(TIMEOUT_MS) })
@@ -93,9 +90,7 @@ function getOrigins(
           body += chunk;
           if (body.length > ANSWER_CHARACTERS_MAX) response.destroy();
         });
-        response.on('close', () =>
-          resolve({ date, cluster: String(cluster), body, status: response.statusCode }),
-        );
+        response.on('close', () => resolve({ date, cluster: String(cluster), body }));
       })
       .on('error', () => resolve({}))
       .end();

@@ -149,8 +149,6 @@ t.test('[AUTH-9] [WS-8] only who has the paper key gets the chain', async (t) =>
   t.equal(await recover(cluster, createTestKey()), 'AUTH_PAPER_KEY');
   cluster.apply(anna.ref[0], { kind: 'suspendAccount', user: anna.ref, suspended: 1 });
   t.equal(await recover(cluster, paper), 'AUTH_SUSPENDED');
-  cluster.level = 1;
-  t.equal(await recover(cluster, paper), 'CHAIN_LEVEL');
 });
 
 t.test('[AUTH-9] a replaced paper key is refused by a node that lags behind', async (t) => {

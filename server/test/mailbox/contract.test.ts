@@ -123,7 +123,12 @@ for (const [which, start] of Object.entries({ real, fake })) {
         );
         t.equal(await cy.status('drop', { parts: [part(2)] }), 403);
         t.equal(await owner.status('drop', { parts: [part(2)] }), 200);
-        t.has(await ben.look({ cursor }), { whole: 1, streams: { length: 1 } });
+        const after = await ben.look({ cursor });
+        t.same(
+          [after.whole, after.streams.map(({ ranges }) => ranges.length > 0)],
+          box === 'backup' ? [0, [false]] : [1, [true]],
+          'a backup names the stream that has gone, and a mailbox lists the others anew',
+        );
         t.equal(await ben.status('switch', { on: 0, setting }), 403);
         await owner.status('switch', { on: 0, setting });
         t.has(await ben.look(), { switch: { on: 0 }, streams: { length: 0 } });
