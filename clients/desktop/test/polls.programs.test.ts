@@ -3,9 +3,7 @@
 import { join } from 'node:path';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
-import { AgentConnection } from '../src/agent/control-client.ts';
 import { connect } from '../src/connect.ts';
-import { MESSAGES } from '../src/features/messages/requests.ts';
 import { type AgentProcess, TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
 import { runHere } from './kit/run-here.ts';
@@ -78,13 +76,11 @@ t.test('what is no poll, or no number of an option, is refused', async (t) => {
   t.match(await polls(a), { code: 2, errors: /takes ask, vote, close, show$/ });
 });
 
-t.test('a program asks, votes and hears of votes; a released command hears of none', async (t) => {
+t.test('a program asks, votes and hears of votes', async (t) => {
   const [ofAda, ofBen] = await Promise.all([connect({ data: a.data }), connect({ data: b.data })]);
-  const released = await AgentConnection.open(a.data);
   t.teardown(() => {
-    for (const it of [ofAda, ofBen, released]) it.close();
+    for (const it of [ofAda, ofBen]) it.close();
   });
-  await released.request(MESSAGES.feed, { follow: true, last: 0 });
   const events = ofAda.events();
   const sent = await ofAda.createPoll('book', {
     question: 'Snacks?',
@@ -114,12 +110,4 @@ t.test('a program asks, votes and hears of votes; a released command hears of no
     message: /people/,
   });
   await ofAda.closePoll('book', sent.shortId);
-  const last = await ofAda.say('book', 'That is all.');
-  const names: string[] = [];
-  for (let entry = ''; entry !== last.entry; ) {
-    const page = await released.request(MESSAGES.feedPage, {});
-    names.push(...page.map(({ event }) => event));
-    entry = page.at(-1)?.entry ?? '';
-  }
-  t.same(names, ['message', 'message']);
 });

@@ -12,7 +12,7 @@ t.test('open --quit says that the agent has stopped only once its store is close
   const asked = Promise.withResolvers<void>();
   const control = await startControlServer(data, async () => {
     asked.resolve();
-    return { value: true };
+    return { value: [] };
   });
   const quitting = runHere(data, ['open', '--quit']);
   await asked.promise;
