@@ -4,7 +4,6 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import type { Browser, BrowserContext } from 'playwright-core';
-import type { PoolMembers } from '../../../clients/desktop/src/agent/pool-facts.ts';
 import { connect } from '../../../clients/desktop/src/connect.ts';
 import { openProfile } from '../browser/browser.ts';
 import { unfolded } from '../browser/unfolded.ts';
@@ -13,7 +12,7 @@ import { BoardPage } from '../live/board-page.ts';
 import { message, messageSays } from '../messages/message-actions.ts';
 import { Person } from '../person.ts';
 import { inSettings } from '../pools/pool-settings-steps.ts';
-import { becomes, WAIT_MAX_MS } from '../waiting.ts';
+import { WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
@@ -100,8 +99,6 @@ export class Everything {
 
   async inAgent(agent: AgentProcess): Promise<void> {
     const run = (args: readonly string[]) => agent.run(args);
-    // Only its status in the mailbox shows that a device of 0.3.0 can fetch mail. Until that is read, nothing counts as left for it.
-    if (this.#data.facts.hasMailbox) await becomes(() => lackingMailbox(agent), []);
     await this.#answers.compare('desk', run, [
       ...['pools', `pools show ${HARBOUR}`, 'devices', 'messages --since all', 'limits'],
       ...['files', 'files history', 'files links', 'relaying'],
@@ -255,10 +252,4 @@ async function showsWhatAllSee(person: Person): Promise<void> {
   for (const part of [TEXTS.onBoard, 'data:image/']) assert.ok(drawing.includes(part), part);
   await page.goBack();
   await board.dialog.waitFor({ state: 'detached' });
-}
-
-async function lackingMailbox(agent: AgentProcess): Promise<string[]> {
-  const shown = await outputOf(agent.run(['pools', 'show', POST, '--json']));
-  const { members }: PoolMembers = JSON.parse(shown);
-  return members.filter((it) => !it.isMe && it.lacks?.includes('mailbox')).map((it) => it.name);
 }
