@@ -155,12 +155,6 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: false,
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },
-  {
-    path: 'clients/core/testing/month/engines.ts',
-    files: ['clients/core', 'e2e/kit/versions/program.ts'],
-    packages: [],
-    node: true,
-  },
   // The fake mailbox keeps and refuses items by the server's own code.
   ...['clients/core/testing/fake-mailbox.ts', 'clients/core/testing/mailbox'].map((path) => ({
     path,
