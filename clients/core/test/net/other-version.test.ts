@@ -2,6 +2,7 @@
 
 import { encodeCbor, WIRE_VERSION } from '@rockpool/protocol';
 import t from 'tap';
+import { openNodeConnection } from '../../src/net/session/open-node-connection.ts';
 import { stopAll, type TestClient, type TestWorld, twoInAPool } from '../../testing/index.ts';
 
 /** Restarts the nodes with these versions, in their order. */
@@ -76,5 +77,19 @@ t.test('a newer hello is known by its version, whatever its other fields are', a
   runVersions(world, []);
   await a.until('it says so', () => codeOf(a) !== undefined, 5_000);
   t.equal(codeOf(a), 'CLIENT_OUTDATED');
+  await stopAll(a, b);
+});
+
+t.test('an additional connection finds the one node of its version', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const open = () => world.time.settled(openNodeConnection(placeA.platform()));
+  for (const [at, { name }] of world.cluster.nodes.entries()) {
+    runVersions(world, [1, 1, 1].with(at, WIRE_VERSION));
+    const connection = await open();
+    t.equal(connection?.hello?.name, name);
+    connection?.close();
+  }
+  runVersions(world, [1, 1, 1]);
+  t.equal(await open(), undefined);
   await stopAll(a, b);
 });

@@ -10,7 +10,8 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import { SOURCE_SILENCE_MS } from '../../blocks/limits.ts';
-import { NodeConnection } from '../../net/session/node-connection.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
+import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import { failed } from './api.ts';
 import { VISIT_ANSWER_MS } from './limits.ts';
 import { LinkKey, type LinkPlatform } from './link-key.ts';
@@ -31,7 +32,7 @@ export class Visit {
   readonly #platform: LinkPlatform;
   readonly #key: LinkKey;
   readonly #id: Bytes;
-  readonly #node: NodeConnection;
+  readonly #node: Promise<NodeConnection | undefined>;
   readonly #reads: Read[] = [];
   #connection: VisitConnection | undefined;
   #settle: (result: ActionResult<VisitHeader>) => void = () => {};
@@ -48,14 +49,17 @@ export class Visit {
     this.opened = new Promise((resolve) => {
       this.#settle = resolve;
     });
-    this.#node = new NodeConnection(platform.sockets, platform.clock, '/ws', {
-      onHello: ({ stun }) => this.#connect(stun, user, visitor),
+    this.#node = openNodeConnection(platform, {
       onPush: (frame) => {
         this.#lastSignal = this.#lastSignal.then(() => this.#onPush(frame));
       },
       onEnd: () => {
         if (this.#failure !== 'FILE_LINK_NO_PATH') this.close();
       },
+    });
+    void this.#node.then((node) => {
+      if (node === undefined) this.close();
+      else if (!this.isClosed) this.#connect(node, user, visitor);
     });
   }
 
@@ -80,20 +84,19 @@ export class Visit {
     this.#settle(failed(this.#failure));
     for (const { resolve } of this.#reads.splice(0)) resolve(undefined);
     this.#connection?.close();
-    // The socket may end before the constructor has it.
-    void Promise.resolve().then(() => this.#node.close());
+    void this.#node.then((node) => node?.close());
   }
 
-  #connect(stun: readonly string[], user: FileLink['user'], visitor: Bytes): void {
+  #connect(node: NodeConnection, user: FileLink['user'], visitor: Bytes): void {
     this.#failure = 'FILE_LINK_SILENT';
     this.#closeAfter(VISIT_ANSWER_MS);
     this.#connection = new VisitConnection(
       {
         platform: this.#platform,
-        paths: { stun, turn: undefined, relayOnly: false },
+        paths: { stun: node.hello?.stun ?? [], turn: undefined, relayOnly: false },
         id: this.#id,
         send: async (signal) =>
-          this.#node.request({
+          node.request({
             type: 'visit',
             user,
             body: await this.#key.seal('visitor', signal),
@@ -129,7 +132,7 @@ export class Visit {
     }
     this.#isOpen = true;
     this.#cancelTimer();
-    this.#node.close();
+    void this.#node.then((node) => node?.close());
     this.#settle(succeeded(header.value));
   }
 

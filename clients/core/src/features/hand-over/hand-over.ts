@@ -1,6 +1,6 @@
 // [NEAR-6] Both sides of handing a text or a link to a page without an account.
 
-import { encodeCbor, equalBytes, utf8 } from '@rockpool/protocol';
+import { encodeCbor, equalBytes, type ServerFrame, utf8 } from '@rockpool/protocol';
 import { HANDED_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
 import {
   decodeHandedContent,
@@ -13,7 +13,7 @@ import type { Platform } from '../../base/ports.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
-import { NodeConnection } from '../../net/session/node-connection.ts';
+import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { Handed, HandOver, HandOverEvents, handOver } from './api.ts';
 import { failed } from './api.ts';
 import { Meeting, MeetingEnded } from './meeting.ts';
@@ -70,13 +70,9 @@ export async function takeOver(
   events: HandOverEvents,
 ): Promise<ActionResult<Handed>> {
   const meeting = new Meeting(clock);
-  const opening = Promise.withResolvers<unknown>();
-  const connection = new NodeConnection(sockets, clock, '/ws', {
-    onHello: opening.resolve,
-    onPush: (frame) => meeting.onFrame(frame),
-    onEnd: opening.resolve,
-  });
-  await opening.promise;
+  const onPush = (frame: ServerFrame) => meeting.onFrame(frame);
+  const connection = await openNodeConnection({ clock, sockets }, { onPush });
+  if (connection === undefined) return failed('OFFLINE');
   meeting.bindTo(connection);
   return outcomeOf(meeting, async () => {
     const met = await connection.request({ type: 'takeOver', code });

@@ -1,18 +1,42 @@
 // Opens an additional connection, for requests that need a socket of their own.
 
+import type { ServerFrame } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import { NodeConnection } from './node-connection.ts';
 
-/** Resolves after the node's hello, or with undefined if none came. The caller closes the connection. */
-export function openNodeConnection({
-  sockets,
-  clock,
-}: Pick<Platform, 'clock' | 'sockets'>): Promise<NodeConnection | undefined> {
-  return new Promise((resolve) => {
-    const connection: NodeConnection = new NodeConnection(sockets, clock, '/ws', {
-      onHello: () => resolve(connection),
-      onPush: () => {},
-      onEnd: () => resolve(undefined),
+interface Events {
+  onPush?(frame: ServerFrame): void;
+  /** Called only for the connection that is returned. */
+  onEnd?(): void;
+}
+
+/**
+ * Resolves after the node's hello, or with undefined if none came. The caller closes the connection. Nodes are upgraded
+ * one by one, so after a node of another version each other running node is tried once.
+ */
+export async function openNodeConnection(
+  { sockets, clock }: Pick<Platform, 'clock' | 'sockets'>,
+  events: Events = {},
+): Promise<NodeConnection | undefined> {
+  const paths = ['/ws'];
+  for (const path of paths) {
+    let isReturned = false;
+    const opened = Promise.withResolvers<void>();
+    const connection: NodeConnection = new NodeConnection(sockets, clock, path, {
+      onHello: () => opened.resolve(),
+      onOtherVersion: (_, hello) => {
+        const others = hello?.nodes.filter(({ up, name }) => up && name !== hello.name) ?? [];
+        if (path === '/ws') paths.push(...others.map(({ name }) => `/n/${name}/ws`));
+      },
+      onPush: (frame) => events.onPush?.(frame),
+      onEnd: () => {
+        opened.resolve();
+        if (isReturned) events.onEnd?.();
+      },
     });
-  });
+    await opened.promise;
+    isReturned = !connection.ended;
+    if (isReturned) return connection;
+  }
+  return undefined;
 }
