@@ -1,5 +1,6 @@
 // Runs `rockpool` commands, nodes and other servers as processes, for the tests of all packages. Needs Node.
 
+export { unwrap } from '../src/agent/request.ts';
 export { systemClock } from '../src/platform/adapters/clock.ts';
 export { nodeHttp } from '../src/platform/adapters/http.ts';
 export { nativePeers } from '../src/platform/adapters/peer-connections.ts';

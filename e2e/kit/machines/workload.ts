@@ -4,8 +4,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createRockpool, type PoolView, type Rockpool } from '@rockpool/client-core';
 import { FakeAuthenticator, TestWorld } from '@rockpool/client-core/testing';
-import { nodeSockets, systemClock } from '@rockpool/desktop/testing';
-import { unwrap } from '../../../clients/desktop/src/agent/request.ts';
+import { nodeSockets, systemClock, unwrap } from '@rockpool/desktop/testing';
 import { waitUntil } from '../waiting.ts';
 
 /** Slow enough for POOL_INVITES_OPEN_MAX. */
