@@ -153,11 +153,16 @@ async function update(test: Test, ada: Person, program: Program, directory: stri
 async function refusal(test: Test, ada: Person, program: Program, directory: string) {
   await test.step('a refused page says so, updates itself, and keeps what is unsent', async () => {
     const before = await scriptOf(ada);
+    const visitor = await test.person('visitor');
     // Only the present build meets nodes of a later version.
-    await ada.page.routeWebSocket(/\/ws\b/, async (socket) => {
-      const isOld = (await scriptOf(ada)) === before;
-      socket.connectToServer().onMessage((bytes) => socket.send(isOld ? LATER_HELLO : bytes));
-    });
+    for (const person of [ada, visitor]) {
+      await person.page.routeWebSocket(/\/ws\b/, async (socket) => {
+        const isOld = (await scriptOf(person)) === before;
+        socket.connectToServer().onMessage((bytes) => socket.send(isOld ? LATER_HELLO : bytes));
+      });
+    }
+    await visitor.open(test.cluster.origin);
+    await visitor.page.getByText('too old for your servers').waitFor();
     await ada.reload();
     await ada.page.getByRole('alert').getByText('too old for your servers').waitFor();
     assert.deepEqual(await accessibilityFaults(ada.page), []);
@@ -176,6 +181,9 @@ async function refusal(test: Test, ada: Person, program: Program, directory: str
     await hasDraft(ada, 'typed while refused');
     await ada.reads('sent while refused');
     await ada.messageField.fill('');
+    // A signed-out page has no service worker.
+    await visitor.page.locator(`script[src*="next-next-"]`).first().waitFor({ state: 'attached' });
+    await visitor.leave();
   });
 }
 

@@ -153,7 +153,7 @@ export const ERRORS = {
     0,
     'later',
     'The servers are not ready for this change yet: their upgrade has not been finished.',
-    'Ask whoever runs the servers to run `rockpool upgrade finish`, then try again.',
+    'Try again in ten minutes. If this lasts, ask whoever runs the servers to upgrade all of them.',
   ),
   CHAIN_UNKNOWN: entry(
     404,

@@ -98,12 +98,14 @@ t.test(
     });
     const path = join(t.testdir({ 'tides.txt': 'high water' }), 'tides.txt');
     for (const args of [
-      ['say', 'written while refused', '--to', 'Harbour'],
+      ['say', 'an alarm', '--confirm', '--to', 'Harbour'],
       ['send', path, '--to', 'Harbour'],
       ['pools', 'invite', 'Harbour'],
     ]) {
       t.match(await run(...args), { code: 1, errors: /CLIENT_OUTDATED/ }, args.join(' '));
     }
+    const said = await run('say', 'written while refused', '--to', 'Harbour');
+    t.match(said, { code: 0, errors: /CLIENT_OUTDATED/ }, 'a stored text is no failure');
     t.match(await run('messages'), { code: 0, out: /written while refused/ });
     await stop();
 
@@ -111,9 +113,9 @@ t.test(
     const [reader, updated] = [placeA.open(), placeB.open()];
     await reader.until(
       'it has come',
-      () => reader.view.pools.length > 0 && reader.texts.length > 0,
+      () => reader.view.pools.length > 0 && reader.texts.length > 1,
     );
-    t.same(reader.texts, ['written while refused']);
+    t.same(reader.texts, ['an alarm', 'written while refused']);
     for (const client of [reader, updated]) await client.stop();
   },
 );

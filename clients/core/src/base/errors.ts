@@ -41,12 +41,12 @@ export const ENGINE_ERRORS = {
   },
   CLIENT_OUTDATED: {
     message: 'This version of Rockpool is too old for your servers.',
-    remedy: 'Update it. What you have sent stays on this device, and leaves after the update.',
+    remedy: 'Update it. Unsent messages are kept, and are sent after the update.',
   },
   SERVERS_OUTDATED: {
     message: 'Your servers run an older version of Rockpool than this device.',
     remedy:
-      'Ask whoever runs the servers to upgrade them. What you have sent stays on this device until then.',
+      'Ask whoever runs the servers to upgrade them. Unsent messages are kept, and are sent afterwards.',
   },
   SERVERS_BEHIND: {
     message: 'The servers have lost recent changes of an account or pool.',

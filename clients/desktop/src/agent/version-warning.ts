@@ -25,8 +25,8 @@ export async function versionWarning(
     : `${warning} Download: ${origin}${INSTALLERS_PATH}/${installerName(own)}`;
 }
 
-/** The same for the output of a running agent. */
+/** The same without asking the servers. */
 export function versionText({ code, message, remedy }: ActionError): string {
   const hint = code === 'CLIENT_OUTDATED' ? ' `rockpool status --agent` names the download.' : '';
-  return `${message} ${remedy}${hint}`;
+  return `${message} ${remedy} (${code})${hint}`;
 }

@@ -1,5 +1,7 @@
 import { useEffect, useState } from 'react';
+import { isOtherBuildServed } from '../platform/adapters/page-build.ts';
 import { installWorker, isCachedPage, watchBuild } from '../platform/adapters/service-worker.ts';
+import { logged } from '../platform/log.ts';
 import { useServices, useView } from '../platform/services.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../ui/use-leave-guard.ts';
 
@@ -14,18 +16,25 @@ const RELOAD_RETRY_MS = 1_000;
 export function useSelfUpdate(): boolean {
   const { lock, isBorrowed, askAgent } = useServices();
   const isRefused = useView().server.versionError !== undefined;
-  const isCached = isCachedPage() && !isBorrowed && askAgent === undefined;
+  const isUpdating = isRefused && !isBorrowed && askAgent === undefined;
   const [hasOtherBuild, setHasOtherBuild] = useState(false);
   useEffect(() => {
-    if (!isRefused || !isCached) return;
-    void installWorker();
-    const timer = setInterval(installWorker, UPDATE_RETRY_MS);
+    if (!isUpdating) return;
+    const look = () =>
+      isCachedPage()
+        ? installWorker()
+        : isOtherBuildServed().then(
+            setHasOtherBuild,
+            logged('The servers did not send their page.'),
+          );
+    void look();
+    const timer = setInterval(look, UPDATE_RETRY_MS);
     const stopWatching = watchBuild(() => setHasOtherBuild(true));
     return () => {
       clearInterval(timer);
       stopWatching();
     };
-  }, [isRefused, isCached]);
+  }, [isUpdating]);
   useEffect(() => {
     if (!isRefused || !hasOtherBuild || lock !== undefined) return;
     const timer = setInterval(() => {
@@ -37,5 +46,5 @@ export function useSelfUpdate(): boolean {
     }, RELOAD_RETRY_MS);
     return () => clearInterval(timer);
   }, [isRefused, hasOtherBuild, lock]);
-  return hasOtherBuild || !isCached;
+  return hasOtherBuild || isBorrowed;
 }

@@ -4,12 +4,7 @@ import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool
 import { map } from '@rockpool/protocol';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
-import {
-  throwIfRefused,
-  unlessRefused,
-  waitForView,
-  waitForViewUpTo,
-} from '../../agent/wait-for-view.ts';
+import { unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
@@ -37,9 +32,8 @@ export const MAILBOX = requestTable({
       const pool = poolIn(view, text.pool);
       const mark = markOf(pool, text.entry);
       if (mark?.isLeft) return true;
-      if (mark === undefined || mark.isWithAll) return false;
-      throwIfRefused(view);
-      return isRefusing(pool) ? false : undefined;
+      const isInVain = isRefusing(pool) || view.server.versionError !== undefined;
+      return mark === undefined || mark.isWithAll || isInVain ? false : undefined;
     });
     return isLeft ?? false;
   }),

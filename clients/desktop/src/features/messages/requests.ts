@@ -26,6 +26,7 @@ import {
   typedText,
   unwrap,
 } from '../../agent/request.ts';
+import { versionText } from '../../agent/version-warning.ts';
 import { unlessRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { FeedOptions } from './event-feed.ts';
@@ -44,6 +45,8 @@ interface SentText {
   readonly whisperTo?: Named;
   /** Recipients of whom no device is online. */
   readonly waitsFor?: readonly Delivery[];
+  /** Set while the servers speak another version. It is no failure, because a script would send the stored text again. */
+  readonly warning?: string;
 }
 
 const feeds = new WeakMap<Caller, EventFeed>();
@@ -139,7 +142,9 @@ async function say(
   ]);
   const reader = members.find(({ userId }) => userId === options.whisperTo);
   const offline = delivery.filter(({ id, waiting }) => waiting > 0 && !online.includes(id));
+  const { versionError } = rockpool.view().server;
   return {
+    ...(versionError && { warning: versionText(versionError) }),
     ...(entryId !== undefined && { entryId, shortId: shortMessageId(entryId) }),
     ...(reader && { whisperTo: { id: reader.userId, name: reader.name } }),
     waitsFor: offline

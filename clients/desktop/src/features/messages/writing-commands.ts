@@ -108,16 +108,18 @@ export async function sayText(
   { agent, signal }: AgentTask,
   { to, words, json, waits = true, confirmed, ...addressing }: Saying,
 ) {
-  const { id, name, devices, device } = to;
+  const { id, name, devices, device, hasMailbox } = to;
   const text = await textOf(words, terminal.input, signal);
   const sent = await agent.request(MESSAGES.say, { pool: id, text, ...addressing });
   const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
   if (entry === undefined) throw new AgentError('TEXT_EMPTY');
   await confirmed?.(entry);
+  if (sent.warning !== undefined) terminal.error(sent.warning);
   const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
   const isAway = awaited.length > 0 || devices === 0 || whisperTo !== undefined;
   // The text is sent, so an interruption of this wait is no failure: a script would send it again.
   const isLeft =
+    hasMailbox === true &&
     waits &&
     isAway &&
     (await agent.request(MAILBOX.textLeft, { pool: id, entry }).catch((error) => {

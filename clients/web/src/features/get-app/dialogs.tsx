@@ -7,6 +7,7 @@ import { rich } from '../../platform/language/rich.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { pathOf } from '../../platform/place/place.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
 import type { DialogProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -45,6 +46,7 @@ export function VersionDialog({ onClose }: DialogProps) {
   const installers = useInstallers();
   const version = newerVersion(installers);
   const isListed = typeof installers === 'object';
+  const isRefused = useView().server.versionError?.code === 'CLIENT_OUTDATED';
   return (
     <Dialog title={t('title')} onClose={onClose}>
       <p>{t('installed', { version: pageVersion() })}</p>
@@ -55,8 +57,8 @@ export function VersionDialog({ onClose }: DialogProps) {
       )}
       {isListed && version === undefined ? (
         <p>
-          {t('noNewer')}
-          <OperatorContact />
+          {t('noNewer')} {isRefused && t('askForIt')}
+          {isRefused && <OperatorContact />}
         </p>
       ) : (
         <Offer installers={installers} />

@@ -46,10 +46,12 @@ function RefusedBar() {
   const canReload = useSelfUpdate();
   return (
     <VersionNote>
-      {canReload && (
+      {canReload ? (
         <Button look="quiet" onClick={() => location.reload()}>
           {t('reload')}
         </Button>
+      ) : (
+        <span className="small">{t('fetching')}</span>
       )}
     </VersionNote>
   );

@@ -5,6 +5,12 @@ export function pageBuild(): string {
   return document.querySelector('script[type=module]')?.getAttribute('src') ?? '';
 }
 
+/** Whether the servers have another build than this page. Only a page without a service worker gets their own answer. */
+export async function isOtherBuildServed(): Promise<boolean> {
+  const answer = await fetch('/', { cache: 'no-store' });
+  return answer.ok && !(await answer.text()).includes(`"${pageBuild()}"`);
+}
+
 /** The release that this page belongs to. */
 export function pageVersion(): string {
   return document.querySelector<HTMLMetaElement>('meta[name="version"]')?.content ?? '';
