@@ -102,14 +102,13 @@ t.test('a backup that hangs does not keep the level from rising', async (t) => {
   t.same(calls, ['backup', 'rise']);
 });
 
-/** Has this status, and knows no other request. Resolves to its data directory. */
+/** Has this status, and no figures of other nodes. Resolves to its data directory. */
 async function fakeNode(t: Test, cluster: unknown): Promise<string> {
   const dataDir = await mkdtemp(join(tmpdir(), 'rockpool-fake-'));
   t.teardown(() => rm(dataDir, { recursive: true }));
-  const refusal = { ok: false, code: 'PROTOCOL_MALFORMED', detail: 'not a request' };
   const server = createServer((socket) => {
     socket.once('data', (line) => {
-      const answer = String(line).includes('status') ? { ok: true, value: { cluster } } : refusal;
+      const answer = { ok: true, value: String(line).includes('status') ? { cluster } : [] };
       socket.end(`${JSON.stringify(answer)}\n`);
     });
   });
