@@ -208,7 +208,9 @@ t.test(
     fc.assert(cut);
     t.match(decodeNodeMessage(new Uint8Array(70_000)), { code: 'PROTOCOL_TOO_LARGE' });
     t.match(decodeNodeMessage(encodeCbor({ v: 2, type: 'ask' })), { code: 'PROTOCOL_MALFORMED' });
-    t.match(decodeNodeMessage(encodeCbor({ v: 1, type: 'hello' })), { code: 'PROTOCOL_MALFORMED' });
+    t.match(decodeNodeMessage(encodeCbor({ v: 1, type: 'hello' })), {
+      code: 'PROTOCOL_UNKNOWN_FRAME',
+    });
     t.end();
   },
 );
