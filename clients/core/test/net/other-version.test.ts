@@ -47,12 +47,15 @@ t.test('a device finds the one node of its version without a warning', async (t)
   const { world, a, b, placeA } = await twoInAPool();
   await stopAll(a, b);
   runVersions(world, [WIRE_VERSION - 1, WIRE_VERSION - 1, WIRE_VERSION]);
-  const again = placeA.open();
-  const seen = new Set<string | undefined>();
-  again.rockpool.subscribe(() => seen.add(codeOf(again)));
-  await again.until('online', () => again.view.server.status === 'online', 2_000);
-  t.same([[...seen], again.view.server.node], [[undefined], world.cluster.nodes[2]?.name]);
-  await again.stop();
+  // The next node is chosen at random, so a single start could succeed by luck.
+  for (let start = 0; start < 20; start++) {
+    const again = placeA.open();
+    const seen = new Set<string | undefined>();
+    again.rockpool.subscribe(() => seen.add(codeOf(again)));
+    await again.until('online', () => again.view.server.status === 'online', 2_000);
+    t.same([[...seen], again.view.server.node], [[undefined], world.cluster.nodes[2]?.name]);
+    await again.stop();
+  }
 });
 
 t.test('a refusal ends by itself when any one node is upgraded', async (t) => {
