@@ -501,3 +501,14 @@ t.test('[FOLD-22] a newcomer who gets no history gets the folder', async (t) => 
   await late.lists(['notes']);
   t.equal(text(await late.read('notes')), 'notes');
 });
+
+t.test('[FOLD-21] a phone replaces a file whose name is not portable', async (t) => {
+  const { a, phone } = await FolderPool.of(t, ['a', 'phone'], { hasMailbox: false });
+  a.write('Who pays?.txt', 'old');
+  await a.share();
+  await phone.lists(['Who pays?.txt']);
+  await t.rejects(phone.add('Who pays?.txt', 'new', 'refuse'), /FOLDER_NAME_TAKEN/);
+  await phone.add('Who pays?.txt', 'new', 'replace');
+  await phone.add('Who pays*.txt', 'other', 'replace');
+  await a.holds({ 'Who pays?.txt': 'new', 'Who pays_.txt': 'other' });
+});

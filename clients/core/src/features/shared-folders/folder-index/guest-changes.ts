@@ -1,7 +1,7 @@
 // [FOLD-21] The changes that a guest makes. They replace only what it has shown, and a file takes the name of another only on request.
 
 import { type FolderChange, type FolderContent, isFolderPath } from '@rockpool/protocol/live';
-import { numberedFileName } from '../../../base/text/safe-file-name.ts';
+import { numberedFileName, portableFileName } from '../../../base/text/safe-file-name.ts';
 import { DELETED, FOLDER, type FolderIndex, isSameContent, overruling } from './folder-index.ts';
 import { childrenIn, versionsIn } from './listing.ts';
 import { ancestorsOf, childOf, isLitter, nameOf, parentOf } from './paths.ts';
@@ -37,6 +37,13 @@ function placeFor(index: FolderIndex, directory: string, name: string, content?:
   }
 }
 
+/** A guest brings in only portable names, but a computer may have shared a file under another, such as `Who pays?.txt`. */
+function nameFor(index: FolderIndex, directory: string, name: string): string {
+  const portable = portableFileName(name);
+  if (portable === name || nameOf(name) !== name) return portable;
+  return namesakesIn(index, directory)(childOf(directory, name)) ? name : portable;
+}
+
 export interface Addition {
   readonly directory: string;
   readonly name: string;
@@ -58,7 +65,12 @@ export function adding(
   writer: number,
 ): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
   if (!isDirectory(index, directory)) return 'unknown';
-  const { path, first, same } = placeFor(index, directory, name, content);
+  const { path, first, same } = placeFor(
+    index,
+    directory,
+    nameFor(index, directory, name),
+    content,
+  );
   if (!isPossible(path)) return 'invalid';
   // An equal file with a number does not make the one with the name current.
   const rival = first?.kind === 'file' && first !== same ? first : undefined;

@@ -233,7 +233,7 @@ export class GuestFolder {
       this.backup.isOn &&
       !this.backup.stored.items().has(batch) &&
       !this.#waitingBatches().has(batch);
-    const place = { directory, name: portableFileName(source.name), ifTaken, isSure, mayBeLost };
+    const place = { directory, name: source.name, ifTaken, isSure, mayBeLost };
     const carried = { files: new Map([[data, size]]), get };
     let isThere = false;
     const added = await this.#change((writer) => {
