@@ -12,6 +12,9 @@ t.test('[USR-21] a paper key is read in every form in which people type it', asy
   const forms = [
     text,
     text.toLowerCase(),
+    `„${text}“.`,
+    `\u200e${text.replaceAll('-', '\u00ad\u200b')}\u202c`,
+    text.replace(/./g, (it) => String.fromCharCode(it.charCodeAt(0) + 0xfee0)),
     text.replaceAll('-', ' '),
     text.replaceAll('-', ''),
     ` ${text.replaceAll('-', '\u2013')}\n`,

@@ -174,7 +174,7 @@ export type {
   GuestRow,
 } from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
-export { possibleSecrets } from './identity/link-secrets.ts';
+export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';
 export { isNewerStore } from './identity/store-version.ts';
 export { Sender } from './net/sender.ts';
 export { type DeliveryMark, deliveryMark } from './pool/delivery/delivery-mark.ts';

@@ -27,6 +27,8 @@ t.test('an invite is found as people paste it', async (t) => {
     `it is at Pool.example.org/#${fragment}`,
     `https://${HOST}/?fbclid=1#${fragment}`,
     `<${link}>`,
+    `https://safelinks.example/?url=${encodeURIComponent(link)}&data=05%7C02&reserved=0`,
+    `https://search.example/url?q=${encodeURIComponent(encodeURIComponent(link))}&sa=D`,
   ]) {
     t.same(findInvite(pasted, HOST), { kind: 'here', fragment }, pasted);
   }

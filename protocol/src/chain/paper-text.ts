@@ -34,12 +34,13 @@ export function paperText(secret: Bytes): string {
   return (text.match(new RegExp(`.{${GROUP_CHARS}}`, 'g')) ?? []).join('-');
 }
 
-/** Reads what somebody typed: in any case, with any blanks and hyphens, O for 0, and I or L for 1. Never throws. */
+/** Reads what somebody typed: in any case, with any blanks and punctuation, O for 0, and I or L for 1. Never throws. */
 export function readPaperText(typed: string): Result<Bytes> {
   const text = typed
     .slice(0, 4 * TEXT_CHARS)
+    .normalize('NFKC')
     .toUpperCase()
-    .replace(/[\s\p{Pd}]/gu, '')
+    .replace(/[^\p{L}\p{N}]|\p{Default_Ignorable_Code_Point}/gu, '')
     .replace(/O/g, '0')
     .replace(/[IL]/g, '1');
   const chars = [...text];

@@ -31,7 +31,7 @@ export function possibleSecrets(fragment: string): readonly string[] {
   return [...new Set(secrets)];
 }
 
-function percentDecoded(text: string): string {
+export function percentDecoded(text: string): string {
   let last = text;
   for (let times = 0; times < DECODINGS_MAX && last.includes('%'); times++) {
     // Decode one character at a time, so that an invalid sequence stays unchanged.

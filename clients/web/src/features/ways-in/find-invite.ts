@@ -1,6 +1,6 @@
 // Finds an invite link in a text that a person has pasted.
 
-import { possibleSecrets } from '@rockpool/client-core';
+import { percentDecoded, possibleSecrets } from '@rockpool/client-core';
 import { decodeInviteLink } from '@rockpool/protocol';
 
 const PASTED_CHARS_MAX = 8_192;
@@ -18,7 +18,8 @@ export type FoundInvite =
 export function findInvite(pasted: string, ownHost: string): FoundInvite {
   // Mail puts `>` before each quoted line, and a text field turns line breaks into spaces.
   const text = pasted.slice(0, PASTED_CHARS_MAX).replace(/\s>+/g, ' ');
-  const parts = text.split('#', FRAGMENTS_MAX + 1);
+  // The redirects of Outlook and Google have the whole link percent-encoded, with its `#`.
+  const parts = percentDecoded(text).split('#', FRAGMENTS_MAX + 1);
   let found: FoundInvite = { kind: 'none' };
   for (const [at, after] of parts.slice(1).entries()) {
     const fragment = inviteAtStart(after);
