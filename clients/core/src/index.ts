@@ -71,6 +71,7 @@ export {
 export type { KeyStore } from './base/webcrypto/device-keys.ts';
 export { createDeviceKeys } from './base/webcrypto/device-keys.ts';
 export { createWebCrypto } from './base/webcrypto/web-crypto.ts';
+export { unwrappedEntries } from './base/wrapped-zip.ts';
 export type { FileSettings } from './blocks/files/file-settings.ts';
 export { isAutoDownloaded } from './blocks/files/file-settings.ts';
 export type { FileSource, StreamSource } from './blocks/files/file-source.ts';

@@ -1,7 +1,7 @@
 // Reads an export from the disk, without unpacking it there.
 
 import type { FileHandle } from 'node:fs/promises';
-import type { ArchivedFile, ArchiveReader } from '@rockpool/client-core';
+import { type ArchivedFile, type ArchiveReader, unwrappedEntries } from '@rockpool/client-core';
 import { type ChatExport, readExport } from '@rockpool/client-core/moving-in';
 import { configure, Reader, ZipReader } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { slicesOf } from '../../platform/sending/read-pipe.ts';
@@ -10,6 +10,7 @@ configure({ useWebWorkers: false });
 
 class DiskReader extends Reader<FileHandle> {
   readonly #file: FileHandle;
+  shiftBytes = 0;
 
   constructor(file: FileHandle, size: number) {
     super(file);
@@ -19,7 +20,7 @@ class DiskReader extends Reader<FileHandle> {
 
   override async readUint8Array(offset: number, length: number) {
     const bytes = new Uint8Array(Math.max(0, Math.min(length, this.size - offset)));
-    const { bytesRead } = await this.#file.read(bytes, 0, bytes.length, offset);
+    const { bytesRead } = await this.#file.read(bytes, 0, bytes.length, offset + this.shiftBytes);
     return bytes.subarray(0, bytesRead);
   }
 }
@@ -39,11 +40,19 @@ export async function openExport(
     };
     return { read, close: async () => {} };
   };
-  return readExport({ path, size: disk.size, open }, () => unzip(disk), onProgress);
+  return readExport({ path, size: disk.size, open }, () => unzip(file, disk.size), onProgress);
 }
 
-async function unzip(disk: DiskReader): Promise<readonly ArchivedFile[]> {
-  const entries = await new ZipReader(disk, { checkCrc32: true }).getEntries();
+async function unzip(file: FileHandle, size: number): Promise<readonly ArchivedFile[]> {
+  const entries = await unwrappedEntries(size, async () => {
+    const disk = new DiskReader(file, size);
+    return {
+      entries: await new ZipReader(disk, { checkCrc32: true }).getEntries(),
+      shift(bytes) {
+        disk.shiftBytes = bytes;
+      },
+    };
+  });
   return entries.flatMap((entry): readonly ArchivedFile[] => {
     if (entry.directory) return [];
     const open = async (): Promise<ArchiveReader> => {

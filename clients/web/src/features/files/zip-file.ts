@@ -1,7 +1,13 @@
 // Writes and reads ZIP files, as streams. Loaded only when somebody exports, imports or saves a folder.
 
-import type { ArchivedFile, ExportedFile } from '@rockpool/client-core';
-import { BlobReader, configure, ZipReader, ZipWriter } from '@zip.js/zip.js/lib/zip-core-native.js';
+import { type ArchivedFile, type ExportedFile, unwrappedEntries } from '@rockpool/client-core';
+import {
+  BlobReader,
+  configure,
+  Reader,
+  ZipReader,
+  ZipWriter,
+} from '@zip.js/zip.js/lib/zip-core-native.js';
 import { streamReader } from './stream-reader.ts';
 
 // The page's Content-Security-Policy allows no scripts of this library.
@@ -97,12 +103,38 @@ function zipDate(timeMs: number): Date {
   return new Date(Math.min(timeMs, Date.UTC(2107, 0)));
 }
 
+class ShiftedReader extends Reader<Blob> {
+  rest: BlobReader;
+
+  constructor(file: Blob) {
+    super(file);
+    this.size = file.size;
+    this.rest = new BlobReader(file);
+  }
+
+  override readUint8Array(offset: number, length: number) {
+    return this.rest.readUint8Array(offset, length);
+  }
+
+  override createReadable(...range: Parameters<BlobReader['createReadable']>) {
+    return this.rest.createReadable(...range);
+  }
+}
+
 /** With `checkCrc32`, a read beyond the end of a damaged file rejects. */
 export async function readZip(
   file: Blob,
   options: { readonly checkCrc32?: boolean } = {},
 ): Promise<readonly ArchivedFile[]> {
-  const entries = await new ZipReader(new BlobReader(file), options).getEntries();
+  const entries = await unwrappedEntries(file.size, async () => {
+    const reader = new ShiftedReader(file);
+    return {
+      entries: await new ZipReader(reader, options).getEntries(),
+      shift(bytes) {
+        reader.rest = new BlobReader(file.slice(bytes));
+      },
+    };
+  });
   return entries.flatMap((entry): readonly ArchivedFile[] => {
     if (entry.directory) return [];
     const open = async () => {
