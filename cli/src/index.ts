@@ -31,7 +31,7 @@ export {
   readPort,
   readSeconds,
 } from './read-options.ts';
-export { FileTooLongError, readShortFile } from './read-short-file.ts';
+export { FileTooLongError, readShortFile, UndecodableFileError } from './read-short-file.ts';
 export { type GroupLoader, runCli } from './run-cli.ts';
 export { securityHeaders } from './security-headers.ts';
 export { lastingCommand } from './service/machine.ts';

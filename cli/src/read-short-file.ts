@@ -1,6 +1,7 @@
 // Reads a whole file that the user names, up to a size limit.
 
 import { closeSync, openSync, readSync } from 'node:fs';
+import { decodeText, UNDECODABLE } from '@rockpool/protocol/decode-text';
 
 export class FileTooLongError extends Error {
   constructor(path: string, bytesMax: number) {
@@ -9,15 +10,18 @@ export class FileTooLongError extends Error {
   }
 }
 
+export class UndecodableFileError extends Error {
+  constructor(path: string) {
+    super(`${path} ${UNDECODABLE}`);
+    this.name = 'UndecodableFileError';
+  }
+}
+
 /**
- * Returns the text. Throws the error of the file system, or FileTooLongError, also for devices and pipes without an end. The form
- * `as saved by editors` also accepts UTF-16 and a byte order mark, which some editors write.
+ * Returns the text. Throws the error of the file system, UndecodableFileError, or FileTooLongError, also for devices and pipes
+ * without an end.
  */
-export function readShortFile(
-  path: string,
-  bytesMax: number,
-  form: 'UTF-8' | 'as saved by editors' = 'UTF-8',
-): string {
+export function readShortFile(path: string, bytesMax: number): string {
   const bytes = Buffer.alloc(bytesMax + 1);
   const file = openSync(path, 'r');
   try {
@@ -25,8 +29,9 @@ export function readShortFile(
     for (;;) {
       const read = readSync(file, bytes, length, bytes.length - length, null);
       if (read === 0) {
-        const content = bytes.subarray(0, length);
-        return form === 'UTF-8' ? content.toString() : textOf(content);
+        const text = decodeText(bytes.subarray(0, length));
+        if (text === undefined) throw new UndecodableFileError(path);
+        return text;
       }
       length += read;
       if (length > bytesMax) throw new FileTooLongError(path, bytesMax);
@@ -34,11 +39,4 @@ export function readShortFile(
   } finally {
     closeSync(file);
   }
-}
-
-/** TextDecoder removes the byte order mark. */
-function textOf(content: Buffer): string {
-  const mark = content.subarray(0, 2).toString('hex');
-  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(content);
 }

@@ -24,8 +24,10 @@ t.test('a file is read as editors save it, with a byte order mark or in UTF-16',
   ];
   for (const form of forms) {
     writeFileSync(path, form);
-    t.equal(readShortFile(path, 200, 'as saved by editors'), text);
+    t.equal(readShortFile(path, 200), text);
   }
-  writeFileSync(path, forms[1] ?? '');
-  t.equal(readShortFile(path, 200), `\ufeff${text}`, 'a passphrase keeps every character');
+  writeFileSync(path, 'Grüße', 'latin1');
+  t.equal(readShortFile(path, 200), 'Grüße');
+  writeFileSync(path, Buffer.concat([Buffer.from(text), Buffer.from(text, 'utf16le')]));
+  t.throws(() => readShortFile(path, 200), /mixes encodings/);
 });

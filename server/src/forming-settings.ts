@@ -71,7 +71,7 @@ export function readClusterSecret(text: string): string | undefined | Problem {
   const path = parsePath(text);
   if (path instanceof Problem) return path;
   try {
-    const secret = readShortFile(path, SECRET_BYTES_MAX, 'as saved by editors').trim();
+    const secret = readShortFile(path, SECRET_BYTES_MAX).trim();
     return isClusterSecret(secret) ? secret : new Problem(`must hold ${CLUSTER_SECRET_FORM}`);
   } catch (error) {
     return new Problem(`cannot be read (${error instanceof Error ? error.message : error})`);

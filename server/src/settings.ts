@@ -4,7 +4,13 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { type Environment, FileTooLongError, readShortFile } from '@rockpool/cli';
+import {
+  type Environment,
+  FileTooLongError,
+  readShortFile,
+  UndecodableFileError,
+} from '@rockpool/cli';
+import { UNDECODABLE } from '@rockpool/protocol/decode-text';
 import { type ParseError, parse } from 'jsonc-parser';
 import { isVariable, VARIABLE_PREFIX, VARIABLES, type VariableName } from './config-variables.ts';
 
@@ -49,8 +55,9 @@ export function readSettingsFile(env: Environment): SettingsFile {
   };
   let text: string;
   try {
-    text = readShortFile(path, FILE_BYTES_MAX, 'as saved by editors');
+    text = readShortFile(path, FILE_BYTES_MAX);
   } catch (cause) {
+    if (cause instanceof UndecodableFileError) return refuse(`it ${UNDECODABLE}`);
     return refuse(
       cause instanceof FileTooLongError ? 'it is larger than 1 MB' : 'it cannot be read',
     );

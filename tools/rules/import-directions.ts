@@ -24,7 +24,7 @@ const PROTOCOL = '@rockpool/protocol';
 const CLI = '@rockpool/cli';
 const STORAGE = '@rockpool/storage';
 const SYSTEM = '@rockpool/system';
-const PROTOCOL_NPM = ['cborg', '@noble/hashes'];
+const PROTOCOL_NPM = ['cborg', '@exodus/bytes', '@noble/hashes'];
 
 const WEB_PACKAGES = [
   PROTOCOL,
@@ -211,7 +211,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'clients/desktop/testing', files: ['clients/desktop'], packages: 'any', node: true },
   { path: 'clients/desktop/test', files: ['clients/desktop'], packages: 'any', node: true },
 
-  { path: 'cli/src', files: ['cli/src'], packages: ['uqr'], node: true },
+  { path: 'cli/src', files: ['cli/src'], packages: [PROTOCOL, 'uqr'], node: true },
   { path: 'cli/test', files: ['cli'], packages: 'any', node: true },
   { path: 'bin/test', files: ['bin'], packages: TEST_PACKAGES, node: true },
   // The `rockpool` command combines the commands for servers and for devices.
@@ -305,7 +305,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|extra|file-link|circuit|limits|remote|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -125,6 +125,39 @@ t.test('a byte order mark in the passphrase file is ignored', async (t) => {
   );
 });
 
+t.test(
+  'a passphrase file is read as it was saved, and opens what 0.5.0 encrypted with it',
+  async (t) => {
+    const typed = 'schöne Grüße aus Köln';
+    const unmarked = Buffer.from(typed, 'utf16le');
+    const fromFile = (content: Buffer) => {
+      const env = { ROCKPOOL_PASSPHRASE_FILE: '-' };
+      const context = { env, terminal: { input: [content] } } as unknown as CommandContext;
+      return { ...sources(undefined), passphrases: passphrasesOf(context) };
+    };
+    const saved = [
+      Buffer.from(`${typed} \r\n`, 'latin1'),
+      Buffer.from(`\ufeff${typed}\r\n`, 'utf16le'),
+    ];
+    for (const content of saved) {
+      const path = await freshFile();
+      const key = await openMasterKey(path, fromFile(content));
+      t.same(await openMasterKey(path, sources(undefined, typed)), key);
+    }
+    for (const content of [...saved, unmarked]) {
+      const path = await freshFile();
+      const key = await openMasterKey(
+        path,
+        sources(undefined, String(content).replace(/\r\n$/, '')),
+      );
+      t.same(await openMasterKey(path, fromFile(content)), key);
+    }
+    await t.rejects(openMasterKey(await freshFile(), fromFile(unmarked)), {
+      code: 'TEXT_ENCODING',
+    });
+  },
+);
+
 t.test('a person whose new passphrase is too short is asked again at once', async (t) => {
   const answers = ['too short', GOOD, 'something else', GOOD, GOOD];
   const shown: string[] = [];

@@ -77,7 +77,7 @@ t.test('rules work as editors save them, or pause the folder', async (t) => {
     decomposed: rules.normalize('NFD'),
     'UTF-16': utf16(`\ufeff${rules}`),
     'UTF-16, big-endian': utf16(`\ufeff${rules}`).swap16(),
-    'UTF-16 without a mark': utf16(rules),
+    'Windows-1252': Buffer.from(rules, 'latin1'),
   };
   const paths = ['Vertr\u00e4ge/x', 'Vertra\u0308ge/x', 'my.key', 'other'];
   for (const [form, content] of Object.entries(saved)) {
@@ -95,7 +95,8 @@ t.test('rules work as editors save them, or pause the folder', async (t) => {
     );
   }
   const { a, b } = await pair(t, {});
-  a.write('.rockpool/ignore', Buffer.from(rules, 'latin1'));
+  // Windows PowerShell appends UTF-16, here to an even number of bytes.
+  a.write('.rockpool/ignore', Buffer.concat([Buffer.from('other\n'), utf16(rules)]));
   for (const path of ['Vertr\u00e4ge/x', 'other']) a.write(path, '');
   await until('a pauses', () => a.state === 'failed');
   t.match(folderWarnings(a.folders, a.folder), [/is paused.*Save them as UTF-8/]);

@@ -1,5 +1,4 @@
 import t from 'tap';
-import { decodeText } from '../src/features/files/preview/decode-text.ts';
 import { previewKind, shownType } from '../src/shell/pictures/preview-kind.ts';
 
 t.test(
@@ -17,12 +16,3 @@ t.test(
     t.equal(kind('a.png', 'image/png', 1e9), undefined);
   },
 );
-
-t.test('text is read in the encodings in which people save it', async (t) => {
-  t.equal(decodeText(Buffer.from('\ufeffGrüße')), 'Grüße');
-  t.equal(decodeText(Buffer.from('\ufeffGrüße', 'utf16le')), 'Grüße');
-  t.equal(decodeText(Buffer.from('\ufeffGrüße', 'utf16le').swap16()), 'Grüße');
-  t.equal(decodeText(Buffer.from('Grüße', 'latin1')), 'Grüße');
-  t.equal(decodeText(Buffer.from('Grüß').subarray(0, -1)), 'Grü', 'cut within a character');
-  t.equal(decodeText(Uint8Array.of(1, 0, 2)), undefined);
-});

@@ -3,8 +3,9 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { readShortFile } from '@rockpool/cli';
+import { readShortFile, UndecodableFileError } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
+import { decodeText } from '@rockpool/protocol/decode-text';
 import { OperatorFailure } from '../operator-errors.ts';
 import { codeOf } from './backup-file.ts';
 
@@ -81,10 +82,13 @@ export async function secretKeysIn(
   file: string,
   input: KeyOption['input'],
 ): Promise<readonly string[]> {
-  const content =
-    file === '-'
-      ? await readInput(input)
-      : readShortFile(file, KEY_FILE_BYTES_MAX, 'as saved by editors');
+  let content: string;
+  try {
+    content = file === '-' ? await readInput(input) : readShortFile(file, KEY_FILE_BYTES_MAX);
+  } catch (cause) {
+    if (!(cause instanceof UndecodableFileError)) throw cause;
+    throw new OperatorFailure('CLI_BACKUP_KEY', `${cause.message}.`, { cause });
+  }
   const keys = content.toUpperCase().match(SECRET_KEY);
   if (keys !== null) return keys;
   const words = `${file} has no secret key, a line that begins with AGE-SECRET-KEY-1.`;
@@ -97,5 +101,7 @@ async function readInput(input: AsyncIterable<Uint8Array>): Promise<string> {
     content = Buffer.concat([content, piece]);
     if (content.length > KEY_FILE_BYTES_MAX) break;
   }
-  return content.toString();
+  const text = decodeText(content, { isCut: content.length > KEY_FILE_BYTES_MAX });
+  if (text === undefined) throw new UndecodableFileError('The input');
+  return text;
 }

@@ -76,7 +76,7 @@ function ownComposeFiles(folder: string): string {
 /** Empty text if the file is missing: the settings may come from the shell instead. */
 function readIfExists(path: string): string {
   try {
-    return readShortFile(path, FILE_BYTES_MAX, 'as saved by editors');
+    return readShortFile(path, FILE_BYTES_MAX);
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
     throw new UsageError(

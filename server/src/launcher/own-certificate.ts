@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readShortFile } from '@rockpool/cli';
+import { readShortFile, UndecodableFileError } from '@rockpool/cli';
 import { OperatorFailure } from '../operator-errors.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 
@@ -26,7 +26,15 @@ export function readOwnCertificate(path: string, hosts: readonly string[]): KeyA
       ? readdirSync(path).flatMap((name) => (FILE_NAME.test(name) ? join(path, name) : []))
       : [path];
     if (files.length > FILES_MAX) throw new Error(`it has more than ${FILES_MAX} files`);
-    const texts = files.map((file) => readShortFile(file, FILE_BYTES_MAX));
+    const texts = files.map((file) => {
+      try {
+        return readShortFile(file, FILE_BYTES_MAX);
+      } catch (cause) {
+        // Certificate authorities often send a binary copy beside the PEM files.
+        if (cause instanceof UndecodableFileError && file !== path) return '';
+        throw cause;
+      }
+    });
     const input = JSON.stringify([hosts, texts, Math.floor(Date.now() / CHOSEN_ANEW_MS)]);
     if (last?.input !== input) last = { input, chosen: chooseCertificate(texts, hosts) };
     return last.chosen;

@@ -5,7 +5,7 @@
  * cannot recognise users.
  */
 import { createHmac, randomBytes } from 'node:crypto';
-import { FileTooLongError, readShortFile } from '@rockpool/cli';
+import { FileTooLongError, readShortFile, UndecodableFileError } from '@rockpool/cli';
 import { OperatorFailure } from '../operator-errors.ts';
 
 export interface TurnConfig {
@@ -66,8 +66,10 @@ export function secretDigest(path: string, isOfCluster = false): string {
 
 function readText(path: string): string {
   try {
-    return readShortFile(path, SECRET_FILE_BYTES_MAX, 'as saved by editors').trim();
+    return readShortFile(path, SECRET_FILE_BYTES_MAX).trim();
   } catch (cause) {
+    if (cause instanceof UndecodableFileError)
+      throw new OperatorFailure('TURN_SECRET_FILE', `${cause.message}.`, { cause });
     const why = cause instanceof FileTooLongError ? 'is too long for a secret' : 'cannot be read';
     throw new OperatorFailure('TURN_SECRET_FILE', `${path} ${why}.`, { cause });
   }

@@ -3,7 +3,8 @@
 
 import { createReadStream } from 'node:fs';
 import type { CommandContext } from '@rockpool/cli';
-import type { PassphrasePort } from '../platform/adapters/master-key.ts';
+import { decodeText } from '@rockpool/protocol/decode-text';
+import type { PassphrasePort, Readings } from '../platform/adapters/master-key.ts';
 import { hasValidLength } from '../platform/adapters/passphrase-seal.ts';
 import { AGENT_ERRORS, AgentError } from '../platform/agent-errors.ts';
 
@@ -22,13 +23,17 @@ export function passphrasesOf({ env, terminal }: CommandContext): PassphrasePort
   };
 }
 
-async function fromFile(path: string, input?: AsyncIterable<Uint8Array>): Promise<string> {
+async function fromFile(
+  path: string,
+  input?: AsyncIterable<Uint8Array>,
+): Promise<string | Readings> {
   try {
     // A stream, because the file may be a pipe from a program that first asks a person.
     const bytes = await firstBytes(input ?? createReadStream(path, { end: FILE_BYTES_MAX }));
-    // TextDecoder removes the byte order mark that some editors add.
-    const text = new TextDecoder().decode(bytes);
-    if (bytes.length <= FILE_BYTES_MAX) return text.replace(/\r?\n$/, '');
+    // The `echo` of Windows writes the space before `>` into the file.
+    const text = decodeText(bytes)?.trimEnd();
+    const former = new TextDecoder().decode(bytes).replace(/\r?\n$/, '');
+    if (bytes.length <= FILE_BYTES_MAX) return text === former ? text : { text, former };
   } catch (error) {
     throw new AgentError('AGENT_PASSPHRASE_NEEDED', path, { cause: error });
   }

@@ -171,6 +171,10 @@ export const AGENT_ERRORS = {
   ),
   CLOSED: entry('The program has called close().', 'Call connect() again.'),
   TEXT_EMPTY: entry('There is no text.', 'Give a text, or `-` to read it from standard input.'),
+  TEXT_ENCODING: entry(
+    'The text is not in UTF-8, Windows-1252 or UTF-16 with a byte order mark, or it mixes encodings.',
+    'Save it as UTF-8.',
+  ),
   TEXT_TOO_LONG: entry('The text is longer than 32 KiB.', 'Send the text as a file.'),
   BROADCAST_UNREADABLE: entry(
     'The file or stream cannot be read.',

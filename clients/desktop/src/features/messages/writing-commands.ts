@@ -3,6 +3,7 @@
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { asEmoji, countInWords, deliveryInWords } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { decodeText } from '@rockpool/protocol/decode-text';
 import { AGENT, checkedText } from '../../agent/agent-requests.ts';
 import { choose } from '../../agent/choose.ts';
 import type { MessageChoice } from '../../agent/find-messages.ts';
@@ -175,7 +176,8 @@ async function readText(input: AsyncIterable<Uint8Array>, signal: AbortSignal): 
     for await (const chunk of input) {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > MESSAGE_TEXT_BYTES_MAX) throw new AgentError('TEXT_TOO_LONG');
+      // UTF-16 takes up to twice the bytes of UTF-8, and two for its mark.
+      if (bytes > 2 * MESSAGE_TEXT_BYTES_MAX + 2) throw new AgentError('TEXT_TOO_LONG');
     }
     await waitForSignals();
   };
@@ -188,7 +190,9 @@ async function readText(input: AsyncIterable<Uint8Array>, signal: AbortSignal): 
   } finally {
     signal.removeEventListener('abort', onAbort);
   }
-  return new TextDecoder().decode(Buffer.concat(chunks));
+  const text = decodeText(Buffer.concat(chunks));
+  if (text === undefined) throw new AgentError('TEXT_ENCODING');
+  return text;
 }
 
 const ID = 'the id of a message, as rockpool messages prints it';

@@ -36,7 +36,7 @@ const REASONS: Readonly<Record<string, string>> = {
   inUse: 'a program has it open; it follows once that closes it',
   binFull: 'it was deleted elsewhere, and stays here because the bin could not keep it',
   ignoreRules:
-    'The rules in .rockpool/ignore cannot be read. Save them as UTF-8, in at most 256 KiB.',
+    'The rules in .rockpool/ignore cannot be read: their encoding is unknown or mixed, or they are too long. Save them as UTF-8, in at most 256 KiB.',
   EACCES: 'no permission',
 };
 

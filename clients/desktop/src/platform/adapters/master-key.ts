@@ -12,12 +12,19 @@ const ENTRY_BYTES = 16;
 /** If a passphrase file began with a byte order mark, the first version treated the mark as part of the passphrase. */
 const BYTE_ORDER_MARK = '\ufeff';
 
+/** Two readings of a passphrase file. Up to 0.5.0 every file was read as UTF-8, so a key may be encrypted with `former`. */
+export interface Readings {
+  /** Undefined if the file cannot be decoded. */
+  readonly text: string | undefined;
+  readonly former: string;
+}
+
 export interface PassphrasePort {
   /**
    * `choose` asks for a new passphrase, which a person should type twice; `unlock` asks for the existing one.
    * Resolves to undefined if there is nobody to ask, or the person gave up.
    */
-  ask(purpose: 'choose' | 'unlock'): Promise<string | undefined>;
+  ask(purpose: 'choose' | 'unlock'): Promise<string | Readings | undefined>;
 }
 
 export interface MasterKeySources {
@@ -35,14 +42,19 @@ export async function openMasterKey(path: string, sources: MasterKeySources): Pr
   if (location.kind === 'keyring') return readFromKeyring(location.entry, sources.keyring);
   const passphrase = await sources.passphrases.ask('unlock');
   if (passphrase === undefined) throw new AgentError('AGENT_PASSPHRASE_NEEDED');
-  if (hasValidLength(passphrase)) {
-    for (const candidate of [passphrase, `${BYTE_ORDER_MARK}${passphrase}`]) {
+  const readings =
+    typeof passphrase === 'string' ? [passphrase] : [passphrase.text, passphrase.former];
+  for (const reading of readings) {
+    if (reading === undefined || !hasValidLength(reading)) continue;
+    for (const candidate of [reading, `${BYTE_ORDER_MARK}${reading}`]) {
       const key = await decryptSecret(candidate, location.secret);
       if (key !== undefined) return key;
     }
   }
-  throw new AgentError('AGENT_PASSPHRASE_WRONG');
+  throw readings[0] === undefined ? undecodable() : new AgentError('AGENT_PASSPHRASE_WRONG');
 }
+
+const undecodable = () => new AgentError('TEXT_ENCODING', 'This concerns the passphrase file.');
 
 async function readFromKeyring(entry: string, keyring: Keyring | undefined): Promise<Uint8Array> {
   if (keyring === undefined) throw new AgentError('AGENT_KEYRING_UNAVAILABLE');
@@ -66,8 +78,10 @@ async function createMasterKey(path: string, sources: MasterKeySources): Promise
     await writeMasterKeyFile(path, { kind: 'keyring', entry });
     return key;
   }
-  const passphrase = await sources.passphrases.ask('choose');
-  if (passphrase === undefined) throw keyringError;
+  const given = await sources.passphrases.ask('choose');
+  if (given === undefined) throw keyringError;
+  const passphrase = typeof given === 'string' ? given : given.text;
+  if (passphrase === undefined) throw undecodable();
   if (!hasValidLength(passphrase)) throw new AgentError('AGENT_PASSPHRASE_UNFIT');
   const secret = await encryptSecret(passphrase, key, sources.sealCost);
   await writeMasterKeyFile(path, { kind: 'passphrase', secret });

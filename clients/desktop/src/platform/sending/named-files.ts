@@ -3,6 +3,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { readdir, stat } from 'node:fs/promises';
+import { decodeFileName } from '@rockpool/protocol/decode-text';
 import { lastName } from '@rockpool/system/paths';
 
 const REPLACEMENT = '\ufffd';
@@ -54,12 +55,7 @@ async function namesLike(text: string, folder: Buffer): Promise<readonly Buffer[
 
 /** The last part of a path. A name that is not valid UTF-8 is decoded as Windows-1252, which old Western systems used. */
 export function fileNameOf(location: string | Buffer): string {
-  const name = lastName(Buffer.from(location));
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(name);
-  } catch {
-    return new TextDecoder('windows-1252').decode(name);
-  }
+  return decodeFileName(lastName(Buffer.from(location)));
 }
 
 /** Why a file could not be opened, to follow its name. */

@@ -1,6 +1,7 @@
 // Shows a PDF, a text or a player, as large as the window allows.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
+import { decodeText } from '@rockpool/protocol/decode-text';
 import { useEffect, useRef, useState } from 'react';
 import english from '../../../../messages/en/preview.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
@@ -12,7 +13,6 @@ import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { bytesInWords } from '../../../ui/words.ts';
-import { decodeText } from './decode-text.ts';
 import { mediaUrl } from './media-url.ts';
 import { PdfPages } from './pdf-pages.tsx';
 import './preview.css';
@@ -119,7 +119,7 @@ function Text({ file }: { readonly file: FileSource }) {
   const [text, setText] = useState<string | null>();
   useEffect(() => {
     file.read(0, TEXT_BYTES_MAX).then(
-      (content) => setText(decodeText(content) ?? null),
+      (content) => setText(decodeText(content, { isCut: file.size > TEXT_BYTES_MAX }) ?? null),
       () => setText(null),
     );
   }, [file]);
