@@ -67,7 +67,8 @@ journey(
       // On a touch screen, a tap beside the sheet would otherwise cancel the import.
       await expect(dialog).toHaveAttribute('closedby', 'closerequest');
       await looksRight(ada, 'preview');
-      await start.click();
+      // The second tap must not cancel the import.
+      await start.dblclick();
       await dialog.waitFor({ state: 'detached' });
     });
     const history = ben.page.getByRole('region', { name: 'Imported messages' });

@@ -11,24 +11,9 @@ import {
 } from '../../src/features/moving-in/index.ts';
 import { IMPORTED_TEXT_BYTES_MAX } from '../../src/features/moving-in/limits.ts';
 import { type ArchivedFile, type FileSource, openFolder } from '../../src/index.ts';
+import { packed } from './packed-file.ts';
 
 const SEED = { seed: Number(process.env['TEST_SEED'] ?? 1) };
-
-function packed(path: string, content: string | Uint8Array, size?: number): ArchivedFile {
-  const bytes = Buffer.from(content);
-  return {
-    path,
-    size: size ?? bytes.length,
-    async open() {
-      let at = 0;
-      const read = async (length: number) => {
-        at += length;
-        return bytes.subarray(at - length, at);
-      };
-      return { read, close: async () => {} };
-    },
-  };
-}
 
 const zipOf = (...files: ArchivedFile[]) =>
   readExport(packed('Choir.zip', 'PK'), async () => files);

@@ -2,7 +2,8 @@
 
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_MESSAGES_MAX, IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
-import { CONTENT_OF, MARK, plain } from './message-content.ts';
+import { CONTENT_OF, MARK, plain, RTL_MARK } from './message-content.ts';
+import { type Months, monthsFor } from './month-names.ts';
 import { type DateOrder, dayOf, readStamp, type Stamp } from './stamp.ts';
 
 const BRACKETS = /^[\u200e\u200f\ufeff]*\[([^\]]{8,70})\] ?/;
@@ -16,6 +17,7 @@ const UNDATED_LINES_MAX = 2;
 
 /** A notice with a colon, such as "Ada added you to a group in the community: Harbour", begins like a long name. */
 const SENTENCE_WORDS_MIN = 8;
+const COMMUNITY = /comm?uni|communaut|topluluk|сообществ/i;
 
 interface Block {
   /** The blocks of one day share it, so that it is stored and converted once. */
@@ -29,7 +31,7 @@ interface Block {
 export interface ReadChat {
   /** The orders in which the dates can be read, the likeliest first. */
   readonly orders: readonly [DateOrder, ...DateOrder[]];
-  /** The dates do not tell whether the day or the month comes first. */
+  /** The dates fit several orders. */
   readonly mustAsk: boolean;
   /** In the order of the file. */
   messages(order: DateOrder): ImportedMessage[];
@@ -42,6 +44,8 @@ export class ChatReader {
   readonly #undated: string[] = [];
   #app: keyof typeof CONTENT_OF = 'android';
   #header = DASH;
+  #mark = MARK;
+  #months: Months = new Map();
   #hasSeenCrLf = false;
   #isAfterCrLf = false;
 
@@ -72,12 +76,21 @@ export class ChatReader {
     this.#header = [BRACKETS, COLON].find((it) => it.test(line)) ?? DASH;
     if (this.#undated.length > 0 && WEB_START.test(line)) this.#app = 'web';
     else this.#app = this.#header === DASH ? 'android' : 'ios';
+    // A chat begins with a notice, unless it was cut. Then only a header in Arabic tells the direction.
+    const isRtl = /^[^\]]*،|^[^\]]*\] ?(?:[^:]*: )?\u200f/.test(line);
+    this.#mark = isRtl ? RTL_MARK : MARK;
   }
 
   #blockFrom(line: string): Block | undefined {
     const isIos = this.#app === 'ios';
     // iOS ends a message with CRLF and a line in it with LF, so a header that somebody has pasted can be told.
-    if (isIos && this.#hasSeenCrLf && !this.#isAfterCrLf && !line.startsWith(MARK))
+    if (
+      isIos &&
+      this.#hasSeenCrLf &&
+      !this.#isAfterCrLf &&
+      !line.startsWith(this.#mark) &&
+      !line.startsWith(MARK)
+    )
       return undefined;
     const [header = '', written] = this.#header.exec(line) ?? [];
     const stamp = written === undefined ? undefined : readStamp(written);
@@ -86,7 +99,8 @@ export class ChatReader {
     const first = this.#first;
     // Android marks no end of a message, so there only the form tells a header from a date that somebody has typed.
     const isAlike = stamp.form === first.form && (first.hasWords || !stamp.hasWords);
-    if (!isAlike && !isIos) return undefined;
+    const isSameKind = typeof stamp.date[1] === typeof first.date[1];
+    if (!isAlike && !(isIos && isSameKind)) return undefined;
     const before = this.#blocks.at(-1)?.date;
     const date = before?.every((it, at) => it === stamp.date[at]) ? before : stamp.date;
     return { date, clock: stamp.clock, text: line, bodyAt: header.length };
@@ -94,8 +108,12 @@ export class ChatReader {
 
   /** Undefined if the file begins with no message. */
   end(): ReadChat | undefined {
+    const names = this.#blocks.flatMap(({ date: [, month] }) =>
+      typeof month === 'string' ? month : [],
+    );
+    this.#months = monthsFor(new Set(names));
     const readings = (['DMY', 'MDY', 'YMD'] as const)
-      .map((order) => readingOf(this.#blocks, order))
+      .map((order) => readingOf(this.#blocks, order, this.#months))
       .filter(({ days }) => days[0] !== undefined)
       .sort((a, b) => a.faults - b.faults || a.movedMs - b.movedMs);
     const [best, ...others] = readings;
@@ -104,16 +122,18 @@ export class ChatReader {
       ({ faults, days }) => faults === best.faults && days.some((day, at) => day !== best.days[at]),
     );
     const orders = [best.order, ...rivals.map(({ order }) => order)] as const;
+    const isDayFirst =
+      best.order === 'DMY' && !orders.includes('MDY') && this.#first?.suggestsDayFirst;
     return {
       orders,
-      mustAsk: orders.includes('DMY') && orders.includes('MDY'),
+      mustAsk: rivals.length > 0 && !isDayFirst,
       messages: (order) => this.#messages(order),
     };
   }
 
   #messages(order: DateOrder): ImportedMessage[] {
     const dated: { readonly time: string; text: string; readonly bodyAt: number }[] = [];
-    const days = daysOf(this.#blocks, order);
+    const days = daysOf(this.#blocks, order, this.#months);
     for (const [at, { clock, text, bodyAt }] of this.#blocks.entries()) {
       const day = days[at];
       const last = dated.at(-1);
@@ -121,18 +141,21 @@ export class ChatReader {
       else if (last !== undefined) last.text += `\n${text}`;
       else throw new Error('the dates of this chat do not have this order');
     }
-    const uses = new Map<string | undefined, number>();
+    const uses = new Map<string, number>();
+    let mark = this.#mark;
     for (const { text, bodyAt } of dated) {
-      const author = withAuthor(text.slice(bodyAt))?.author;
-      uses.set(author, (uses.get(author) ?? 0) + 1);
+      const found = withAuthor(text.slice(bodyAt));
+      if (found && !found.isInQuotes) uses.set(found.author, (uses.get(found.author) ?? 0) + 1);
+      // People's own texts may begin with the other mark, but not with this one.
+      if (found?.body.startsWith(MARK)) mark = MARK;
     }
-    const isPerson = (name: string) =>
-      uses.get(name) !== 1 || name.split(' ').length < SENTENCE_WORDS_MIN;
+    const isPerson = (name: string) => (uses.get(name) ?? 0) > (isSentence(name, uses) ? 1 : 0);
     const messages = dated.map(({ time, text, bodyAt }): ImportedMessage => {
       const line = text.slice(bodyAt).trimEnd();
       if (this.#app === 'web' && line.startsWith('- ')) return { time, text: plain(line.slice(2)) };
       const { author, body } = withAuthor(line) ?? {};
-      const content = body && CONTENT_OF[this.#app](body, this.#hasFile, text.startsWith(MARK));
+      const content =
+        body && CONTENT_OF[this.#app](body, this.#hasFile, text.startsWith(mark), mark);
       if (content && author && isPerson(author)) return { time, author, ...content };
       return { time, text: plain(line) };
     });
@@ -142,16 +165,29 @@ export class ChatReader {
   }
 }
 
-function daysOf(blocks: readonly Block[], order: DateOrder): readonly (string | undefined)[] {
+/** A notice begins with whoever has acted, and goes on in words that are not all capitalised like a name. */
+function isSentence(start: string, authors: ReadonlyMap<string, number>): boolean {
+  const words = start.split(' ');
+  if (words.length < SENTENCE_WORDS_MIN) return false;
+  if (words.filter((it) => /^\p{Lu}/u.test(it)).length > words.length / 2) return false;
+  const beginsWithAuthor = words.some((_, at) => authors.has(words.slice(0, at).join(' ')));
+  return beginsWithAuthor || start.startsWith('+') || COMMUNITY.test(start);
+}
+
+function daysOf(
+  blocks: readonly Block[],
+  order: DateOrder,
+  months: Months,
+): readonly (string | undefined)[] {
   let day: string | undefined;
   return blocks.map(({ date }, at) => {
-    if (date !== blocks[at - 1]?.date) day = dayOf(date, order);
+    if (date !== blocks[at - 1]?.date) day = dayOf(date, order, months);
     return day;
   });
 }
 
-function readingOf(blocks: readonly Block[], order: DateOrder) {
-  const days = daysOf(blocks, order);
+function readingOf(blocks: readonly Block[], order: DateOrder, months: Months) {
+  const days = daysOf(blocks, order, months);
   const valid = days.filter((day) => day !== undefined);
   // In a wrong order, the dates jump by months or years.
   let movedMs = 0;
@@ -163,11 +199,16 @@ function readingOf(blocks: readonly Block[], order: DateOrder) {
 }
 
 function withAuthor(line: string) {
-  const [start = '', written = ''] = /^([^\n]{1,200}?)(?:: |:(?=\n)|：)/.exec(line) ?? [];
+  const [start = '', written = ''] = /^([^\n]{1,200}?)(?::[ \u00a0]|:(?=\n)|：)/.exec(line) ?? [];
   const author = plain(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
-  // A notice may quote a name that has a colon. Hebrew has a quotation mark inside abbreviations, such as that of "doctor".
-  const quotes = author.replace(/[א-ת]"[א-ת]/g, '').match(/["“”„«»「」]/g);
-  const isInQuotes = (quotes?.length ?? 0) % 2 === 1;
-  if (author === '' || isInQuotes || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;
-  return { author, body: line.slice(start.length) };
+  if (author === '' || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;
+  const body = line.slice(start.length);
+  // A notice may quote a name that has a colon. The quotation then ends behind that colon.
+  return { author, body, isInQuotes: hasOpenQuote(author) && hasOpenQuote(body) };
+}
+
+/** Hebrew has a quotation mark inside abbreviations, such as that of "doctor". */
+function hasOpenQuote(text: string): boolean {
+  const quotes = text.replace(/[א-ת]"[א-ת]/g, '').match(/["“”„«»「」]/g);
+  return (quotes?.length ?? 0) % 2 === 1;
 }

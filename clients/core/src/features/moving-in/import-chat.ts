@@ -2,6 +2,7 @@
 
 import { utf8 } from '@rockpool/protocol';
 import { truncate } from '../../base/text/clean-text.ts';
+import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { packFolder } from '../../blocks/folders/folder-archive.ts';
 import { IMPORTED } from '../../blocks/folders/imported.ts';
@@ -13,6 +14,7 @@ import { historyFile, type ImportedMessage } from './history-file.ts';
 import { IMPORTED_FOLDER_BYTES_MAX, IMPORTED_HISTORY_BYTES_MAX } from './limits.ts';
 import { SLICE_BYTES } from './lines.ts';
 import { type ChatExport, ExportReader, ImportRefused, sizeOf } from './read-export.ts';
+import { renamer } from './renaming.ts';
 
 const TITLE_BYTES_MAX = 200;
 
@@ -26,6 +28,8 @@ interface ImportTask {
   readonly messages: readonly ImportedMessage[];
   /** New names by those of the export. */
   readonly names: ReadonlyMap<string, string>;
+  /** It takes the place of the export's title, unless it is blank. */
+  readonly title?: string | undefined;
   /** Must offer with `isUnpushed`, and with `once`, so that an import that was cut off goes on with the folders that it has. */
   offer(file: FileSource): Promise<FileOffer>;
   retract(entryId: Id): Promise<void>;
@@ -39,8 +43,10 @@ type Folder = (readonly [name: string, file: ArchivedFile])[];
 /** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
 export async function importChat(chat: ChatExport, task: ImportTask): Promise<FileOffer> {
   const folders = inFolders(chat, task);
-  const title = truncate(chat.title, TITLE_BYTES_MAX);
-  const messages = asStored(task, folders);
+  const rename = renamer(task.names, new Set(task.messages.flatMap(({ author }) => author ?? [])));
+  const title = truncate(rename(task.title?.trim() || chat.title), TITLE_BYTES_MAX);
+  const paths = renamedFiles([...chat.media.keys()], rename);
+  const messages = asStored(task.messages, folders, paths, rename);
   // The first folder is checked while it is offered. Damage in a later one must be found before that.
   const checked = folders.slice(1).flatMap((folder) => folder.map(([, file]) => file));
   const size = sizeOf(checked) + sizeOf(chat.media.values());
@@ -65,7 +71,12 @@ export async function importChat(chat: ChatExport, task: ImportTask): Promise<Fi
       for (let at = 0; at < file.size; at += SLICE_BYTES) await read(file, at, SLICE_BYTES);
     for (const [at, folder] of folders.entries()) {
       const members = folder.map(([name, file]) => ({
-        ...({ path: utf8(name), kind: 'file', size: file.size, modifiedMs: 0 } as const),
+        ...({
+          path: utf8(paths.get(name) ?? name),
+          kind: 'file',
+          size: file.size,
+          modifiedMs: 0,
+        } as const),
         read: (offset: number, length: number) => read(file, offset, length),
       }));
       const packed = packFolder(`${title} [${at + 1}]`, members);
@@ -104,25 +115,44 @@ function inFolders({ media }: ChatExport, task: ImportTask): readonly Folder[] {
   return folders;
 }
 
-function asStored({ messages, names }: ImportTask, folders: readonly Folder[]) {
-  const places = new Map(folders.flatMap((it, at) => it.map(([name]) => [name, at] as const)));
-  const renamed = new Map([...names].filter(([name, to]) => to.trim() !== '' && to !== name));
-  const inNotice = namePattern([...renamed.keys()]);
-  const rename = (name: string) => renamed.get(name.replace(/\s/g, ' '))?.trim() ?? name;
-  return messages.map((message): ImportedMessage => {
-    const { author, text, file } = message;
-    // A notice such as "Ada added +44 7700 900123" would tell the number that the owner has replaced.
-    if (author === undefined) return { ...message, text: text.replace(inNotice, rename) };
-    const folder = file === undefined ? undefined : places.get(file);
-    // Most messages stay as they are, and copies of all would take much memory.
-    if (folder === undefined && rename(author) === author) return message;
-    return { ...message, author: rename(author), ...(folder !== undefined && { folder }) };
-  });
+type Rename = ReturnType<typeof renamer>;
+
+/** The new names of files such as "Ada.vcf", by the old ones. */
+function renamedFiles(names: readonly string[], rename: Rename): ReadonlyMap<string, string> {
+  const taken = new Set(names);
+  const paths = new Map<string, string>();
+  for (const name of names) {
+    const wanted = rename(name);
+    if (wanted === name) continue;
+    let number = 1;
+    while (taken.has(numberedFileName(safeFileName(wanted), number))) number++;
+    const path = numberedFileName(safeFileName(wanted), number);
+    taken.add(path);
+    paths.set(name, path);
+  }
+  return paths;
 }
 
-function namePattern(names: readonly string[]): RegExp {
-  const escaped = names
-    .toSorted((a, b) => b.length - a.length)
-    .map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(' ', '\\s'));
-  return new RegExp(`(?<![\\p{L}\\p{N}])(?:${escaped.join('|') || '$^'})(?![\\p{L}\\p{N}])`, 'gu');
+function asStored(
+  messages: readonly ImportedMessage[],
+  folders: readonly Folder[],
+  paths: ReadonlyMap<string, string>,
+  rename: Rename,
+) {
+  const places = new Map(folders.flatMap((it, at) => it.map(([name]) => [name, at] as const)));
+  return messages.map((message): ImportedMessage => {
+    const { file, lacksFile } = message;
+    const [author, text] = [message.author && rename(message.author), rename(message.text)];
+    // Most messages stay as they are, and copies of all would take much memory.
+    if (!file && !lacksFile && author === message.author && text === message.text) return message;
+    const folder = file === undefined ? undefined : places.get(file);
+    return {
+      ...message,
+      text,
+      ...(author !== undefined && { author }),
+      ...(file !== undefined && { file: paths.get(file) ?? file }),
+      ...(lacksFile !== undefined && { lacksFile: rename(lacksFile) }),
+      ...(folder !== undefined && { folder }),
+    };
+  });
 }

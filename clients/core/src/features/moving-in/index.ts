@@ -4,5 +4,5 @@
 export { type ImportedHistory, type ImportedMessage, readHistory } from './history-file.ts';
 export { checkPool, importChat } from './import-chat.ts';
 export { IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
-export { type ChatExport, ImportRefused, previewOf, readExport } from './read-export.ts';
+export { type ChatExport, ImportRefused, previewOf, readExport, titleOf } from './read-export.ts';
 export type { DateOrder } from './stamp.ts';

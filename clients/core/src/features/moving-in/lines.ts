@@ -4,7 +4,7 @@ export const SLICE_BYTES = 256 * 1024;
 const LF = 10;
 const UTF8 = new TextDecoder();
 
-/** The lines of a file without their LF, some at a time. Bytes that are not UTF-8 become U+FFFD. */
+/** The lines of a history, which is always UTF-8, without their LF, some at a time. */
 export async function* linesOf(
   size: number,
   read: (offset: number, length: number) => Promise<Uint8Array>,

@@ -5,6 +5,8 @@ import { DIRECTION_MARKS } from './stamp.ts';
 
 /** iOS puts this mark before whatever WhatsApp has written itself. */
 export const MARK = '\u200e';
+/** It takes the place of `MARK` on a phone whose language is written from right to left. */
+export const RTL_MARK = '\u200f';
 
 export const plain = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
 
@@ -17,15 +19,15 @@ type HasFile = (name: string) => boolean;
 /** Each gives undefined for a notice. `isFile` says that the mark stands before the header. */
 export const CONTENT_OF: Record<
   'android' | 'ios' | 'web',
-  (body: string, hasFile: HasFile, isFile: boolean) => Content | undefined
+  (body: string, hasFile: HasFile, isFile: boolean, mark: string) => Content | undefined
 > = {
-  ios(body, hasFile, isFile) {
-    const at = body.search(/\u200e<[^<>:：\n]+>$/);
+  ios(body, hasFile, isFile, mark) {
+    const at = body.search(mark === MARK ? /\u200e<[^<>:：\n]+>$/ : /\u200f<[^<>:：\n]+>$/);
     const head = body.slice(0, Math.max(at, 0));
     // An attachment has one marker of its own, which in older exports looks like that of an edit.
-    const isEdited = isFile ? head.includes(MARK) : plain(head) !== '' && !hasFile(fileName(head));
-    if (!isEdited) return iosMessage(body, hasFile, isFile);
-    const content = iosMessage(head.trimEnd(), hasFile, isFile);
+    const isEdited = isFile ? head.includes(mark) : plain(head) !== '' && !hasFile(fileName(head));
+    if (!isEdited) return iosMessage(body, hasFile, isFile, mark);
+    const content = iosMessage(head.trimEnd(), hasFile, isFile, mark);
     return content && { ...content, isEdited };
   },
   android(body, hasFile) {
@@ -59,7 +61,12 @@ const EDITED = new RegExp(
   ].join('|')})\\.?>$`,
 );
 
-function iosMessage(body: string, hasFile: HasFile, isFile: boolean): Content | undefined {
+function iosMessage(
+  body: string,
+  hasFile: HasFile,
+  isFile: boolean,
+  mark: string,
+): Content | undefined {
   // A caption comes first, and may look like the marker.
   const markers = [...body.matchAll(/<[^<>:：\n]{1,40}[:：] ?([^<>\n]{1,300})>/g)];
   const [marker = '', written = ''] =
@@ -75,10 +82,10 @@ function iosMessage(body: string, hasFile: HasFile, isFile: boolean): Content | 
   // Until 2017, the name stood before the marker.
   const older = fileName(/^(.{1,300}) <[^<>\n]{1,40}>$/.exec(body)?.[1] ?? '');
   if (hasFile(older)) return { text: '', file: older };
-  const markAt = body.lastIndexOf(MARK);
+  const markAt = body.lastIndexOf(mark);
   const last = markAt < 0 ? '' : body.slice(markAt + 1);
   if (isFile && last !== '') return { text: plain(body.slice(0, markAt)), lacksFile: last };
-  if (!body.startsWith(MARK)) return { text: body };
+  if (!body.startsWith(mark)) return { text: body };
   // Places have a link, and polls and events have several lines.
   return /https:\/\/|\n/.test(body) ? { text: plain(body) } : undefined;
 }

@@ -1,16 +1,18 @@
 // Finds the chat among the files of a WhatsApp export, and reads it. Nothing is changed before `importChat`.
 
+import { decodeText } from '@rockpool/protocol/decode-text';
 import { Turns } from '../../base/turns.ts';
 import type { ArchivedFile, ArchiveReader } from '../archive/api.ts';
 import { ChatReader, type ReadChat } from './chat-reader.ts';
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_FILES_MAX, IMPORTED_MEDIA_BYTES_MAX, IMPORTED_TEXT_BYTES_MAX } from './limits.ts';
-import { linesOf, SLICE_BYTES } from './lines.ts';
-import { fileName } from './message-content.ts';
+import { SLICE_BYTES } from './lines.ts';
+import { fileName, plain } from './message-content.ts';
+import { renamer } from './renaming.ts';
 
 /** Each client has its own words for these. */
 export class ImportRefused extends Error {
-  readonly reason: 'foreign' | 'damaged' | 'tooLarge' | 'timeLimit' | 'notOwner';
+  readonly reason: 'foreign' | 'encoding' | 'damaged' | 'tooLarge' | 'timeLimit' | 'notOwner';
 
   constructor(reason: ImportRefused['reason'], options?: ErrorOptions) {
     super(`the import is refused: ${reason}`, options);
@@ -26,6 +28,7 @@ export interface ChatExport extends ReadChat {
 
 /** A group may have sent many text files, and a foreign ZIP file should be refused quickly. */
 const CANDIDATES_MAX = 200;
+const LINE_END = /\n|\r(?!\n)/g;
 
 /** Some programs of Windows pack a folder with backslashes. */
 const nameOf = ({ path }: ArchivedFile) => fileName(path.split(/[/\\]/).at(-1) ?? '');
@@ -89,23 +92,35 @@ async function readChat(
   media: ChatExport['media'],
   onProgress: (bytes: number, size: number) => void,
 ): Promise<ReadChat | undefined> {
-  const chat = new ChatReader((name) => media.has(name));
-  // The beginning of an oversized file tells whether it is a chat at all.
-  const isTooLarge = text.size > IMPORTED_TEXT_BYTES_MAX;
-  const read = (offset: number, length: number) => {
+  const head = await reader.read(text, 0, SLICE_BYTES);
+  // The beginning tells whether it is a chat at all. Its digits do so even if the encoding is unknown.
+  const beginning =
+    decodeText(head, { isCut: true }) ?? new TextDecoder().decode(head).replace(/[\0\ufffd]/g, '');
+  if (chatIn(beginning, media) === undefined) return undefined;
+  if (text.size > IMPORTED_TEXT_BYTES_MAX) throw new ImportRefused('tooLarge');
+  const bytes = new Uint8Array(text.size);
+  bytes.set(head);
+  for (let offset = head.length; offset < text.size; offset += SLICE_BYTES) {
     onProgress(offset, text.size);
-    return reader.read(text, offset, length);
-  };
-  for await (const lines of linesOf(isTooLarge ? SLICE_BYTES : text.size, read)) {
-    for (const line of lines) {
-      const refusal = chat.add(line);
-      if (refusal === 'foreign') return undefined;
-      if (refusal !== undefined) throw new ImportRefused(refusal);
-    }
+    bytes.set(await reader.read(text, offset, SLICE_BYTES), offset);
   }
-  const whole = chat.end();
-  if (whole !== undefined && isTooLarge) throw new ImportRefused('tooLarge');
-  return whole;
+  const whole = decodeText(bytes);
+  if (whole === undefined) throw new ImportRefused('encoding');
+  return chatIn(whole, media);
+}
+
+function chatIn(text: string, media: ChatExport['media']): ReadChat | undefined {
+  const chat = new ChatReader((name) => media.has(name));
+  for (let at = 0; at < text.length; ) {
+    // A CR before LF stays in the line, because it tells where a message of iOS ends.
+    LINE_END.lastIndex = at;
+    const end = LINE_END.exec(text)?.index ?? text.length;
+    const refusal = chat.add(text.slice(at, end));
+    if (refusal === 'foreign') return undefined;
+    if (refusal !== undefined) throw new ImportRefused(refusal);
+    at = end + 1;
+  }
+  return chat.end();
 }
 
 function damaged(cause: unknown): never {
@@ -153,16 +168,42 @@ export class ExportReader {
 }
 
 const TELEPHONE_NUMBER = /\+\d[\d ()\u2011-]{5,22}\d/g;
+const MENTIONED_NUMBER =
+  /(?<![\p{L}\p{N}])@\u2068?(\+[^\u2069\n]{7,24}(?=\u2069)|\d{8,15}(?!\d))/gu;
+
+/** The numbers of members who never wrote are only in notices, mentions and the title, and the owner must be able to replace them. */
+function* numbersIn(title: string, messages: readonly ImportedMessage[]): Generator<string> {
+  for (const { author, text } of [...messages, { author: undefined, text: title }])
+    if (author === undefined) yield* text.replace(/\s/g, ' ').match(TELEPHONE_NUMBER) ?? [];
+  for (const { text } of messages) {
+    if (!text.includes('@')) continue;
+    for (const [, number = ''] of text.matchAll(MENTIONED_NUMBER))
+      yield plain(number).replace(/\s/g, ' ').replace(/^\+?/, '+');
+  }
+}
+
+/** The title with the new names in it. */
+export function titleOf(
+  { title }: ChatExport,
+  people: readonly { readonly name: string }[],
+  names: ReadonlyMap<string, string>,
+): string {
+  return renamer(
+    names,
+    people.map(({ name }) => name),
+  )(title);
+}
 
 /** What the person sees before the import. */
-export function previewOf({ media }: ChatExport, messages: readonly ImportedMessage[]) {
+export function previewOf({ media, title }: ChatExport, messages: readonly ImportedMessage[]) {
   const people = new Map<string, number>();
-  for (const { author, text } of messages) {
+  for (const { author } of messages)
     if (author !== undefined) people.set(author, (people.get(author) ?? 0) + 1);
-    // The number of a member who never wrote is only in notices, and the owner must be able to replace it too.
-    else
-      for (const number of text.replace(/\s/g, ' ').match(TELEPHONE_NUMBER) ?? [])
-        people.set(number, people.get(number) ?? 0);
+  const listed = new Set([...people.keys()].map((name) => name.replace(/\D/g, '')));
+  for (const number of numbersIn(title, messages)) {
+    const digits = number.replace(/\D/g, '');
+    if (!listed.has(digits)) people.set(number, 0);
+    listed.add(digits);
   }
   // The notice about encryption, with which a chat begins, may have the date of the export.
   const times = messages.map(({ time }) => time).sort();

@@ -1,10 +1,14 @@
 // The date and time before each message of an export. WhatsApp writes them in the form of the exporting phone's language.
 
+import { LANGUAGES, type Months, withoutMonthName } from './month-names.ts';
+
 export type DateOrder = 'DMY' | 'MDY' | 'YMD';
 
 export interface Stamp {
-  /** The numbers of the date, as they are written. */
-  readonly date: readonly [number, number, number];
+  /** The numbers of the date, as they are written. With the name of a month, the year comes first. */
+  readonly date: readonly [number, number | string, number];
+  /** The date is like `21.06.25`, which languages with the year first do not write. */
+  readonly suggestsDayFirst: boolean;
   /** `HH:MM:SS` */
   readonly clock: string;
   /** What all stamps of one export have in common. */
@@ -29,20 +33,30 @@ export function readStamp(written: string): Stamp | undefined {
     .replace(DIRECTION_MARKS, '')
     .replace(/\s+/g, ' ')
     .replace(/(?![0-9])\p{Nd}/gu, plainDigit)
+    .replace(/(?<!\p{L})(R|令和|H|平成)(\d\d?)(?!\d)/u, yearOfJapan)
+    .replace(/(\d{4}) ?[年년] ?(\d\d?) ?[月월] ?(\d\d?)[日일]/, '$1/$2/$3 ')
     .trim();
-  const dateFirst = DATE_FIRST.exec(text);
-  const found = (dateFirst ?? CLOCK_FIRST.exec(text))?.groups;
+  const named =
+    DATE_FIRST.test(text) || CLOCK_FIRST.test(text) ? undefined : withoutMonthName(text);
+  const dateFirst = DATE_FIRST.exec(named?.text ?? text);
+  const found = (dateFirst ?? CLOCK_FIRST.exec(named?.text ?? text))?.groups;
   if (found === undefined) return undefined;
   const { a = '', b, c = '', mark, h, m = '', s, before = '', after = '' } = found;
   const hasWords = /\p{L}/u.test(before + after);
   const hour = hasWords ? hourOfDay(Number(h), [after, before]) : Number(h);
   if (hour > 23 || Number(m) > 59 || Number(s) > 59) return undefined;
   return {
-    date: [Number(a), Number(b), Number(c)],
+    date: [Number(a), named?.month ?? Number(b), Number(c)],
+    suggestsDayFirst: text.includes(`${a}.${b}.${c}`),
     clock: `${twoDigits(hour)}:${m}:${s ?? '00'}`,
-    form: [mark, a.length > 2, c.length > 2, s === undefined, dateFirst === null].join(),
+    form: [mark, a.length > 2, c.length > 2, s === undefined, dateFirst === null, !named].join(),
     hasWords,
   };
+}
+
+/** Japan counts the years of an era: Reiwa since 2019, and Heisei before. */
+function yearOfJapan(_written: string, era: string, year: string): string {
+  return String(Number(year) + (era === 'R' || era === '令和' ? 2018 : 1988));
 }
 
 const twoDigits = (value: number) => String(value).padStart(2, '0');
@@ -78,9 +92,6 @@ function wordsOf(text: string): readonly string[] {
   return text.toLowerCase().match(/[\p{L}\p{M}]+/gu) ?? [];
 }
 
-const LANGUAGES = `en de es pt fr it nl ar zh zh-TW ja ko hi af sq am az bn bg ca hr cs da et fil fi el gu ha he hu id ga kn kk lo
-  lv lt mk ms ml mr nb fa pl pa ro ru sr sk sl sw sv ta te th tr uk ur uz vi zu fr-CA pt-PT es-MX`;
-
 let knownTimesOfDay: Map<string, readonly number[]> | undefined;
 
 /** The hours for which each word, such as "abends" or "下午", stands. */
@@ -88,7 +99,7 @@ function timesOfDay(): ReadonlyMap<string, readonly number[]> {
   if (knownTimesOfDay !== undefined) return knownTimesOfDay;
   knownTimesOfDay = new Map();
   for (const style of [{}, { dayPeriod: 'short' }, { dayPeriod: 'long' }] as const) {
-    for (const language of LANGUAGES.split(/\s+/)) {
+    for (const language of LANGUAGES) {
       const options = { hour: 'numeric', hour12: true, timeZone: 'UTC', ...style } as const;
       const format = new Intl.DateTimeFormat(language, options);
       const names = Array.from({ length: 24 }, (_, hour) => {
@@ -106,9 +117,19 @@ function timesOfDay(): ReadonlyMap<string, readonly number[]> {
 }
 
 /** `YYYY-MM-DD` in the Gregorian calendar. Undefined if these numbers are no date in this order. */
-export function dayOf([a, b, c]: Stamp['date'], order: DateOrder): string | undefined {
+export function dayOf(
+  [a, b, c]: Stamp['date'],
+  order: DateOrder,
+  months: Months,
+): string | undefined {
   const [written, month, day] =
-    order === 'YMD' ? [a, b, c] : order === 'DMY' ? [c, b, a] : [c, a, b];
+    typeof b === 'string'
+      ? [a, months.get(b) ?? 0, c]
+      : order === 'YMD'
+        ? [a, b, c]
+        : order === 'DMY'
+          ? [c, b, a]
+          : [c, a, b];
   if (written >= 1387 && written < 1500)
     return daysIn(written < 1430 ? 'persian' : 'islamic-umalqura').get(
       [written, month, day].join(),

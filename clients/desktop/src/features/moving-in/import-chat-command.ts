@@ -13,6 +13,7 @@ import {
   ImportRefused,
   importChat,
   previewOf,
+  titleOf,
 } from '@rockpool/client-core/moving-in';
 import { askPerson, canAsk } from '../../cli/ask-person.ts';
 import { LiveLine } from '../../cli/live-line.ts';
@@ -28,7 +29,8 @@ import { MOVING_IN } from './requests.ts';
 
 const OPTIONS = {
   to: { value: 'POOL', help: 'the pool, of which you must be an owner' },
-  rename: { value: 'OLD=NEW', multiple: true, help: 'show a person under another name' },
+  rename: { value: 'OLD=NEW', multiple: true, help: 'replace a name or number everywhere' },
+  title: { value: 'TEXT', help: 'show the chat under another title' },
   dates: { value: 'ORDER', help: 'day-first, month-first or year-first, if the dates do not tell' },
   preview: { help: 'only show what the export has' },
   yes: { help: 'do not ask at a terminal' },
@@ -40,6 +42,7 @@ type Context = CommandInput<typeof OPTIONS>;
 const ORDERS = { DMY: 'day-first', MDY: 'month-first', YMD: 'year-first' } as const;
 const REFUSALS = {
   foreign: 'IMPORT_NO_CHAT',
+  encoding: 'TEXT_ENCODING',
   damaged: 'IMPORT_DAMAGED',
   tooLarge: 'IMPORT_TOO_LARGE',
   timeLimit: 'IMPORT_TIME_LIMIT',
@@ -49,7 +52,7 @@ const REFUSALS = {
 export const importChatCommand = command({
   name: 'import-chat',
   summary: 'imports a WhatsApp chat into a pool',
-  forms: ['FILE --to [--rename] [--dates] [--preview] [--yes]'],
+  forms: ['FILE --to [--rename] [--title] [--dates] [--preview] [--yes]'],
   about: [
     'FILE is the ZIP or text file that "Export chat" in WhatsApp has made. All members can then read the chat,',
     'with the names and telephone numbers that the preview shows. Replace those with --rename, once for each.',
@@ -105,8 +108,10 @@ async function importFile(
   setFlagsFromString('--semi-space-growth-factor=1');
   const chat = await openExport(name, file, onProgress);
   const messages = chat.messages(orderOf(chat, options.dates));
-  const preview = { ...previewOf(chat, messages), isHidden: rules.history === 'sinceJoining' };
-  const names = new Map((options.rename ?? []).map((it) => renaming(it, preview.people)));
+  const facts = previewOf(chat, messages);
+  const names = new Map((options.rename ?? []).map((it) => renaming(it, facts.people)));
+  const title = options.title?.trim() || titleOf(chat, facts.people, names);
+  const preview = { title, ...facts, isHidden: rules.history === 'sinceJoining' };
   line.hide();
   if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
   else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
@@ -114,7 +119,7 @@ async function importFile(
   const question = plainLine(`Import it into ${poolName}, where all members can read it?`);
   if (!options.yes && canAsk(terminal) && !(await askPerson(terminal, question, signal))) return;
   const { entryId, isEarlier = false } = await importChat(chat, {
-    ...{ messages, names, onProgress },
+    ...{ messages, names, title: options.title, onProgress },
     offer: ({ name, mediaType, size, read }) =>
       agent.request(
         MOVING_IN.offerImported,
@@ -140,7 +145,10 @@ function orderOf(chat: ChatExport, typed: string | undefined): DateOrder {
   throw new UsageError(`say how the dates of this chat are written: ${choices.join(' or ')}`);
 }
 
-type Preview = ReturnType<typeof previewOf> & { readonly isHidden: boolean };
+type Preview = ReturnType<typeof previewOf> & {
+  readonly title: string;
+  readonly isHidden: boolean;
+};
 
 /** A mistyped name is refused, because the number that it should replace would reach all members. */
 function renaming(typed: string, people: Preview['people']): [string, string] {
@@ -154,6 +162,7 @@ function renaming(typed: string, people: Preview['people']): [string, string] {
 function previewInWords(preview: Preview, names: ReadonlyMap<string, string>): string[] {
   const { messages, first, last, files, bytes, missingFiles, people, isHidden } = preview;
   return [
+    `Title: ${preview.title}`,
     `Messages: ${messages}, from ${first.slice(0, 10)} to ${last.slice(0, 10)}`,
     `Files: ${files} (${bytesInWords(bytes)}), and ${missingFiles} that the export lacks`,
     ...people.map(({ name, messages: count }) => {

@@ -10,6 +10,7 @@ import {
   importChat,
   previewOf,
   readExport,
+  titleOf,
 } from '@rockpool/client-core/moving-in';
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
@@ -33,11 +34,14 @@ const PEOPLE_LISTED_MAX = 1024;
 
 const REFUSALS = {
   foreign: ownError(t, 'foreign'),
+  encoding: ownError(t, 'encoding'),
   damaged: ownError(t, 'damaged'),
   tooLarge: ownError(t, 'tooLarge'),
   timeLimit: ownError(t, 'timeLimit'),
   notOwner: ownError(t, 'notOwner'),
 };
+
+const CANCELLED = ownError(t, 'cancelled');
 
 interface Props {
   readonly pool: PoolView;
@@ -95,18 +99,8 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
   const messages = useMemo(() => chat.messages(order || chat.orders[0]), [chat, order]);
   const facts = useMemo(() => previewOf(chat, messages), [chat, messages]);
   const orders = useMemo(() => orderChoices(chat), [chat]);
-  const { busy, error, progress, start } = useImport(props);
-  if (busy) {
-    return (
-      <>
-        <ProgressBar label={t('importing')} value={progress} max={100} />
-        <p role="status">{t('importing')}</p>
-        <div className="dialog-actions">
-          <Button onClick={props.onClose}>{t('cancel')}</Button>
-        </div>
-      </>
-    );
-  }
+  const [title, setTitle] = useState<string>();
+  const { busy, error, progress, start, cancel } = useImport(props);
   const [first, last] = [dayOf(facts.first), dayOf(facts.last)];
   return (
     <>
@@ -130,17 +124,35 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
           label={t('person', { name, count })}
           dir="auto"
           maxLength={IMPORTED_NAME_CHARACTERS_MAX}
+          readOnly={busy}
           value={names.get(name) ?? name}
           onChange={({ target }) => setNames(new Map(names).set(name, target.value))}
         />
       ))}
+      <TextField
+        label={t('titleField')}
+        dir="auto"
+        readOnly={busy}
+        value={title ?? titleOf(chat, facts.people, names)}
+        onChange={({ target }) => setTitle(target.value)}
+      />
       <Caution>{t(props.pool.rules?.history === 'sinceJoining' ? 'hidden' : 'visible')}</Caution>
       {error !== undefined && <Failure error={error} />}
+      {/* It keeps its room, so that Import does not move away under a second tap. */}
+      <div role="status" style={{ visibility: busy ? 'visible' : 'hidden' }}>
+        <ProgressBar label={t('importing')} value={progress} max={100} />
+        <p>{t('importing')}</p>
+      </div>
       <div className="dialog-actions">
+        {/* A second tap on Cancel must not close the form with the typed names. */}
+        <Button disabled={!busy} onClick={cancel}>
+          {t('cancel')}
+        </Button>
         <Button
           look="primary"
+          busy={busy}
           disabled={order === ''}
-          onClick={() => start(chat, { messages, names })}
+          onClick={() => start(chat, { messages, names, title })}
         >
           {t('start')}
         </Button>
@@ -201,10 +213,17 @@ function useImport({ pool, onClose }: Props) {
   const { busy, error, run } = useAction();
   const [progress, onProgress] = useProgress();
   const running = useRef<AbortController>(undefined);
-  useEffect(() => () => running.current?.abort(), []);
+  const isOpen = useRef(true);
+  useEffect(() => {
+    isOpen.current = true;
+    return () => {
+      isOpen.current = false;
+      running.current?.abort();
+    };
+  }, []);
   useLeaveGuard(busy);
   useWakeLock(busy);
-  type Choices = Pick<Parameters<typeof importChat>[1], 'messages' | 'names'>;
+  type Choices = Pick<Parameters<typeof importChat>[1], 'messages' | 'names' | 'title'>;
   const importNow = async (chat: ChatExport, choices: Choices) => {
     running.current = new AbortController();
     const { signal } = running.current;
@@ -221,11 +240,11 @@ function useImport({ pool, onClose }: Props) {
         },
       });
     } catch (cause) {
-      if (cause !== signal.reason) throw cause;
+      throw cause === signal.reason ? new Failed(CANCELLED) : cause;
     }
-    if (!signal.aborted) onClose();
+    if (isOpen.current) onClose();
   };
   const start = (chat: ChatExport, choices: Choices) =>
     run(() => asResult(importNow(chat, choices)));
-  return { busy, error, progress, start };
+  return { busy, error, progress, start, cancel: () => running.current?.abort() };
 }

@@ -1,0 +1,71 @@
+// Replaces the names and telephone numbers that the owner has changed, in whatever an import shows to the members.
+
+import { DIRECTION_MARKS } from './stamp.ts';
+
+/** It stands for a name that the owner has emptied. */
+const NOBODY = '…';
+const NUMBER_DIGITS_MIN = 7;
+
+const MARKS = DIRECTION_MARKS.source.slice(1, -1);
+/** Names of files have `_` for a space. */
+const SPACE = `[\\s_${MARKS}]+`;
+const GAP = `[\\p{Zs}\\p{Pd}_()./${MARKS}]{0,4}`;
+const DIGITS = new RegExp(`[+(]{0,2}\\d(?:${GAP}\\d){${NUMBER_DIGITS_MIN - 1},}`, 'gu');
+
+/** These scripts put no space beside a name. */
+const UNSPACED = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar'];
+const LETTER = `(?:(?![${UNSPACED.map((it) => `\\p{sc=${it}}`).join('')}])[\\p{L}\\p{M}\\p{N}])`;
+const BORDER = `(?:(?<!${LETTER})|(?!${LETTER}))`;
+/** Arabic and Hebrew join words such as "and" to the name that follows. */
+const AFTER_PREFIX = `(?<=(?<!${LETTER})[وبلובלמש])`;
+
+const keyOf = (name: string) => name.replace(new RegExp(SPACE, 'g'), ' ').normalize();
+const digitsOf = (text: string) => text.replace(/\D/g, '');
+const longestFirst = (a: string, b: string) => b.length - a.length;
+
+/** `names` has the new names by the old ones. `people` keep theirs, even if a changed name is a part of it. */
+export function renamer(
+  names: ReadonlyMap<string, string>,
+  people: Iterable<string>,
+): (text: string) => string {
+  const changed = [...names].flatMap(([name, to]) =>
+    to.trim() === name ? [] : [[name, to.trim() || NOBODY] as const],
+  );
+  if (changed.length === 0) return (text) => text;
+  const longer = [...people, ...changed.map(([, to]) => to)].filter((it) =>
+    changed.some(([name]) => it.includes(name)),
+  );
+  const all = [...longer.map((it) => [it, it] as const), ...changed];
+  const byKey = new Map(all.map(([name, to]) => [keyOf(name), to]));
+  const spellings = new Set(all.flatMap(([name]) => [name, name.normalize()]));
+  const written = [...spellings].sort(longestFirst).map(namePattern).join('|');
+  const inText = new RegExp(`(?:${BORDER}|${AFTER_PREFIX})(?:${written})${BORDER}`, 'gu');
+  // This is many times faster, and most texts have no name.
+  const anywhere = new RegExp(written, 'u');
+  const withNames = (text: string) =>
+    anywhere.test(text) ? text.replace(inText, (name) => byKey.get(keyOf(name)) ?? name) : text;
+  const numbers = changed.flatMap(([name, to]) => numberOf(name, to) ?? []);
+  const withNumbers = (run: string) => {
+    const digits = digitsOf(run);
+    return numbers
+      .filter(({ national }) => digits.includes(national))
+      .reduce((text, { pattern, to }) => text.replace(pattern, () => to), run);
+  };
+  return (text) => byKey.get(text) ?? withNames(text).replace(DIGITS, withNumbers);
+}
+
+/** A name such as "." or "A" is also a part of ordinary sentences, so only its mentions are replaced. */
+function namePattern(name: string): string {
+  const pattern = name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/[\s_]+/g, SPACE);
+  return /^\p{ASCII}$/u.test(name) ? `(?<=@[~${MARKS}]*)${pattern}` : pattern;
+}
+
+/** Matches a telephone number in any grouping, with or without its country code. */
+function numberOf(name: string, to: string) {
+  const [, code = '', rest = ''] = /^\+(?:(\d{1,3})\s)?([\d\s()\p{Pd}.]+)$/u.exec(name) ?? [];
+  const national = digitsOf(rest);
+  if (national.length < NUMBER_DIGITS_MIN) return undefined;
+  const start = `(?:(?:\\+|00)?${code}${GAP})?(?:\\((?=\\d+\\)))?(?:0${GAP})?`;
+  const pattern = new RegExp(`(?<!\\d)(?!\\s)${start}${[...national].join(GAP)}(?!\\d)`, 'gu');
+  return { national, pattern, to };
+}
