@@ -1,16 +1,19 @@
 // `rockpool service`: lets systemd run a node, a mailbox or an agent.
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ALWAYS_ON_DECLARATIONS, alwaysOnVariables } from '../always-on-options.ts';
 import { type Environment, type Subcommand, UsageError } from '../command.ts';
 import { command } from '../declare-command.ts';
+import { readShortFile } from '../read-short-file.ts';
 import { shellWord } from '../shell-word.ts';
 import { COPIES_OF_NPX, type Machine, thisMachine } from './machine.ts';
 import { type Service, serviceOf, stepsAfterInstall, stepsAfterRemove } from './services.ts';
 import { settingsText, withSettings } from './settings-file.ts';
 import { stateOf, writeUnit } from './unit-file.ts';
 import { unitText } from './units.ts';
+
+const SETTINGS_BYTES_MAX = 1024 * 1024;
 
 /** The unit of a node hides these directories from it. */
 const HIDDEN_FROM_NODE = /^\/(home|root|run\/user|tmp|var\/tmp)\//;
@@ -100,7 +103,10 @@ function install(
     writeFileSync(settingsFile, settingsText(kind, env), { mode: 0o600 });
   }
   if (Object.keys(chosen).length > 0) {
-    writeFileSync(settingsFile, withSettings(readFileSync(settingsFile, 'utf8'), chosen));
+    writeFileSync(
+      settingsFile,
+      withSettings(readShortFile(settingsFile, SETTINGS_BYTES_MAX), chosen),
+    );
   }
   writeUnit(unit, unitText(kind, { node, command, settingsFile }));
   const problem = machine.systemctl([...scope, 'daemon-reload']);

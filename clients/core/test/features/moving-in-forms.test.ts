@@ -26,7 +26,7 @@ t.test('a chat that an editor has saved gives the same messages, or names the ca
     t.strictSame(await messagesOf(content), await messagesOf(text), name);
   const long = Buffer.from(text.repeat(5000));
   for (const content of [utf16(text), Buffer.concat([long, saved['Windows-1252']])])
-    await t.rejects(exportOf(content), { reason: 'encoding' });
+    await t.rejects(exportOf(content), /refused: encoding/);
 });
 
 t.test('the names of months and the years of Japan are read', async (t) => {
@@ -65,7 +65,7 @@ t.test('where two orders of a date fit, the person is asked', async (t) => {
 });
 
 t.test('odd names keep their messages, and notices stay notices', async (t) => {
-  for (const [line, author] of [
+  for (const [line = '', author] of [
     ['Ben\u00a0Bow:\u00a0hi', 'Ben Bow'],
     ['Ben 12" Vinyl: hi', 'Ben 12" Vinyl'],
     [
