@@ -1,10 +1,10 @@
 // Shows a PDF, a text or a player, as large as the window allows.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
-import { decodeText } from '@rockpool/protocol/decode-text';
 import { useEffect, useRef, useState } from 'react';
 import english from '../../../../messages/en/preview.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { loadedSoon } from '../../../platform/loaded-on-use.ts';
 import { logged } from '../../../platform/log.ts';
 import { useServices } from '../../../platform/services.ts';
 import { isFocusLost } from '../../../shell/focus.ts';
@@ -20,6 +20,8 @@ import './preview.css';
 const t = texts('preview', english);
 
 const TEXT_BYTES_MAX = 500_000;
+
+const decoder = loadedSoon(async () => (await import('@rockpool/protocol/decode-text')).decodeText);
 
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
@@ -116,14 +118,20 @@ function Player({ file }: { readonly file: FileSource }) {
 }
 
 function Text({ file }: { readonly file: FileSource }) {
-  const [text, setText] = useState<string | null>();
+  const [text, setText] = useState<string>();
+  const [fault, setFault] = useState<'notText' | 'notRead'>();
   useEffect(() => {
-    file.read(0, TEXT_BYTES_MAX).then(
-      (content) => setText(decodeText(content, { isCut: file.size > TEXT_BYTES_MAX }) ?? null),
-      () => setText(null),
+    const isCut = file.size > TEXT_BYTES_MAX;
+    Promise.all([decoder.load(), file.read(0, TEXT_BYTES_MAX)]).then(
+      ([decodeText, content]) => {
+        const decoded = decodeText(content, { isCut });
+        setText(decoded);
+        setFault(decoded === undefined ? 'notText' : undefined);
+      },
+      () => setFault('notRead'),
     );
   }, [file]);
-  if (text === null) return <p role="alert">{t('notText')}</p>;
+  if (fault !== undefined) return <p role="alert">{t(fault)}</p>;
   return (
     <>
       {file.size > TEXT_BYTES_MAX && (
