@@ -36,6 +36,8 @@ export class FakePeerNetwork {
   hasPath: (a: object, b: object) => boolean = () => true;
   /** Whether connections support new servers and ICE restarts. */
   restartsIce = true;
+  /** The owners whose connections end at an ICE restart of either side, as those of libdatachannel do. */
+  readonly likeAgents = new Set<object>();
   /** The platform refuses to create connections. */
   isExhausted = false;
 
@@ -145,6 +147,8 @@ export class FakeConnection implements PeerConnection {
       throw new Error(`the signaling state ${this.signalingState} does not allow a remote ${type}`);
     if (!/^o=- [0-9a-f]{16} /m.test(sdp))
       throw new Error('the description was not created by a fake connection');
+    if (this.#remote !== undefined && this.#remote.sdp !== sdp && this.#isLikeAgent)
+      throw new Error('the other side restarts ICE, which this platform does not support');
     this.#remote = { type, sdp };
     this.signalingState = type === 'offer' ? 'have-remote-offer' : 'stable';
     this.#connectIfReady();
@@ -174,7 +178,15 @@ export class FakeConnection implements PeerConnection {
     return true;
   }
 
+  get #isLikeAgent(): boolean {
+    return this.#network.likeAgents.has(this.owner);
+  }
+
   restartIce(): void {
+    if (this.#isLikeAgent) {
+      this.close();
+      this.#network.time.defer(() => this.#events.onState('closed'));
+    }
     if (this.state === 'closed') return;
     this.#generation++;
     this.#candidates = 0;
@@ -200,7 +212,8 @@ export class FakeConnection implements PeerConnection {
   }
 
   close(): void {
-    const peer = this.#peer;
+    // Over a broken path, the other side does not hear of the end.
+    const peer = this.state === 'disconnected' ? undefined : this.#peer;
     this.#end('closed');
     peer?.onPeerClosed();
   }

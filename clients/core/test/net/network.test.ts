@@ -1,8 +1,16 @@
 // A client with network problems reports them, retries, and notices a change of network.
+
 import t from 'tap';
 import type { DeviceView } from '../../src/index.ts';
-import { CONNECT_TIMEOUT_MS, DISCONNECTED_WAIT_MS, HEARTBEAT_MS } from '../../src/net/limits.ts';
+import {
+  CONNECT_RETRY_FIRST_MS,
+  CONNECT_TIMEOUT_MS,
+  DISCONNECTED_WAIT_MS,
+  HEARTBEAT_MS,
+} from '../../src/net/limits.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { connectionOf, twoPrograms } from '../../testing/two-programs.ts';
 
 function otherDevice(client: TestClient): DeviceView | undefined {
   const devices = client.pool.members.flatMap((member) => member.devices);
@@ -145,3 +153,39 @@ t.test('[ADM-5] a phone that answers and is then locked is no failure', async (t
   t.same(reports, []);
   for (const client of [a, b]) await client.stop();
 });
+
+for (const begins of ['the agent', 'the browser'] as const) {
+  for (const moves of ['the agent', 'the browser', 'a browser that is not told'] as const) {
+    t.test(
+      `when ${begins} has begun and ${moves} changes networks, the connection is replaced at once`,
+      async (t) => {
+        // Otherwise the mailbox would deliver the text.
+        withoutDefaults(t);
+        const { world, a, b, placeA, placeB, stop } = await agentAndBrowser(begins === 'the agent');
+        world.peers.likeAgents.add(a.tab);
+        await world.time.pass(HEARTBEAT_MS);
+        world.peers.breakAllPaths();
+        const startedMs = world.time.nowMs();
+        if (moves === 'the agent') placeA.network.change();
+        if (moves === 'the browser') placeB.network.change();
+        await b.sendText('from elsewhere');
+        const isHeard = () => a.texts.includes('from elsewhere') && a.connectedDevices === 1;
+        await world.time.until('heard', isHeard);
+        const noticedMs = moves === 'a browser that is not told' ? DISCONNECTED_WAIT_MS : 0;
+        const tookMs = world.time.nowMs() - startedMs - noticedMs;
+        t.ok(tookMs < CONNECT_RETRY_FIRST_MS / 2, `${tookMs} ms`);
+        await stop();
+      },
+    );
+  }
+}
+
+/** The device with the higher id begins, and ids are random. */
+async function agentAndBrowser(agentBegins: boolean) {
+  for (;;) {
+    const pair = await twoPrograms({ direct: [true, false] });
+    const [ofBrowser, ofAgent] = [connectionOf(pair.a).device, connectionOf(pair.b).device];
+    if (ofAgent > ofBrowser === agentBegins) return pair;
+    await pair.stop();
+  }
+}

@@ -14,6 +14,8 @@ export interface ConnectionHost<Connection> {
   readonly score: Score;
   /** Whether both devices are programs, which may be able to move the connection to TLS. */
   readonly isBetweenPrograms: boolean;
+  /** False if either device is a program: libdatachannel cannot restart ICE, so only a new connection finds a new path. */
+  readonly canRestartIce: boolean;
   /** The times at which the most recent connections with this device moved to TLS. */
   readonly movedMs: number[];
   /** Timeout for an offer without an answer. */
@@ -23,6 +25,6 @@ export interface ConnectionHost<Connection> {
   onAuthenticated(connection: Connection, head: Head): PeerHandlers;
   onClosed(connection: Connection): void;
   onPathChanged(): void;
-  /** A transfer on a moved connection makes no progress. */
+  /** Asks for a new connection: a transfer on a moved one makes no progress, or the path is lost and ICE cannot restart. */
   onStalled(): void;
 }

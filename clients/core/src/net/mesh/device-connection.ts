@@ -96,8 +96,11 @@ export class DeviceConnection implements Peer {
       onChannel: (channel, listen) => this.#acceptChannel(channel, listen),
       onState: (state) => this.#stateChanged(state),
     });
-    const restartIce = () => void (parties.initiator && this.#connection.restartIce());
-    this.#recovery = new PathRecovery(host.platform.clock, restartIce, () => this.close());
+    this.#recovery = new PathRecovery(
+      host.platform.clock,
+      () => this.#findPath(),
+      () => this.close(),
+    );
     const polite = toHex(parties.self) < this.device;
     this.#negotiation = new Negotiation(this.#connection, polite, {
       sendDescription: (role, sdp, offer) => this.#sendDescription(role, sdp, offer),
@@ -151,9 +154,9 @@ export class DeviceConnection implements Peer {
     this.#negotiation.onRemoteCandidate(candidate, mid);
   }
 
-  /** Restarts ICE after a network change, before the connection is lost. TLS sockets cannot change their path. */
+  /** Restarts ICE after a network change, before the connection is lost. One that cannot change its path is closed. */
   networkChanged(): void {
-    if (this.#measureMoved) this.close();
+    if (this.#measureMoved || !this.#host.canRestartIce) this.close();
     else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
   }
 
@@ -169,10 +172,11 @@ export class DeviceConnection implements Peer {
     return this.#measureMoved ? undefined : ratio;
   }
 
-  /** Restarts ICE with new relay credentials before the old ones expire. False if the platform cannot. */
+  /** Restarts ICE with new relay credentials before the old ones expire. False if that is not possible. */
   renew(): boolean {
     const paths = this.#host.paths();
-    if (this.closed || paths === undefined || !this.#connection.takePaths(paths)) return false;
+    if (this.closed || paths === undefined || !this.#host.canRestartIce) return false;
+    if (!this.#connection.takePaths(paths)) return false;
     this.#connection.restartIce();
     return true;
   }
@@ -187,6 +191,11 @@ export class DeviceConnection implements Peer {
     this.extra?.close();
     this.#handlers?.onClosed();
     this.#host.onClosed(this);
+  }
+
+  #findPath(): void {
+    if (!this.#host.canRestartIce) this.#host.onStalled();
+    else if (this.parties.initiator) this.#connection.restartIce();
   }
 
   #giveUp(): void {

@@ -94,7 +94,7 @@ export class DirectAttempts {
     return true;
   }
 
-  /** Restarts ICE on a WebRTC connection, replaces a TLS connection, and retries a failed attempt at once. */
+  /** Restarts ICE between two browsers, replaces a connection with a program, and retries a failed attempt at once. */
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
@@ -181,10 +181,12 @@ export class DirectAttempts {
       connection,
       initiator: this.isInitiator,
     };
+    const isRemoteProgram = PROGRAM_KINDS.includes(remote.kind);
     const host = {
       platform: mesh.platform,
       score,
-      isBetweenPrograms: mesh.platform.direct !== undefined && PROGRAM_KINDS.includes(remote.kind),
+      isBetweenPrograms: mesh.platform.direct !== undefined && isRemoteProgram,
+      canRestartIce: !isRemoteProgram && !PROGRAM_KINDS.includes(mesh.platform.deviceKind),
       movedMs: this.#movedMs,
       sign: (message: Bytes) => self.sign(message),
       poolHead: () => mesh.poolHead(pool),
