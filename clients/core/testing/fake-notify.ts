@@ -21,6 +21,8 @@ export class FakeNotify {
   readonly pushes: (PushAddress & { readonly rules: PushRules; readonly body: Bytes })[] = [];
   /** Endpoints that their push service has ended. */
   readonly gone = new Set<string>();
+  /** The only node that has learnt of those. Without it, all have. */
+  goneKnownBy: string | undefined;
   state: 'on' | 'off' | 'failing' = 'on';
   /** Pushes take this long to reach a node. */
   roundTripMs = 0;
@@ -43,18 +45,18 @@ export class FakeNotify {
     for (const [key, send] of this.#awaitingJoin) if (key.startsWith(pool)) send();
   }
 
-  async answer(body: Bytes | undefined): Promise<Bytes | undefined> {
+  async answer(body: Bytes | undefined, path = ''): Promise<Bytes | undefined> {
     if (this.state === 'failing') return undefined;
-    if (body !== undefined) return encodeCbor({ v: 1, gone: await this.#forward(body) });
+    if (body !== undefined) return encodeCbor({ v: 1, ...(await this.#forward(body, path)) });
     if (this.state === 'off') return encodeCbor({ v: 1 });
     const keys = (await this.keys.load(this.keyName)) ?? (await this.keys.create(this.keyName));
     return encodeCbor({ v: 1, vapid: keys.sign, seal: keys.ecdh, holder: '1' });
   }
 
-  async #forward(bytes: Bytes): Promise<readonly number[]> {
+  async #forward(bytes: Bytes, path: string): Promise<object> {
     const request = decodeCbor(bytes, notifyRequestShape, NOTIFY_REQUEST_BYTES_MAX);
     if (!request.ok) throw new Error(request.detail);
-    const { pool, device, pushes, cancels } = request.value;
+    const { pool, device, pushes, cancels, endpoint = '' } = request.value;
     const keyOf = (to: Bytes) => [pool[1], device, to].map(toHex).join();
     for (const to of cancels ?? []) this.#held.get(keyOf(to))?.();
     const gone: number[] = [];
@@ -76,6 +78,7 @@ export class FakeNotify {
       else send();
       if (!address.ok || !rules.ok || this.gone.has(address.value.endpoint)) gone.push(place);
     }
-    return gone;
+    const knows = this.goneKnownBy === undefined || path.startsWith(`/n/${this.goneKnownBy}/`);
+    return { gone, ...(knows && this.gone.has(endpoint) && { hasEnded: 1 }) };
   }
 }

@@ -6,11 +6,11 @@ import { FakeNodeSocket } from './fake-node-socket.ts';
 export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
   return {
     origin: FAKE_ORIGIN,
-    async request(_path, body) {
+    async request(path, body) {
       const { time, notify } = cluster;
       if (body && notify.roundTripMs > 0)
         await new Promise<void>((resolve) => time.after(notify.roundTripMs, resolve));
-      return time.track(notify.answer(body));
+      return time.track(notify.answer(body, path));
     },
     open(path, events) {
       const { pathname } = new URL(path, FAKE_ORIGIN);

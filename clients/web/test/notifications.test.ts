@@ -240,33 +240,41 @@ t.test('without renotify, a message has its own tag and closes the older ones', 
   t.has([...shown.values()], [{ silent: undefined }, { silent: true }], 'each sounds once');
 });
 
-t.test('the browser subscribes anew when the servers have another key', async (t) => {
-  const steps: string[] = [];
-  let key: Uint8Array | undefined = Uint8Array.of(1);
-  const subscription = {
-    endpoint: 'https://push.example/1',
-    options: { applicationServerKey: Uint8Array.of(1).buffer },
-    getKey: () => new ArrayBuffer(1),
-    unsubscribe: async () => steps.push('unsubscribe'),
-  } as unknown as PushSubscription;
-  const manager = {
-    getSubscription: async () => subscription,
-    subscribe: async () => subscription,
-  };
-  const rockpool = {
-    pushKey: async () => ({ ok: true, value: key }) as const,
-    setPushSubscription: async (told?: object) => {
-      steps.push(told ? 'tell' : 'take back');
-      return { ok: true, value: undefined } as const;
-    },
-  };
-  const visit = async () => [await subscribe(rockpool, manager), ...steps.splice(0)];
-  t.same(await visit(), ['on', 'tell']);
-  key = Uint8Array.of(2);
-  t.same(await visit(), ['on', 'unsubscribe', 'tell']);
-  key = undefined;
-  t.same(await visit(), ['unoffered', 'take back', 'unsubscribe']);
-});
+t.test(
+  'the browser subscribes anew when the servers have another key, or its subscription has ended',
+  async (t) => {
+    const steps: string[] = [];
+    let key: Uint8Array | undefined = Uint8Array.of(1);
+    const ended = new Set<string>();
+    const subscription = {
+      endpoint: 'https://push.example/1',
+      options: { applicationServerKey: Uint8Array.of(1).buffer },
+      getKey: () => new ArrayBuffer(1),
+      unsubscribe: async () => steps.push('unsubscribe'),
+    } as unknown as PushSubscription;
+    const manager = {
+      getSubscription: async () => subscription,
+      subscribe: async () => subscription,
+    };
+    const rockpool = {
+      pushKey: async () => ({ ok: true, value: key }) as const,
+      hasPushEnded: async (endpoint: string) =>
+        ({ ok: true, value: ended.delete(endpoint) }) as const,
+      setPushSubscription: async (told?: object) => {
+        steps.push(told ? 'tell' : 'take back');
+        return { ok: true, value: undefined } as const;
+      },
+    };
+    const visit = async () => [await subscribe(rockpool, manager), ...steps.splice(0)];
+    t.same(await visit(), ['on', 'tell']);
+    ended.add(subscription.endpoint);
+    t.same(await visit(), ['on', 'unsubscribe', 'tell']);
+    key = Uint8Array.of(2);
+    t.same(await visit(), ['on', 'unsubscribe', 'tell']);
+    key = undefined;
+    t.same(await visit(), ['unoffered', 'take back', 'unsubscribe']);
+  },
+);
 
 const STATE: State = { showsText: true, words: { text: '', file: '', hidden: '' }, unread: 0 };
 const pushOf = (id: string, pool = 'p') => ({ id, pool, records: [{ record: Uint8Array.of(1) }] });

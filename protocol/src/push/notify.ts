@@ -59,8 +59,12 @@ export const notifyRequestShape = map(
     pushes: array(pushShape, PUSHES_PER_REQUEST_MAX),
     sig: bytes(64),
   },
-  /** The devices whose held pushes from this sender are dropped. */
-  { cancels: array(bytes(32), PUSHES_PER_REQUEST_MAX, 1) },
+  {
+    /** The devices whose held pushes from this sender are dropped. */
+    cancels: array(bytes(32), PUSHES_PER_REQUEST_MAX, 1),
+    /** The sender's own subscription, about which it asks. */
+    endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
+  },
 );
 export type NotifyRequest = ShapeType<typeof notifyRequestShape>;
 
@@ -68,8 +72,11 @@ export function notifySignInput(realm: Bytes, request: Omit<NotifyRequest, 'sig'
   return signInput('notify', realm, encodeCbor({ ...request, sig: undefined }));
 }
 
-/** `gone`: the places in `pushes` of addresses that will never work again. */
-export const notifyAnswerShape = map({ v, gone: array(uint(), PUSHES_PER_REQUEST_MAX) });
+/** `gone`: the places in `pushes` of addresses that will never work again. `hasEnded`: nor will `endpoint`. */
+export const notifyAnswerShape = map(
+  { v, gone: array(uint(), PUSHES_PER_REQUEST_MAX) },
+  { hasEnded: oneOf(1) },
+);
 
 /** A node asks `rockpool notify` to sign and forward. */
 export const forwardRequestShape = map({

@@ -117,7 +117,9 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     const parts = { ...options, keys, forwarder, held, log: app.log };
     for (const device of request.cancels ?? []) held.cancel(keyOf(request, device));
     const isAlive = await Promise.all(request.pushes.map((push) => start(push, request, parts)));
-    return sendCbor(reply, { gone: isAlive.flatMap((alive, place) => (alive ? [] : [place])) });
+    const gone = isAlive.flatMap((alive, place) => (alive ? [] : [place]));
+    const hasEnded = request.endpoint !== undefined && forwarder.isGone(request.endpoint);
+    return sendCbor(reply, { gone, ...(hasEnded && { hasEnded: 1 }) });
   };
   for (const path of [NOTIFY_PATH, `/n/:name${NOTIFY_PATH}`]) app.post(path, WITH_BODY, post);
 }

@@ -98,10 +98,12 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
   stub.redirect = undefined;
   t.same(unlisted.requests, [], '[PUSH-7] nothing goes elsewhere, also not by a redirect');
 
+  t.same(await node.send(ada, [], { endpoint }), []);
   stub.unsubscribe(endpoint);
   await node.send(ada, [toAda]);
   await counted('gone', 34);
   t.same(await node.send(ada, [toAda]), [0], 'the next sender learns that it is gone');
+  t.equal(await node.send(ada, [], { endpoint }), 'ended', 'and so does its browser');
   t.same([(await stub.next()).status, (await stub.next()).status], [307, 410]);
   t.notMatch(cluster.logged.join(''), '/send/');
 });

@@ -56,7 +56,7 @@ export class NotifyClient {
     };
   }
 
-  /** The places that are gone, or the code of the refusal. */
+  /** The places that are gone, `ended` if the request's `endpoint` is, or the code of the refusal. */
   send(from: TestPerson, pushes: readonly Push[], changes: Partial<NotifyRequest> = {}) {
     const sender = { user: from.ref, device: from.device.id };
     const request = {
@@ -76,6 +76,7 @@ export class NotifyClient {
     const answer = await fetch(this.url, { method: 'POST', headers, body: new Uint8Array(body) });
     if (!answer.ok) return ((await answer.json()) as { code: string }).code;
     const read = decodeCbor(await answer.bytes(), notifyAnswerShape, 1024);
-    return read.ok ? read.value.gone : read.code;
+    if (!read.ok) return read.code;
+    return read.value.hasEnded ? 'ended' : read.value.gone;
   }
 }

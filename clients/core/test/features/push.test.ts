@@ -508,3 +508,22 @@ t.test(
     await a.stop();
   },
 );
+
+t.test(
+  '[PUSH-18] a browser learns from whichever node knows that its subscription has ended',
+  async (t) => {
+    const { a, b, notify, subscription } = await subscribed();
+    const hasEnded = () => b.succeeds(b.rockpool.hasPushEnded(subscription.endpoint));
+    t.equal(await hasEnded(), false);
+    notify.gone.add(subscription.endpoint);
+    t.ok(b.view.server.nodes.length > 1);
+    for (const { name } of b.view.server.nodes) {
+      notify.goneKnownBy = name;
+      t.equal(await hasEnded(), true, name);
+    }
+    t.same(notify.pushes, [], 'asking shows no notification');
+    notify.state = 'failing';
+    t.equal(await hasEnded(), false);
+    await stopAll(a, b);
+  },
+);

@@ -43,6 +43,8 @@ export const notifications = {
     pushKey: onDevice<() => Acted<Uint8Array | undefined>>(),
     /** How far this device's clock is ahead of the servers'. A closed browser needs it to tell whether a call still rings. */
     clockAheadMs: onDevice<() => Acted<number>>(),
+    /** Whether a push service has told any node that this endpoint has ended. False if none that answers knows of it. */
+    hasPushEnded: onDevice<(endpoint: string) => Acted<boolean>>(),
     /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
     setPushSubscription: onDevice<(subscription?: BrowserSubscription) => Acted>(),
     /**

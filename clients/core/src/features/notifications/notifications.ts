@@ -56,6 +56,7 @@ export function start(
         const keys = await client.serverKeys();
         return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
       },
+      hasPushEnded: async (endpoint) => succeeded(await client.hasEnded(endpoint)),
       sendTestPush: () => sendTestPush(engine, client),
       setPushSubscription: async (subscription) => {
         if (subscription && !isValid(subscription)) return failed('PROTOCOL_MALFORMED');

@@ -52,21 +52,45 @@ export class NotifyClient {
     content: Pick<NotifyRequest, 'pushes' | 'cancels'>,
     { holder }: ServerKeys,
   ): Promise<readonly number[] | undefined> {
-    const { platform, session } = this.#engine;
-    const account = this.#engine.account();
-    if (account === undefined) return undefined;
-    const { realm, user, device } = account;
-    const time = Math.floor(session.nowMs());
-    const request = { v: 1, pool, user, device, time, ...content } as const;
-    const sig = await this.#engine.sign(notifySignInput(realm, request));
-    const body = encodeCbor({ ...request, sig });
+    const body = await this.#signed(pool, content);
+    if (body === undefined) return undefined;
     // Only the node that holds a push can replace it. But it may have stopped, or the proxy may not tell nodes apart.
-    for (const prefix of holder ? [`/n/${encodeURIComponent(holder)}`, ''] : ['']) {
-      const bytes = await platform.sockets.request?.(prefix + NOTIFY_PATH, body);
-      const answer = bytes && decodeKnownFields(bytes, notifyAnswerShape, NOTIFY_ANSWER_BYTES_MAX);
-      if (answer?.ok) return answer.value.gone;
+    for (const node of holder ? [holder, undefined] : [undefined]) {
+      const answer = await this.#postTo(node, body);
+      if (answer !== undefined) return answer.gone;
       this.#keys = undefined;
     }
     return undefined;
+  }
+
+  /** [PUSH-18] Asks every node, because each knows only the answers to the pushes that it has sent. */
+  async hasEnded(endpoint: string): Promise<boolean> {
+    const { pools, session } = this.#engine;
+    const pool = [...pools.values()].find((it) => it.isMember && !it.isOwn);
+    const body = pool && (await this.#signed(pool.ref, { pushes: [], endpoint }));
+    if (body === undefined) return false;
+    const names = session.hello?.nodes.flatMap(({ name, up }) => (up ? name : [])) ?? [];
+    const answers = await Promise.all(names.map((name) => this.#postTo(name, body)));
+    return answers.some((answer) => answer?.hasEnded === 1);
+  }
+
+  async #signed(
+    pool: Ref,
+    content: Pick<NotifyRequest, 'pushes' | 'cancels' | 'endpoint'>,
+  ): Promise<Bytes | undefined> {
+    const account = this.#engine.account();
+    if (account === undefined) return undefined;
+    const { realm, user, device } = account;
+    const time = Math.floor(this.#engine.session.nowMs());
+    const request = { v: 1, pool, user, device, time, ...content } as const;
+    const sig = await this.#engine.sign(notifySignInput(realm, request));
+    return encodeCbor({ ...request, sig });
+  }
+
+  async #postTo(node: string | undefined, body: Bytes) {
+    const prefix = node === undefined ? '' : `/n/${encodeURIComponent(node)}`;
+    const bytes = await this.#engine.platform.sockets.request?.(prefix + NOTIFY_PATH, body);
+    const answer = bytes && decodeKnownFields(bytes, notifyAnswerShape, NOTIFY_ANSWER_BYTES_MAX);
+    return answer?.ok ? answer.value : undefined;
   }
 }

@@ -54,6 +54,7 @@ import {
   setSetting,
   useNotificationSettings,
   useRestoredChoices,
+  useSetting,
 } from './settings.ts';
 
 const t = texts('notifications', english);
@@ -312,8 +313,8 @@ function usePush(isOn: boolean): void {
 /** Takes the records of pushes when pools have opened, when a node is reached, and when the worker has kept more. */
 function usePushedRecords({ me, pools, server }: ClientView): void {
   const { rockpool, runsEngine } = useServices();
-  const { hasAnswered } = useNotificationSettings();
-  const mayHaveSome = runsEngine && hasAnswered && !isAgentWindow;
+  const hasChosen = useSetting('choice') !== null;
+  const mayHaveSome = runsEngine && hasChosen && !isAgentWindow;
   const state =
     mayHaveSome &&
     me !== undefined &&

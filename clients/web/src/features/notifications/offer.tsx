@@ -3,6 +3,7 @@
 import { X } from 'lucide-react';
 import { useState, useSyncExternalStore } from 'react';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import {
   canInstall,
   install,
@@ -49,12 +50,14 @@ function NotificationsOffer({
 }: {
   readonly topic: 'notifications' | 'notificationsInList';
 }) {
-  const { permission, hasAnswered } = useNotificationSettings();
+  const { permission, hasAnswered, isLost } = useNotificationSettings();
   const hasAnsweredInstall = useSetting('install') !== null;
   const needsApp = permission === 'uninstalled';
-  if (hasAnswered || ['denied', 'unsupported'].includes(permission)) return null;
+  if (hasAnswered || permission === 'unsupported') return null;
+  if (permission === 'denied' && !isLost) return null;
   if (needsApp && hasAnsweredInstall) return null;
   const isInList = topic === 'notificationsInList';
+  const kind = needsApp ? 'offer.appOnly' : isLost && !isAgentWindow ? 'offer.lost' : 'offer';
   const answer = async (accepts: boolean) => {
     if (needsApp) {
       setSetting('install', 'asked');
@@ -64,7 +67,7 @@ function NotificationsOffer({
   };
   return (
     <Note topic={topic}>
-      <Offer isInList={isInList} kind={needsApp ? 'offer.appOnly' : 'offer'} onAnswer={answer} />
+      <Offer isInList={isInList} kind={kind} onAnswer={answer} />
     </Note>
   );
 }
@@ -91,11 +94,12 @@ function InstallOffer() {
 }
 
 function Offer(props: {
-  readonly kind: 'offer' | 'offer.app' | 'offer.appOnly';
+  readonly kind: 'offer' | 'offer.lost' | 'offer.app' | 'offer.appOnly';
   readonly isInList: boolean;
   readonly onAnswer: (accepts: boolean) => unknown;
 }) {
   const { kind, isInList } = props;
+  const isOfApp = kind === 'offer.app' || kind === 'offer.appOnly';
   const answer = (accepts: boolean) => {
     // Answering removes the focused button, so move the focus first.
     const next = isInList ? '.pool-rail-item[aria-current]' : '.conversation-back button';
@@ -109,13 +113,13 @@ function Offer(props: {
     >
       <p className="small">{t(kind)}</p>
       <IconButton
-        label={t(kind === 'offer' ? 'notNow' : 'noApp')}
+        label={t(isOfApp ? 'noApp' : 'notNow')}
         icon={<X />}
         onClick={() => answer(false)}
       />
       <div>
         <Button look="quiet" onClick={() => answer(true)}>
-          {t(kind === 'offer' ? 'turnOn' : 'install')}
+          {t(isOfApp ? 'install' : 'turnOn')}
         </Button>
       </div>
     </section>

@@ -5,7 +5,7 @@ import { timeZone } from '@rockpool/client-core/news';
 import { equalBytes } from '@rockpool/protocol';
 import type { PushState } from './settings.ts';
 
-type Engine = Pick<Rockpool, 'pushKey' | 'setPushSubscription'>;
+type Engine = Pick<Rockpool, 'pushKey' | 'hasPushEnded' | 'setPushSubscription'>;
 type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
 
 const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
@@ -18,8 +18,8 @@ export async function subscribe(rockpool: Engine, manager: Manager): Promise<Pus
   if (answer.value === undefined) return unsubscribe(rockpool, manager).then(() => 'unoffered');
   const applicationServerKey = new Uint8Array(answer.value);
   const before = await manager.getSubscription();
-  if (!equalBytes(bytesOf(before?.options.applicationServerKey), applicationServerKey))
-    await before?.unsubscribe();
+  if (before && !(await stillWorks(rockpool, before, applicationServerKey)))
+    await before.unsubscribe();
   const subscription = await manager.subscribe({ userVisibleOnly: true, applicationServerKey });
   const told = await rockpool.setPushSubscription({
     endpoint: subscription.endpoint,
@@ -28,6 +28,13 @@ export async function subscribe(rockpool: Engine, manager: Manager): Promise<Pus
     zone: timeZone(),
   });
   return told.ok ? 'on' : 'failed';
+}
+
+/** A browser may keep a subscription that its push service has ended, and would hand it out again. */
+async function stillWorks(rockpool: Engine, subscription: PushSubscription, key: Uint8Array) {
+  if (!equalBytes(bytesOf(subscription.options.applicationServerKey), key)) return false;
+  const hasEnded = await rockpool.hasPushEnded(subscription.endpoint);
+  return !(hasEnded.ok && hasEnded.value);
 }
 
 export async function unsubscribe(rockpool: Engine, manager: Manager | undefined): Promise<void> {

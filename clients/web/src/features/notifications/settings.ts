@@ -98,11 +98,13 @@ export function useNotificationSettings() {
     return knownPermission;
   });
   const choice = useSetting('choice');
+  // Chrome takes the permission from sites that are not visited, and a window has a new origin after each start of its agent.
+  const isLost = choice === 'on' && (permission === 'default' || permission === 'denied');
   return {
     permission,
     isOn: choice === 'on' && permission === 'granted',
-    // A window has a new origin after each start of its agent, so the browser must be asked again.
-    hasAnswered: choice !== null && !(isAgentWindow && choice === 'on' && permission === 'default'),
+    hasAnswered: choice !== null && !isLost,
+    isLost,
     hidesText: useSetting('text') === 'hidden',
     push: useSetting('push'),
   };
