@@ -60,15 +60,15 @@ async function shareTheBoard(test: ClusterTest, a: BoardPage, b: BoardPage): Pro
     await bothHave(4);
     assert.equal((await b.save('SVG')).toString().match(/Low /g)?.length, 2);
   });
-  await test.step('one erases everything, and the other brings it back', async () => {
+  await test.step('one erases everything, and the other brings back her own shapes', async () => {
     await b.dialog.getByRole('application').focus();
     await b.keys('Control+a', 'Delete');
     await bothHave(0);
     await a.press('Menu of the whiteboard');
     await a.page.getByRole('button', { name: 'Erased shapes' }).click();
     assert.deepEqual(await accessibilityFaults(a.page), []);
-    await a.dialog.getByRole('button', { name: /^Text.*and 3 more shapes$/ }).click();
-    await bothHave(4);
+    await a.dialog.getByRole('button', { name: /^Text.*and 2 more shapes$/ }).click();
+    await bothHave(3);
   });
 }
 

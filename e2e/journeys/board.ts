@@ -50,6 +50,16 @@ journey(
       await a.keys('Control+y');
       await bothHave(3);
     });
+    await test.step('a text in the open field is there again after the page has ended', async () => {
+      await b.keys('t', 'Shift+ArrowUp', 'Shift+ArrowUp', 'Enter');
+      await ben.page.keyboard.type('Unfinished');
+      await ben.reload();
+      const field = b.dialog.getByRole('textbox');
+      await expect(field).toHaveValue('Unfinished');
+      await field.fill('');
+      await b.keys('Escape');
+      await bothHave(3);
+    });
     await test.step('a large image is scaled down and arrives', async () => {
       const buffer = Buffer.from(await ada.page.evaluate(noisyPng), 'base64');
       const file = { name: 'noise.png', mimeType: 'image/png', buffer };

@@ -325,6 +325,7 @@ export {
   decodeAnyRecord,
   decodeRecord,
   encodeRecordHeader,
+  FLAG_BULK,
   FLAG_ROUTINE,
   FLAG_SHOWN,
   isOfSecondLog,

@@ -41,7 +41,10 @@ export function fakeBoard(written = (text: string) => text): BoardActions {
       await changeBoard(poolId, [encodePatch(patchOf(new Map(shapes), () => undefined))]);
       events.onRead(false);
       events.onViewers([{ deviceId: 'd2', userId: leo.userId, pointer: [60, 20] }]);
-      return { ok: true, value: { show: async () => true, close: async () => {} } };
+      return {
+        ok: true,
+        value: { show: async () => true, retract: async () => {}, close: async () => {} },
+      };
     },
   };
 }

@@ -232,7 +232,10 @@ t.test(
       changeBoard: async () => ({ ok: false, error }),
       openBoard: async (_, events) => {
         opened.resolve(events);
-        return { ok: true, value: { show: async () => true, close: async () => {} } };
+        return {
+          ok: true,
+          value: { show: async () => true, retract: async () => {}, close: async () => {} },
+        };
       },
     };
     const model = new BoardModel();

@@ -44,6 +44,8 @@ const SECOND_HEADER_START = 0x8d;
 export const FLAG_SHOWN = 1;
 /** On a retraction: it only ends something that has done its work, so the mailbox may keep that until it expires. */
 export const FLAG_ROUTINE = 2;
+/** On a retraction: one action may write thousands, so the mailbox may keep some of their records until they expire. */
+export const FLAG_BULK = 4;
 
 interface HeaderFields {
   readonly pool: Bytes;

@@ -6,6 +6,7 @@ import {
   type Bytes,
   bytes,
   encodeCbor,
+  FLAG_BULK,
   FLAG_ROUTINE,
   map,
   oneOf,
@@ -90,6 +91,12 @@ export class Drops extends DueDrops {
     super(host.room);
     this.#host = host;
     this.#room = host.room;
+  }
+
+  /** A cleared whiteboard must not make the list overflow, which would drop undelivered mail. The backup is cleaned instead. */
+  override onRecord(record: HeldRecord): boolean {
+    const isBulk = ((record.header.flags ?? 0) & FLAG_BULK) !== 0;
+    return !(isBulk && this.due.length >= DUE_DROPS_MAX / 2) && super.onRecord(record);
   }
 
   /** Resolves with whether it has dropped something. */

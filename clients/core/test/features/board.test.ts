@@ -9,7 +9,11 @@ import { neighboursOf } from '../../src/features/board/board.ts';
 import { BoardFeed, type BoardSource } from '../../src/features/board/board-feed.ts';
 import { BOARD_RECORDS_MAX } from '../../src/features/board/limits.ts';
 import type { BoardEnd, BoardEvents, BoardUpdate, BoardViewer } from '../../src/index.ts';
+import { Drops, DueDrops } from '../../src/mailbox/drops.ts';
+import { DUE_DROPS_MAX } from '../../src/mailbox/limits.ts';
+import type { UploadHost } from '../../src/mailbox/upload-records.ts';
 import { EXPIRY_CHECK_MS } from '../../src/pool/limits.ts';
+import { threeApart, visit } from '../../testing/apart.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
 import { stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
@@ -223,5 +227,61 @@ t.test(
     t.notOk(readBoardFrame(encodeCbor({ ...frame, pointer: [1, 2_000_001] })).ok);
     const reads = fc.property(fc.uint8Array(), (bytes) => 'ok' in readBoardFrame(bytes));
     t.doesNotThrow(() => fc.assert(reads));
+  },
+);
+
+t.test('[BOARD-6] an author or an owner retracts updates, and open boards stay open', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await draw(a, 1);
+  await draw(b, 2, 3, 4);
+  const [atA, atB] = [await open(a), await open(b)];
+  const idsOf = (...bytes: number[]) =>
+    atA.updates.filter(({ update }) => bytes.includes(update[0] ?? 0)).map(({ id }) => id);
+  await world.time.settled(atB.retract([...idsOf(1, 2), await say(b, 'no update')]));
+  await world.time.settled(atA.retract(idsOf(3)));
+  await world.time.pass(1_000);
+  t.same(
+    [(await open(a)).bytes(), (await open(b)).bytes()],
+    [
+      [1, 4],
+      [1, 4],
+    ],
+  );
+  t.same([atA.end, atB.end, a.texts], [undefined, undefined, ['no update']]);
+  await stopAll(a, b);
+});
+
+t.test('[BOARD-6] a retracted update leaves the mailbox and the backup', async (t) => {
+  const { world, mailbox, a } = await threeApart();
+  const large = new Uint8Array(40_000);
+  const holders = () =>
+    [mailbox, mailbox.backup].map(({ disk }) =>
+      disk.items.some(({ data, isDeleted }) => !isDeleted && data.length > large.length),
+    );
+  await visit(a, (it) => act(it, (engine, pool) => engine.changeBoard(pool, [large])));
+  t.same(holders(), [true, true]);
+  await visit(a, async (it) => {
+    const board = await open(it);
+    await world.time.settled(board.retract(board.updates.map(({ id }) => id)));
+    await world.time.pass(60_000);
+  });
+  t.same(holders(), [false, false]);
+});
+
+t.test(
+  '[BOARD-6] clearing a large board cleans the whole backup, but drops no other mail',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    await draw(a, 1);
+    const drawn = await a.room.record((await open(a)).updates[0]?.id ?? '');
+    const [retraction] = await world.time.settled(a.room.logs.retract(drawn!));
+    const lists = [new Drops({ room: a.room } as unknown as UploadHost), new DueDrops(a.room)];
+    for (let count = 0; count <= DUE_DROPS_MAX; count++)
+      for (const list of lists) list.onRecord(retraction!);
+    t.same(
+      lists.map(({ due }) => due[0]?.what),
+      ['retracted', 'all'],
+    );
+    await stopAll(a, b);
   },
 );

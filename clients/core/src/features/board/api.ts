@@ -6,11 +6,13 @@ import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface BoardUpdate {
-  /** The id of its record. */
+  /** The place of its record in the logs. */
   readonly id: Id;
   /** A safe integer that grows with the time of its record. Of two changes to one thing, the one with the greater order wins. */
   readonly order: number;
   readonly update: Uint8Array;
+  /** This person has written it, on any device. */
+  readonly isMine?: boolean;
 }
 
 /** What somebody does right now. It is never stored. */
@@ -46,6 +48,11 @@ export interface BoardEvents {
 export interface OpenBoard {
   /** Replaces what the others see of this device. Resolves to false once the board is closed. */
   show(activity: BoardActivity): Promise<boolean>;
+  /**
+   * Deletes updates on every device and server, as far as this person has written them or is an owner. Open boards are not told,
+   * so a later update must hide what these show. Rejects if the store fails.
+   */
+  retract(ids: readonly Id[]): Promise<void>;
   close(): Promise<void>;
 }
 

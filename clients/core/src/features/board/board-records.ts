@@ -1,16 +1,19 @@
 // Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
 
-import { toHex } from '@rockpool/protocol';
 import type { Room } from '../../pool/room.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { keyOf } from '../../records/timeline.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
-type BoardRoom = Pick<Room, 'logs' | 'rules' | 'ignored' | 'authors'>;
+type BoardRoom = Pick<
+  Room,
+  'logs' | 'rules' | 'ignored' | 'authors' | 'userId' | 'isOwner' | 'record' | 'retract'
+>;
 
 /** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
@@ -57,8 +60,22 @@ export class BoardRecords implements BoardSource {
     if (update !== undefined) for (const watcher of this.#watchers) watcher.onUpdate(update);
   }
 
-  remove({ header, wire }: HeldRecord): void {
-    if (header.kind === 'board' && wire.body !== undefined) this.#outdate();
+  remove(record: HeldRecord): void {
+    if (record.header.kind !== 'board' || record.wire.body === undefined) return;
+    // Otherwise each stroke of the eraser would make all viewers read the board again.
+    if (!this.#room.logs.isRetracted(record)) this.#outdate();
+  }
+
+  /** [BOARD-6] */
+  async retract(ids: readonly string[]): Promise<void> {
+    const room = this.#room;
+    const retract = async (id: string) => {
+      const record = await room.record(id);
+      const update = record && this.#updateOf(record);
+      if (update && (update.isMine || room.isOwner)) await room.retract(id);
+    };
+    for (let at = 0; at < ids.length; at += RECORDS_PER_READ)
+      await Promise.all(ids.slice(at, at + RECORDS_PER_READ).map(retract));
   }
 
   /** The records of a log from seq `length` on do not count any more. */
@@ -94,7 +111,8 @@ export class BoardRecords implements BoardSource {
     const key = keyOf(record);
     const isPermitted = rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms);
     if (!isPermitted || this.#standings.get(user) === 'blocked') return undefined;
-    return { id: toHex(record.id), order: orderOf(record), update: body.update };
+    const isMine = user === this.#room.userId;
+    return { id: entryId(logKey, header.seq), order: orderOf(record), update: body.update, isMine };
   }
 }
 

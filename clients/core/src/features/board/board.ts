@@ -10,7 +10,7 @@ import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
 import { Activities } from './activities.ts';
 import type { BoardEvents, board, OpenBoard } from './api.ts';
 import { failed } from './api.ts';
-import { BoardFeed, type BoardSource } from './board-feed.ts';
+import { BoardFeed } from './board-feed.ts';
 import { BoardRecords } from './board-records.ts';
 import {
   BOARD_BYTES_PER_DAY_MAX,
@@ -44,14 +44,14 @@ class Board implements Topic {
   /** The people who view it on other devices. The same array until they change. */
   userIds: readonly string[] = [];
   readonly #host: TopicHost;
-  readonly #source: BoardSource;
+  readonly #source: BoardRecords;
   readonly #activities: Activities;
   readonly #feeds = new Set<BoardFeed>();
   #wanted: readonly string[] = [];
   #written = { day: 0, bytes: 0 };
   #cancelCheck: (() => void) | undefined;
 
-  constructor(host: TopicHost, source: BoardSource) {
+  constructor(host: TopicHost, source: BoardRecords) {
     this.#host = host;
     this.#source = source;
     this.#activities = new Activities(host, () => this.#tellViewers());
@@ -72,6 +72,8 @@ class Board implements Topic {
         if (!feed.isClosed) this.#activities.show(activity);
         return !feed.isClosed;
       },
+      // The places that a closed board has named may hold other records by now.
+      retract: (ids) => this.#source.retract(feed.isClosed ? [] : ids),
       close: async () => feed.close(),
     });
   }

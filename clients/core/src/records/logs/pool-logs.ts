@@ -6,6 +6,7 @@ import {
   DISPLAY_NAME_BYTES_MAX,
   encodeCbor,
   equalBytes,
+  FLAG_BULK,
   FLAG_ROUTINE,
   fromHex,
   type Head,
@@ -483,7 +484,9 @@ export class PoolLogs {
     // [CON-10] Previews are records of their own, which go with their file.
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
-    const flags = ['parcel', 'backupParcel'].includes(record.header.kind) ? FLAG_ROUTINE : 0;
+    const { kind } = record.header;
+    const isParcel = kind === 'parcel' || kind === 'backupParcel';
+    const flags = isParcel ? FLAG_ROUTINE : kind === 'board' ? FLAG_BULK : 0;
     return this.#second.appendTogether(
       ids.map((of) => ({ kind: 'retract', flags, body: encodeCbor({ v: 1, of }) })),
     );

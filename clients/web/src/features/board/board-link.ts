@@ -46,6 +46,7 @@ export type BoardActions = Pick<Rockpool, 'openBoard' | 'changeBoard'>;
 export class BoardLink {
   state: LinkState = { isRead: false, isCut: false };
   viewers: readonly BoardViewer[] = [];
+  isOwner = false;
   readonly #rockpool: BoardActions;
   readonly #poolId: Id;
   readonly #model: BoardModel;
@@ -82,6 +83,7 @@ export class BoardLink {
     this.#board = opened.ok ? opened.value : undefined;
     if (!opened.ok) this.#set({ error: opened.error });
     this.#showAfter(opened.ok ? 0 : CHECK_MS);
+    this.#retractDeleted();
   }
 
   close(): void {
@@ -91,8 +93,8 @@ export class BoardLink {
     this.#opening = undefined;
   }
 
-  /** Shows a change at once, and takes it back if it cannot be stored. */
-  async store(patch: Patch): Promise<void> {
+  /** Shows a change at once, and takes it back if it cannot be stored. Resolves to whether it is stored. */
+  async store(patch: Patch): Promise<boolean> {
     this.#stored = { patch, untilMs: performance.now() + LINGER_MS };
     this.show(this.#activity);
     const parts = this.#model.change(patch);
@@ -106,6 +108,7 @@ export class BoardLink {
       this.#model.takeBack(parts);
     }
     if (!stored.ok || this.state.error) this.#set({ error: stored.ok ? undefined : stored.error });
+    return stored.ok;
   }
 
   /** `activity` is called only when it is time to send, because the pointer moves more often than its position is sent. */
@@ -114,6 +117,13 @@ export class BoardLink {
     if (this.#isShowDue || this.#board === undefined) return;
     this.#showAfter(SHOW_PAUSE_MS);
     this.#isShowDue = true;
+  }
+
+  /** What is left because this fails, or because the page ends first, is found when the board is opened again. */
+  #retractDeleted(): void {
+    if (this.#board === undefined || !this.state.isRead) return;
+    const ids = this.#model.origins.takeDeleted(this.#model.get, this.isOwner);
+    if (ids.length > 0) this.#board.retract(ids).catch(logged('Erased shapes were not deleted.'));
   }
 
   #showAfter(delayMs: number): void {
@@ -152,10 +162,13 @@ export class BoardLink {
       onUpdates: async (updates) => {
         waiting = [...waiting, ...updates];
         if (this.state.isRead || waiting.length >= applied * BATCH_SHARE) await applyWaiting();
+        if (isCurrent()) this.#retractDeleted();
       },
       onRead: async (isCut) => {
         await applyWaiting();
-        if (isCurrent()) this.#set({ isRead: true, isCut, error: undefined });
+        if (!isCurrent()) return;
+        this.#set({ isRead: true, isCut, error: undefined });
+        this.#retractDeleted();
       },
       onViewers: (viewers) => {
         if (!isCurrent() || viewers.length + this.viewers.length === 0) return;

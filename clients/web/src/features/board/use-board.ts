@@ -2,15 +2,17 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
+import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { useServices } from '../../platform/services.ts';
 import { mayWrite } from '../../shell/rights.ts';
 import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';
+import { KeptTyping } from './edit/kept-typing.ts';
 import { KeyboardInput } from './edit/keyboard-input.ts';
 import { PointerInput } from './edit/pointer-input.ts';
 import { BoardModel } from './model/board-model.ts';
-import { patchOf } from './model/shape.ts';
+import { type Patch, patchOf } from './model/shape.ts';
 import { Stage } from './stage.ts';
 
 /** The component must have the pool's id as its key. */
@@ -19,13 +21,19 @@ export function useBoard(pool: PoolView) {
   const root = useRef<HTMLDivElement>(null);
   const surface = useRef<HTMLDivElement>(null);
   const stage = useRef<Stage>(undefined);
-  const [{ editor, link }] = useState(() => {
+  const [{ editor, link, typed }] = useState(() => {
     const model = new BoardModel();
     const made = new BoardLink(rockpool, pool.id, model);
-    return { link: made, editor: new Editor(model, (patch) => void made.store(patch)) };
+    const kept = new KeptTyping(pageStorage(), rockpool.view().me?.userId ?? '', pool.id);
+    const store = async (patch: Patch) => (await made.store(patch)) && kept.onStored(patch);
+    return { link: made, typed: kept, editor: new Editor(model, (patch) => void store(patch)) };
   });
   const mayDraw = mayWrite(pool);
-  useEffect(() => editor.set({ mayWrite: mayDraw }), [editor, mayDraw]);
+  const isOwner = pool.role === 'owner';
+  useEffect(() => {
+    link.isOwner = isOwner;
+    editor.set({ mayWrite: mayDraw, isOwner });
+  }, [editor, link, mayDraw, isOwner]);
 
   useEffect(() => {
     if (root.current === null || surface.current === null) return;
@@ -34,7 +42,11 @@ export function useBoard(pool: PoolView) {
     stage.current = new Stage(editor, link, surface.current, signal);
     const keys = new KeyboardInput(editor, surface.current, root.current, signal);
     new PointerInput(editor, surface.current, keys, signal);
-    const ends = [shareActivity(editor, link), showAllOnceRead(editor, link)];
+    const ends = [
+      shareActivity(editor, link),
+      typed.follow(editor),
+      arrangeOnceRead(editor, link, typed),
+    ];
     void link.open();
     surface.current.focus();
     return () => {
@@ -43,7 +55,7 @@ export function useBoard(pool: PoolView) {
       for (const end of ends) end();
       link.close();
     };
-  }, [editor, link]);
+  }, [editor, link, typed]);
 
   return { editor, link, root, surface, stage };
 }
@@ -62,14 +74,15 @@ function shareActivity(editor: Editor, link: BoardLink): () => void {
   });
 }
 
-/** Shows all shapes once the board is read, unless the person has already moved the camera or begun to draw. */
-function showAllOnceRead(editor: Editor, link: BoardLink): () => void {
+/** Shows all shapes once the board is read, unless the person has already moved the camera or begun to draw, and opens an unfinished text. */
+function arrangeOnceRead(editor: Editor, link: BoardLink, typed: KeptTyping): () => void {
   const end = link.subscribe(() => {
     if (!link.state.isRead) return;
     end();
     const { x, y, zoom } = editor.state.camera;
     const isUntouched = !editor.history.canUndo && editor.motion.draft.size === 0;
     if (x === 0 && y === 0 && zoom === 1 && isUntouched) editor.showAll();
+    typed.restore(editor);
   });
   return end;
 }

@@ -4,8 +4,15 @@ import type { BoardModel } from '../model/board-model.ts';
 import { type Camera, fittedTo } from '../model/camera.ts';
 import { frameOf, touches } from '../model/geometry.ts';
 import {
+  BODY,
+  contentOf,
+  DELETED,
   type Draft,
   ERASED,
+  idOf,
+  imageOf,
+  isDeleted,
+  LAYER,
   LAYER_MAX,
   lastShapeOf,
   type Patch,
@@ -45,6 +52,7 @@ export interface EditorState {
   /** What the text field had when it opened. */
   readonly textBefore?: string | undefined;
   readonly mayWrite: boolean;
+  readonly isOwner?: boolean;
   /** The text that screen readers announce. */
   readonly said: string;
   readonly problem?: 'full' | 'image' | 'export' | 'elsewhere' | undefined;
@@ -74,11 +82,15 @@ export class Editor {
   };
   motion: Motion = { draft: NO_DRAFT };
   readonly #store: (patch: Patch) => void;
+  /** The values of the shapes that this page has deleted. Undo writes them again, because their records are retracted. */
+  readonly #deleted = new Map<string, Patch>();
   readonly #listeners = new Set<() => void>();
 
   constructor(model: BoardModel, store: (patch: Patch) => void) {
     this.model = model;
-    this.history = new UndoHistory(model.get);
+    this.history = new UndoHistory(
+      (key) => model.get(key) ?? this.#deleted.get(idOf(key))?.get(key),
+    );
     this.#store = store;
     model.subscribe(() => this.set({}));
   }
@@ -143,16 +155,19 @@ export class Editor {
     const isFull = added > 0 && model.count + added > SHAPES_MAX;
     const patch = new Map(patchOf(draft, (id) => lastShapeOf(id, model.get)));
     for (const [id, shape] of draft) {
-      if (model.get(ERASED + id) !== 1) continue;
+      const isErased = model.get(ERASED + id) === 1;
       // An erased shape comes back by being committed, and is not erased twice.
-      if (shape === undefined) patch.delete(ERASED + id);
-      else patch.set(ERASED + id, 0);
+      if (isErased && shape !== undefined) patch.set(ERASED + id, 0);
+      else if (isErased) patch.delete(ERASED + id);
+      // As with messages, only its author or an owner can delete it for good.
+      else if (patch.has(ERASED + id) && (this.state.isOwner || model.origins.isMine(id)))
+        patch.set(LAYER + id, DELETED);
     }
     const isStored = !isFull && this.state.mayWrite && patch.size > 0;
     this.motion = { ...this.motion, draft: NO_DRAFT };
     if (isStored) {
       this.history.add(patch);
-      this.#store(new Map([...pieces, ...patch]));
+      this.#write(new Map([...pieces, ...patch]));
     }
     this.set({ problem: isFull ? 'full' : undefined });
     return isStored;
@@ -160,10 +175,29 @@ export class Editor {
 
   /** False if there is nothing to undo or redo. */
   step(way: 'undo' | 'redo'): boolean {
-    const patch = this.state.mayWrite ? this.history[way]() : new Map();
-    if (patch.size > 0) this.#store(patch);
+    const patch: Patch = this.state.mayWrite ? this.history[way]() : new Map();
+    const revived = [...patch.keys()].flatMap((key) =>
+      key.startsWith(ERASED) && patch.get(key) === 0
+        ? [...(this.#deleted.get(idOf(key)) ?? [])]
+        : [],
+    );
+    if (patch.size > 0) this.#write(new Map([...revived, ...patch]));
     this.set({});
     return patch.size > 0;
+  }
+
+  #write(patch: Map<string, unknown>): void {
+    const { get } = this.model;
+    for (const id of [...patch.keys()].filter((key) => key.startsWith(ERASED)).map(idOf)) {
+      if (!isDeleted(id, (key) => patch.get(key))) {
+        this.#deleted.delete(id);
+        continue;
+      }
+      this.#deleted.set(id, contentOf(id, get));
+      // The pieces may be somebody else's, whose page must learn which image has lost a shape.
+      if (imageOf(id, get) !== undefined) patch.set(BODY + id, get(BODY + id));
+    }
+    this.#store(patch);
   }
 }
 

@@ -3,6 +3,7 @@
 import type { BoardUpdate } from '@rockpool/client-core';
 import { equalBytes } from '@rockpool/protocol';
 import * as Y from 'yjs';
+import { Origins } from './origins.ts';
 import {
   ERASED,
   idOf,
@@ -12,7 +13,6 @@ import {
   type Patch,
   type Shape,
   shapeOf,
-  TAKEN_BACK,
 } from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
@@ -42,6 +42,7 @@ export interface Unstored {
 export class BoardModel {
   /** An update was left out. Its record is signed and so not damaged: most likely a newer version wrote it. */
   hasUnreadable = false;
+  origins = new Origins();
   readonly #listeners = new Set<(change: ModelChange) => void>();
   readonly #shapes = new Map<string, Shape>();
   #doc = new Y.Doc();
@@ -49,8 +50,6 @@ export class BoardModel {
   #unstored: readonly Unstored[] = [];
   /** The newest value of each key in `#unstored`. */
   readonly #own = new Map<string, unknown>();
-  /** By id of an erased shape, the order of the record that erased it. */
-  readonly #erasedIn = new Map<string, number>();
   #sorted: Shape[] | undefined = [];
 
   subscribe(listener: (change: ModelChange) => void): () => void {
@@ -74,12 +73,12 @@ export class BoardModel {
 
   /** The erased shapes, the newest first. Shapes that were erased at once are in one list. */
   get erased(): readonly (readonly Shape[])[] {
-    const all = [...this.#erasedIn].sort(([, a], [, b]) => b - a);
+    const all = [...this.origins.erasures].sort(([, a], [, b]) => b.order - a.order);
     const lists: Shape[][] = [];
     let laterOrder = Number.POSITIVE_INFINITY;
-    for (const [id, order] of all) {
+    for (const [id, { order }] of all) {
       const shape = this.get(ERASED + id) === 1 ? lastShapeOf(id, this.get) : undefined;
-      if (shape === undefined || shape.layer === TAKEN_BACK) continue;
+      if (shape === undefined) continue;
       if (laterOrder - order > ONE_ERASURE_ORDERS) lists.push([]);
       lists.at(-1)?.push(shape);
       laterOrder = order;
@@ -90,13 +89,14 @@ export class BoardModel {
   /** Applies updates from the start until `isTimeUp`, and returns their number. Invalid ones are left out. */
   apply(updates: readonly BoardUpdate[], isTimeUp = () => false): number {
     const keys: string[] = [];
-    const arrived: Unstored[] = [];
+    const arrived = new Set<Unstored>();
     let count = 0;
     // One transaction for all, because each costs time in proportion to the number of clients.
     Y.transact(
       this.#doc,
       () => {
-        for (const { update, order } of updates) {
+        for (const record of updates) {
+          const { update, order } = record;
           if (count > 0 && isTimeUp()) break;
           count++;
           const patch = decodePatch(update);
@@ -105,11 +105,11 @@ export class BoardModel {
           if (patch === undefined || client === undefined) continue;
           Y.applyUpdate(this.#doc, asClient(update, client));
           keys.push(...patch.keys());
-          this.#noteErased(patch, order);
+          this.origins.add(record, patch);
           const own = this.#unstored.find(
-            (it) => equalBytes(it.update, update) && !arrived.includes(it),
+            (it) => !arrived.has(it) && equalBytes(it.update, update),
           );
-          if (own !== undefined) arrived.push(own);
+          if (own !== undefined) arrived.add(own);
         }
       },
       null,
@@ -130,7 +130,7 @@ export class BoardModel {
   }
 
   takeBack(parts: readonly Unstored[]): void {
-    this.#forget(parts);
+    this.#forget(new Set(parts));
     this.#refresh(parts.flatMap(({ patch }) => [...patch.keys()]));
   }
 
@@ -138,18 +138,11 @@ export class BoardModel {
   clear(): void {
     const keys = [...this.#values.keys(), ...this.#own.keys()];
     this.hasUnreadable = false;
-    this.#erasedIn.clear();
+    this.origins = new Origins();
     this.#doc = new Y.Doc();
     this.#values = this.#doc.getMap(ROOT);
-    this.#forget(this.#unstored);
+    this.#forget(new Set(this.#unstored));
     this.#refresh(keys);
-  }
-
-  #noteErased(patch: Patch, order: number): void {
-    for (const [key, value] of patch) {
-      if (!key.startsWith(ERASED) || value !== 1) continue;
-      this.#erasedIn.set(idOf(key), Math.max(order, this.#erasedIn.get(idOf(key)) ?? 0));
-    }
   }
 
   #freeClient(order: number): number | undefined {
@@ -160,14 +153,12 @@ export class BoardModel {
     return undefined;
   }
 
-  #forget(parts: readonly Unstored[]): void {
-    if (parts.length === 0) return;
-    this.#unstored = this.#unstored.filter((it) => !parts.includes(it));
-    for (const key of parts.flatMap(({ patch }) => [...patch.keys()])) {
-      const later = this.#unstored.findLast(({ patch }) => patch.has(key));
-      if (later === undefined) this.#own.delete(key);
-      else this.#own.set(key, later.patch.get(key));
-    }
+  #forget(parts: ReadonlySet<Unstored>): void {
+    if (parts.size === 0) return;
+    this.#unstored = this.#unstored.filter((it) => !parts.has(it));
+    this.#own.clear();
+    for (const { patch } of this.#unstored)
+      for (const [key, value] of patch) this.#own.set(key, value);
   }
 
   #refresh(keys: Iterable<string>): void {

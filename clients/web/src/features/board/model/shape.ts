@@ -77,10 +77,11 @@ export type Draft = ReadonlyMap<string, Shape | undefined>;
 
 export const ERASED = 'e';
 export const LAYER = 'l';
-/** The layer of an erased shape that its author has taken back with Undo. It is not offered for restoring. */
-export const TAKEN_BACK = 0;
+export const BODY = 'b';
+/** The layer of an erased shape that is deleted for good. Its records are retracted, so it is not offered for restoring. */
+export const DELETED = 0;
 const FIELDS = [
-  ['b', 'body'],
+  [BODY, 'body'],
   ['x', 'box'],
   ['s', 'style'],
   ['l', 'layer'],
@@ -108,10 +109,28 @@ export function shapeOf(id: string, get: (key: string) => unknown): Shape | unde
   return get(ERASED + id) === 1 ? undefined : lastShapeOf(id, get);
 }
 
-/** Like shapeOf, but also of a shape that is erased. */
+export function isDeleted(id: string, get: (key: string) => unknown): boolean {
+  return get(ERASED + id) === 1 && get(LAYER + id) === DELETED;
+}
+
+/** The id of the image that a shape shows. A deleted shape still names it. */
+export function imageOf(id: string, get: (key: string) => unknown): string | undefined {
+  const body = get(BODY + id) as Body | undefined;
+  return body?.kind === 'image' ? body.image : undefined;
+}
+
+/** All stored values of a shape, with the pieces of its image. */
+export function contentOf(id: string, get: (key: string) => unknown): Patch {
+  const image = imageOf(id, get);
+  const pieces = image ? Array.from({ length: IMAGE_PIECES_MAX }, (_, at) => at + image) : [];
+  const keys = [...pieces, ...FIELDS.map(([letter]) => letter + id)];
+  return new Map(keys.flatMap((key) => (get(key) === undefined ? [] : [[key, get(key)] as const])));
+}
+
+/** Like shapeOf, but also of a shape that is erased and can be restored. */
 export function lastShapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
   const [body, box, style, layer] = FIELDS.map(([letter]) => get(letter + id));
-  if ([body, box, style, layer].includes(undefined)) return undefined;
+  if ([body, box, style, layer].includes(undefined) || isDeleted(id, get)) return undefined;
   return { id, body, box, style, layer } as Shape;
 }
 

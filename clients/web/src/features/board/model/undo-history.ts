@@ -1,7 +1,7 @@
 // Undoes and redoes this person's changes by new changes. A field that somebody else has changed since stays as it is,
 // and a new shape stays if somebody else has changed any of its fields.
 
-import { ERASED, idOf, isPieceKey, isSame, LAYER, type Patch, TAKEN_BACK } from './shape.ts';
+import { DELETED, ERASED, idOf, isPieceKey, isSame, LAYER, type Patch } from './shape.ts';
 
 const STEPS_MAX = 200;
 
@@ -34,7 +34,7 @@ export class UndoHistory {
     for (const [key, after] of patch) {
       const before = this.#valueOf(key);
       const isLayer = key.startsWith(LAYER);
-      if (!isPieceKey(key)) step.set(key, [before ?? (isLayer ? TAKEN_BACK : undefined), after]);
+      if (!isPieceKey(key)) step.set(key, [before ?? (isLayer ? DELETED : undefined), after]);
       // A key cannot be removed, so a new shape is taken back by erasing it.
       if (before === undefined && !isPieceKey(key)) step.set(ERASED + idOf(key), [1, 0]);
     }

@@ -4,7 +4,7 @@
 
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import * as Y from 'yjs';
-import { idOf, isValid, type Patch } from './shape.ts';
+import { BODY, type Body, idOf, isValid, type Patch } from './shape.ts';
 
 export const ROOT = 'b';
 
@@ -19,19 +19,33 @@ export function encodePatch(patch: Patch): Uint8Array {
   return Y.encodeStateAsUpdate(doc);
 }
 
-/** Splits a patch into parts that each fit into a record. The fields of a shape stay together. */
-export function splitPatch(patch: Patch): readonly (readonly [Patch, Uint8Array])[] {
+type Parts = readonly (readonly [Patch, Uint8Array])[];
+
+const owner = ([key, value]: [string, unknown]) => (value instanceof Uint8Array ? key : idOf(key));
+
+/**
+ * Splits a patch into parts that each fit into a record. The fields of a shape stay together. [BOARD-6] A text, a stroke and a piece
+ * of an image each get a record of their own, because only whole records can be retracted.
+ */
+export function splitPatch(patch: Patch): Parts {
+  const recordOf = (entry: [string, unknown]) => {
+    const kind = (patch.get(BODY + idOf(entry[0])) as Body | undefined)?.kind;
+    const isApart = entry[1] instanceof Uint8Array || kind === 'text' || kind === 'pen';
+    return isApart ? owner(entry) : '';
+  };
+  return [...Map.groupBy(patch, recordOf).values()].flatMap((it) => splitBySize(new Map(it)));
+}
+
+function splitBySize(patch: Patch): Parts {
   if (patch.size === 0) return [];
   const update = encodePatch(patch);
   if (update.length <= BOARD_UPDATE_BYTES_MAX || patch.size === 1) return [[patch, update]];
-  const owner = ([key, value]: [string, unknown]) =>
-    value instanceof Uint8Array ? key : idOf(key);
   const groups = [...Map.groupBy(patch, owner).values()];
   if (groups.length === 1) return [[patch, update]];
   const parts = Math.ceil((1.1 * update.length) / BOARD_UPDATE_BYTES_MAX);
   const size = Math.ceil(groups.length / parts);
   return Array.from({ length: Math.ceil(groups.length / size) }).flatMap((_, at) =>
-    splitPatch(new Map(groups.slice(at * size, (at + 1) * size).flat())),
+    splitBySize(new Map(groups.slice(at * size, (at + 1) * size).flat())),
   );
 }
 

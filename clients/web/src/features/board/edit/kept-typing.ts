@@ -1,0 +1,70 @@
+// Stores the open text field with each key, as a draft is stored, because a phone ends a page without any event.
+
+import type { Id } from '@rockpool/client-core';
+import type { PageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import { log } from '../../../platform/log.ts';
+import { showing } from '../model/camera.ts';
+import { middleOf } from '../model/geometry.ts';
+import { BODY, isSame, type Patch, type Shape } from '../model/shape.ts';
+import { draftOf, type Editor } from './editor.ts';
+
+interface Typed {
+  readonly typing: Shape;
+  readonly textBefore: string | undefined;
+}
+
+export class KeptTyping {
+  readonly #storage: PageStorage;
+  /** It is among the pool's drafts, so it is encrypted like them, and erased when the person leaves the pool. */
+  readonly #key: string;
+  #kept: Typed | undefined;
+
+  constructor(storage: PageStorage, userId: Id, poolId: Id) {
+    this.#storage = storage;
+    this.#key = `rockpool-draft/${userId}/${poolId}/board`;
+  }
+
+  /** Follows the field until the returned function is called. A closed field's text stays until `onStored`. */
+  follow(editor: Editor): () => void {
+    let last: Shape | undefined;
+    return editor.subscribe(() => {
+      const { typing, textBefore } = editor.state;
+      if (typing === last) return;
+      last = typing;
+      if (typing?.body.kind !== 'text') return;
+      const { text } = typing.body;
+      if (text !== textBefore && text.trim() !== '') this.#keep({ typing, textBefore });
+      else if (this.#kept?.typing.id === typing.id) this.#keep(undefined);
+    });
+  }
+
+  onStored(patch: Patch): void {
+    if (this.#kept === undefined) return;
+    const { id, body } = this.#kept.typing;
+    if (isSame(patch.get(BODY + id), body)) this.#keep(undefined);
+  }
+
+  /** Opens the field that an earlier page has left. Call it once the board is read. */
+  restore(editor: Editor): void {
+    const stored = this.#storage.getItem(this.#key);
+    if (stored === null || editor.state.typing !== undefined || !editor.state.mayWrite) return;
+    const { typing, textBefore }: Typed = JSON.parse(stored);
+    // The page may have ended between storing the shape and removing the draft.
+    if (isSame(editor.model.get(BODY + typing.id), typing.body)) {
+      this.#keep(undefined);
+      return;
+    }
+    editor.set({ typing, textBefore, camera: showing(editor.state.camera, middleOf(typing.box)) });
+    editor.move({ draft: draftOf([typing]) });
+  }
+
+  #keep(typed: Typed | undefined): void {
+    this.#kept = typed;
+    try {
+      if (typed === undefined) this.#storage.removeItem(this.#key);
+      else this.#storage.setItem(this.#key, JSON.stringify(typed));
+    } catch (cause) {
+      log.warn('A text of the whiteboard was not stored.', cause);
+    }
+  }
+}

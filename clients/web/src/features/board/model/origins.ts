@@ -1,0 +1,67 @@
+// [BOARD-6] Remembers which record has set which keys, and finds the records of deleted shapes.
+
+import type { BoardUpdate, Id } from '@rockpool/client-core';
+import { BODY, ERASED, idOf, imageOf, isDeleted, isPieceKey, type Patch } from './shape.ts';
+
+type Origin = Pick<BoardUpdate, 'id' | 'order' | 'isMine'>;
+
+export class Origins {
+  /** By id of a shape, the newest record that has erased it. */
+  readonly erasures = new Map<string, Origin>();
+  /** By id of a shape, the oldest record with its body. */
+  readonly #creations = new Map<string, Origin>();
+  readonly #keys = new Map<Origin, readonly string[]>();
+  #mayHaveDeleted = false;
+
+  add({ id, order, isMine = false }: BoardUpdate, patch: Patch): void {
+    const origin = { id, order, isMine };
+    this.#keys.set(origin, [...patch.keys()]);
+    for (const [key, value] of patch) {
+      const shape = idOf(key);
+      const [erasure, creation] = [this.erasures.get(shape), this.#creations.get(shape)];
+      if (key === ERASED + shape && value === 1 && order >= (erasure?.order ?? 0))
+        this.erasures.set(shape, origin);
+      if (key === BODY + shape && order < (creation?.order ?? Infinity))
+        this.#creations.set(shape, origin);
+      this.#mayHaveDeleted ||= this.erasures.has(shape);
+    }
+  }
+
+  /** A shape without a record is one that this page is still storing. */
+  isMine(shape: string): boolean {
+    return this.#creations.get(shape)?.isMine ?? true;
+  }
+
+  /**
+   * Returns each record once that holds nothing but deleted shapes and their images, if this person may retract it. The record that
+   * deletes a shape stays, so that a change that arrives late cannot show the shape again.
+   */
+  takeDeleted(get: (key: string) => unknown, isOwner: boolean): readonly Id[] {
+    if (!this.#mayHaveDeleted) return [];
+    this.#mayHaveDeleted = false;
+    const shapes = new Map([...this.erasures].filter(([shape]) => isDeleted(shape, get)));
+    const images = this.#imagesOf(shapes, get);
+    const taken: Id[] = [];
+    for (const [origin, keys] of this.#keys) {
+      const isDue = (key: string) => {
+        const deletion = (isPieceKey(key) ? images : shapes).get(idOf(key));
+        if (deletion === undefined || deletion.order <= origin.order) return false;
+        return origin.isMine || (isOwner && deletion.isMine);
+      };
+      if (!keys.every(isDue)) continue;
+      this.#keys.delete(origin);
+      taken.push(origin.id);
+    }
+    return taken;
+  }
+
+  /** The images that only deleted shapes show, each with its newest deletion. Copies of a shape share its image. */
+  #imagesOf(deleted: ReadonlyMap<string, Origin>, get: (key: string) => unknown) {
+    const images = new Map<string | undefined, Origin>();
+    for (const [shape, deletion] of [...deleted].sort(([, a], [, b]) => a.order - b.order))
+      images.set(imageOf(shape, get), deletion);
+    for (const shape of this.#creations.keys())
+      if (!deleted.has(shape)) images.delete(imageOf(shape, get));
+    return images;
+  }
+}
