@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { Database, DatabaseConnection } from '../src/platform/adapters/database.ts';
-import { openStoreAsOwner } from '../src/platform/adapters/store.ts';
+import { openFullStore, openStoreAsOwner } from '../src/platform/adapters/store.ts';
 
 /** The part of a database that the store's writes use: one atomic transaction at a time. */
 function fakeDatabase(rows: Map<string, Uint8Array>): Database {
@@ -30,7 +30,8 @@ function fakeDatabase(rows: Map<string, Uint8Array>): Database {
     return { store, done: end.promise, abort };
   };
   const put = async (_store: string, value: Uint8Array, key: string) => void rows.set(key, value);
-  const open = { transaction, put } as unknown as DatabaseConnection;
+  const get = async (_store: string, key: string) => rows.get(key);
+  const open = { transaction, put, get } as unknown as DatabaseConnection;
   return { run: (work) => work(open), close: async () => {} };
 }
 
@@ -45,3 +46,19 @@ t.test('a tab that no longer owns the store writes nothing to it', async (t) => 
   t.same([...(rows.get('a') ?? [])], [1]);
   t.same([...(rows.get('b') ?? [])], [2]);
 });
+
+t.test(
+  'a tab that has started on a full disk takes the store over with its first batch',
+  async (t) => {
+    const database = fakeDatabase(new Map());
+    const row = [['a', Uint8Array.of(1)]] as const;
+    const first = await openStoreAsOwner(database, Uint8Array.of(1));
+    const full = await openFullStore(database, Uint8Array.of(2));
+    await full!.write(row);
+    await t.rejects(first.write(row), { message: /another tab/ });
+    await full!.write(row);
+    const overtaken = await openFullStore(database, Uint8Array.of(3));
+    await openStoreAsOwner(database, Uint8Array.of(4));
+    await t.rejects(overtaken!.write(row), { message: /another tab/ });
+  },
+);

@@ -27,10 +27,10 @@ import {
   deletesUnvisitedSites,
   requestPersistence,
 } from '../platform/adapters/persistent-storage.ts';
-import { fillReserve, releaseReserveWhenFull } from '../platform/adapters/reserve.ts';
+import { fillReserve, isFull, releaseReserveWhenFull } from '../platform/adapters/reserve.ts';
 import { browserSockets } from '../platform/adapters/sockets.ts';
 import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
-import { openStoreAsOwner } from '../platform/adapters/store.ts';
+import { openFullStore, openStoreAsOwner } from '../platform/adapters/store.ts';
 import { forgetOriginals, storedOriginals } from '../platform/adapters/stored-originals.ts';
 import { answerWorker, pageVisibility, watchUnsent } from '../platform/adapters/unsent.ts';
 import { firstPoolId, screenOf } from '../platform/first-screen.ts';
@@ -57,8 +57,13 @@ export async function startStored(
   const blobs = browserBlobs();
   const retryWhenFull = releaseReserveWhenFull(blobs, () => storageWarnings.show('full'));
   const database = await retryWhenFull(openDatabase);
-  const store = await retryWhenFull(() =>
-    openStoreAsOwner(database, crypto.getRandomValues(new Uint8Array(16))),
+  const owner = crypto.getRandomValues(new Uint8Array(16));
+  const store = await retryWhenFull(() => openStoreAsOwner(database, owner)).catch(
+    async (cause) => {
+      const full = isFull(cause) ? await openFullStore(database, owner) : undefined;
+      if (full === undefined) throw cause;
+      return full;
+    },
   );
   const deleteAll = async (isAccountClosed = false) => {
     blobs.close();

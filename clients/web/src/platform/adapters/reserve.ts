@@ -37,6 +37,6 @@ export function releaseReserveWhenFull(blobs: Blobs, onFull: () => void): RetryW
     });
 }
 
-function isFull(cause: unknown): boolean {
+export function isFull(cause: unknown): boolean {
   return cause instanceof Error && cause.name === 'QuotaExceededError';
 }

@@ -27,12 +27,29 @@ export async function openStoreAsOwner(database: Database, id: Uint8Array): Prom
     const summaries = isEarlier && IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
     await Promise.all([summaries && store.delete(summaries), store.put(owner, OWNER), done]);
   });
+  return storeOf(database, owner);
+}
+
+/**
+ * Opens the store on a disk that has no room even for the owner's id. This tab becomes the owner with its first batch that fits,
+ * unless another tab has taken the store over by then. Undefined if the summaries would have to be deleted first.
+ */
+export async function openFullStore(
+  database: Database,
+  id: Uint8Array,
+): Promise<StorePort | undefined> {
+  const former = await database.run((open) => open.get('rows', OWNER));
+  if (former === undefined || isEarlierOwner(former)) return undefined;
+  return storeOf(database, Uint8Array.of(...id, OWNER_FORM), former);
+}
+
+function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): StorePort {
   return {
     get: (key) => database.run((open) => open.get('rows', key)),
     async write(rows) {
       // Copy the values, because the caller may reuse its buffers while the owner is being checked.
       const own = rows.map(([key, value]) => [key, value?.slice()] as const);
-      await database.run((open) => writeAs(owner, open, own));
+      await database.run((open) => writeAs(owner, former, open, own));
     },
     list: (prefix) =>
       database.run(async (open) => {
@@ -76,14 +93,20 @@ export function readSummary(database: Database, poolId: string): Promise<Uint8Ar
   });
 }
 
-async function writeAs(owner: Uint8Array, open: DatabaseConnection, rows: Rows): Promise<void> {
+async function writeAs(
+  owner: Uint8Array,
+  former: Uint8Array | undefined,
+  open: DatabaseConnection,
+  rows: Rows,
+): Promise<void> {
   const transaction = beginTransaction(open, 'readwrite');
-  const currentOwner = await transaction.store.get(OWNER);
-  if (currentOwner === undefined || String(currentOwner) !== String(owner)) {
+  const currentOwner = String(await transaction.store.get(OWNER));
+  const takesOver = former !== undefined && currentOwner === String(former);
+  if (!takesOver && currentOwner !== String(owner)) {
     transaction.abort();
     throw new Error('this tab cannot write to the store, because another tab has taken it over');
   }
-  for (const [key, value] of rows) {
+  for (const [key, value] of takesOver ? [...rows, [OWNER, owner] as const] : rows) {
     // A failure also rejects `done`, which is awaited below.
     if (value === undefined) transaction.store.delete(key).catch(() => {});
     // A failed `put` also rejects `done`.
