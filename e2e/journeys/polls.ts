@@ -5,6 +5,7 @@ import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { sendAPlace } from '../kit/messages/events.ts';
+import { readPastAFault, startWithoutSpace, travel } from '../kit/messages/reading-on.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -101,6 +102,13 @@ journey(
       await expect(ada.page.getByLabel('How long the pool keeps messages')).toHaveValue('1');
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+    const earlier = 'Who else is seasick?';
+    await ada.page.keyboard.press('Escape');
+    await test.step('times follow the zone of the phone', () => travel(ben, earlier));
+    await test.step('a message that cannot be drawn spoils only itself', () =>
+      readPastAFault(ada, ben, earlier));
+    await test.step('a phone without space opens for reading, and keeps what it cannot send', () =>
+      startWithoutSpace(ben, ada, earlier));
   },
 );
 

@@ -4,6 +4,9 @@ import t from 'tap';
 import { calendarFile } from '../src/features/events/calendar-file.ts';
 import { EVENT_MARK, eventOf, type Plan } from '../src/features/events/event-text.ts';
 import { comingEvents, nextWeek, pollOfPlan } from '../src/features/events/plan.ts';
+import { ownZone, startInWords, startThereInWords } from '../src/features/events/texts.ts';
+import type { Message } from '../src/shell/rights.ts';
+import { timeInWords } from '../src/ui/words.ts';
 
 const ANSWERS = ['Ja', 'Vielleicht', 'Nein'];
 const PLAN: Plan = {
@@ -39,9 +42,9 @@ t.test('another library reads the title, the place and the id', async (t) => {
   t.equal(readBack({ ...PLAN, place: '' }).location, null);
 });
 
-for (const ownZone of ['UTC', 'America/Los_Angeles', 'Asia/Tokyo']) {
-  t.test(`a device in ${ownZone} writes the time of the event's zone`, async (t) => {
-    process.env['TZ'] = ownZone;
+for (const deviceZone of ['UTC', 'America/Los_Angeles', 'Asia/Tokyo']) {
+  t.test(`a device in ${deviceZone} writes the time of the event's zone`, async (t) => {
+    process.env['TZ'] = deviceZone;
     for (const [zone, start, utc, utcNextWeek] of [
       ['Europe/Berlin', '2027-03-27T19:00', '2027-03-27T18:00', '2027-04-03T17:00'],
       ['America/New_York', '2027-11-06T19:00', '2027-11-06T23:00', '2027-11-14T00:00'],
@@ -108,4 +111,29 @@ t.test('events are found with their answers behind the newest messages', async (
     ],
   );
   await stopAll(a, again);
+});
+
+t.test('a device whose zone has no name shows and plans events', async (t) => {
+  // Intl calls these zones `Etc/Unknown` and nothing.
+  for (const [system, utc, here] of [
+    ['', '2027-03-27T19:00', /6:00|18:00/],
+    ['XYZ-3', '2027-03-27T16:00', /9:00|21:00/],
+  ] as const) {
+    process.env['TZ'] = system;
+    t.match(startInWords(PLAN), here);
+    t.match(startThereInWords(PLAN), /7:00|19:00/);
+    const { question, options } = pollOfPlan({ ...PLAN, zone: ownZone() }, ANSWERS);
+    const poll = { question, options: options.map((text) => ({ text })) };
+    const event = eventOf({ kind: 'text', poll } as unknown as Message);
+    t.equal(event && utcOf(event), `${utc}:00Z`);
+  }
+});
+
+t.test('times follow the zone of a device that travels', async (t) => {
+  const summerMs = Date.parse('2027-07-01T09:28Z');
+  const hours = ['Europe/Berlin', 'America/New_York', 'Africa/Lagos'].map((zone) => {
+    process.env['TZ'] = zone;
+    return Number.parseInt(timeInWords(summerMs), 10);
+  });
+  t.same(hours, [11, 5, 10]);
 });

@@ -2,6 +2,7 @@
 // certain. What lies above a picture or a poll appears with the engine, and moves nothing.
 
 import { type Entry, isUnread, type PoolView, type TextEntry } from '@rockpool/client-core';
+import { zoneKey } from '../platform/language/formatter.ts';
 import { language } from '../platform/language/language.ts';
 import { changeInWords } from '../shell/conversation/change-in-words.ts';
 import { continues } from '../shell/conversation/entry-row.tsx';
@@ -51,6 +52,7 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
   });
   return {
     language: language().tag,
+    zone: zoneKey(),
     date: new Date().toDateString(),
     name: poolName(pool),
     hue: pool.hue,

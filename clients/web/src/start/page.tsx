@@ -1,7 +1,7 @@
 // Shows the app, or why it does not run in this tab.
 
 import type { Capabilities, ClientView } from '@rockpool/client-core';
-import { Component, type FunctionComponent, type ReactNode, useEffect, useState } from 'react';
+import { type FunctionComponent, type ReactNode, useEffect, useState } from 'react';
 import english from '../../messages/en/page.json' with { type: 'json' };
 import { PairThisDevice } from '../features/account/pair-this-device.tsx';
 import { AccountClosed } from '../features/account/welcome/account-closed.tsx';
@@ -16,6 +16,7 @@ import { LoadedOnUse } from '../platform/loaded-on-use.ts';
 import { log, logged } from '../platform/log.ts';
 import { type AppServices, ServicesContext, useServices, useView } from '../platform/services.ts';
 import { Button } from '../ui/button.tsx';
+import { ErrorBoundary } from '../ui/error-boundary.tsx';
 import { CopyReport, Failure } from '../ui/failure.tsx';
 import { Notices } from '../ui/notices.tsx';
 import { type Loading, onUse } from '../ui/on-use.tsx';
@@ -103,7 +104,7 @@ export function App() {
   const view = useView();
   return (
     <>
-      <ErrorBoundary>
+      <ErrorBoundary fallback={<Incomplete />}>
         <Stage view={view} />
       </ErrorBoundary>
       {view.stage !== 'signedIn' && <Notices notices={view.notices} />}
@@ -133,26 +134,6 @@ function Stage({ view }: { readonly view: ClientView }) {
 
 function ScreenPlaceholder({ hasFailed, retry }: Loading) {
   return hasFailed ? <Incomplete retry={retry} /> : <Opening />;
-}
-
-/**
- * Shows a message instead of an empty page if a part fails to render. React supports this only in
- * class components.
- */
-class ErrorBoundary extends Component<{ readonly children: ReactNode }, { hasFailed: boolean }> {
-  override state = { hasFailed: false };
-
-  static getDerivedStateFromError(): { hasFailed: boolean } {
-    return { hasFailed: true };
-  }
-
-  override componentDidCatch(cause: unknown): void {
-    log.error('A part of the page was not drawn.', cause);
-  }
-
-  override render(): ReactNode {
-    return this.state.hasFailed ? <Incomplete /> : this.props.children;
-  }
 }
 
 function Incomplete({ retry }: { readonly retry?: () => void }) {

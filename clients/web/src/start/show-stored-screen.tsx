@@ -6,6 +6,7 @@ import { createRoot } from 'react-dom/client';
 import { openDatabase } from '../platform/adapters/database.ts';
 import { readSummary } from '../platform/adapters/store.ts';
 import { firstPoolId } from '../platform/first-screen.ts';
+import { zoneKey } from '../platform/language/formatter.ts';
 import { language } from '../platform/language/language.ts';
 import { logged } from '../platform/log.ts';
 import { isSecretLink, THE_END } from '../platform/place/place.ts';
@@ -34,7 +35,7 @@ export function showStoredScreen(): Promise<unknown> {
 async function paint(): Promise<void> {
   const poolId = firstPoolId();
   const screen = poolId !== undefined && opensAtEnd(poolId) && (await readScreen(poolId));
-  if (!screen || screen.language !== language().tag) return;
+  if (!screen || screen.language !== language().tag || screen.zone !== zoneKey()) return;
   // In a closed tree, nothing that looks for the panes' elements finds these.
   const host = document.body.appendChild(document.createElement('div'));
   const tree = host.attachShadow({ mode: 'closed' });

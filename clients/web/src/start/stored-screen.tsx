@@ -13,6 +13,8 @@ import './stored-screen.css';
 /** It has words instead of times and ids of texts, because formatting them would take longer than drawing them. */
 export interface Screen {
   readonly language: string;
+  /** The `zoneKey` in which its times are true. Screens of 0.5.0 have none. */
+  readonly zone?: string;
   /** The day on which "Today" was true. */
   readonly date: string;
   readonly name: string;

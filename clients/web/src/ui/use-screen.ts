@@ -1,4 +1,5 @@
 import { useCallback, useSyncExternalStore } from 'react';
+import { zoneKey } from '../platform/language/formatter.ts';
 
 /** Screens that show one pane at a time, as in home.css. */
 export const ONE_PANE = '(max-width: 767px)';
@@ -18,6 +19,11 @@ export function useMediaQuery(query: string): boolean {
 /** False while another tab or program covers the page. */
 export function usePageVisible(): boolean {
   return useSyncExternalStore(subscribeToVisibility, () => document.visibilityState === 'visible');
+}
+
+/** Browsers have no event for a new time zone, so it is read at each render and when the page is shown again. */
+export function useZone(): string {
+  return useSyncExternalStore(subscribeToVisibility, zoneKey, zoneKey);
 }
 
 function subscribeToVisibility(notify: () => void): () => void {

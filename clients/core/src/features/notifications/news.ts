@@ -122,8 +122,12 @@ export function unreadWithAlbums(pool: PoolView, albumKey = statedAlbum): number
   return pool.unread - parts + new Set(files.map(albumKey)).size;
 }
 
+/** A zone that `Intl` accepts. Where the system's has no name, `Intl` reports none or `Etc/Unknown`, and this is its offset. */
 export function timeZone(): string {
-  return new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const format = new Intl.DateTimeFormat('en', { timeZoneName: 'longOffset' });
+  const { timeZone: name } = format.resolvedOptions();
+  if (name && name !== 'Etc/Unknown') return name;
+  return /[+-](?!00:00)\d\d:\d\d/.exec(format.format())?.[0] ?? 'UTC';
 }
 
 export function isQuietNow({ me }: ClientView, nowMs: number): boolean {

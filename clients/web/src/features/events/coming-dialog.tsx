@@ -8,6 +8,7 @@ import type { PoolProps } from '../../shell/feature.ts';
 import { hasAllFeatures, maySend, mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { EventFacts } from './event-card.tsx';
@@ -38,7 +39,9 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
             <li key={event.entryId}>
               <button type="button" onClick={() => openEntry(pool.id, event.entryId)}>
                 <strong dir="auto">{event.title}</strong>
-                <EventFacts event={event} />
+                <ErrorBoundary fallback={`${event.start.replace('T', ' ')} (${event.zone})`}>
+                  <EventFacts event={event} />
+                </ErrorBoundary>
               </button>
             </li>
           ))}

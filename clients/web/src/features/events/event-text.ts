@@ -8,7 +8,7 @@ export interface Plan {
   readonly title: string;
   /** What the clocks of `zone` show, as `2027-03-27T19:00`. */
   readonly start: string;
-  /** An IANA name. */
+  /** An IANA name, or an offset such as `+03:00`. */
   readonly zone: string;
   /** May be empty. */
   readonly place: string;
@@ -22,7 +22,7 @@ export interface PlannedEvent extends Plan {
 export const EVENT_MARK = '📅';
 /** The words after these marks are in the author's language. */
 export const ANSWER_MARKS = ['✅', '❔', '❌'] as const;
-const QUESTION = /^📅 (.+?) · (\d{4}-\d\d-\d\d) (\d\d:\d\d) \(([\w/+-]+)\)(?: · (.+))?$/u;
+const QUESTION = /^📅 (.+?) · (\d{4}-\d\d-\d\d) (\d\d:\d\d) \(([\w/+:-]+)\)(?: · (.+))?$/u;
 
 /** Undefined for any other message, which is then shown as what it is. */
 export function eventOf(entry: Message): PlannedEvent | undefined {

@@ -1,3 +1,4 @@
+import { timeZone } from '@rockpool/client-core/news';
 import english from '../../../messages/en/events.json' with { type: 'json' };
 import { formatter } from '../../platform/language/formatter.ts';
 import { texts } from '../../platform/language/texts.ts';
@@ -22,7 +23,7 @@ export function dayInWords(plan: Plan): string {
   return dayFormat(plan.zone).format(startMsOf(plan));
 }
 
-export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const ownZone = () => timeZone();
 
 const zoneFormat = formatter(
   (locale, timeZone: string) =>

@@ -5,7 +5,9 @@ import { hashOf } from '../../platform/place/place.ts';
 import { openEntry } from '../../platform/place/use-place.ts';
 import { setFoundWords } from '../../shell/conversation/found-words.ts';
 import { withoutMarks } from '../../shell/message/markdown.ts';
+import { PlainMessage } from '../../shell/message/plain-message.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords } from '../../ui/words.ts';
@@ -13,8 +15,7 @@ import { excerpt } from './excerpt.ts';
 import { t } from './texts.ts';
 import './message-link.css';
 
-/** A message in a list outside the conversation, which leads to its place there. */
-export function MessageLink(props: {
+interface LinkProps {
   readonly pool: PoolView;
   readonly entry: TextEntry | FileEntry;
   /** Shown after the author. */
@@ -22,7 +23,18 @@ export function MessageLink(props: {
   /** Highlighted in the text. */
   readonly words?: string | undefined;
   readonly onOpen?: () => void;
-}) {
+}
+
+/** A message in a list outside the conversation, which leads to its place there. */
+export function MessageLink(props: LinkProps) {
+  return (
+    <ErrorBoundary subject={props.entry} fallback={<PlainMessage entry={props.entry} />}>
+      <Link {...props} />
+    </ErrorBoundary>
+  );
+}
+
+function Link(props: LinkProps) {
   const { pool, entry, note, words = '' } = props;
   const { author, timeMs, whisperTo } = entry;
   const parts = useMemo(

@@ -8,7 +8,9 @@ import { ArrowDown } from 'lucide-react';
 import { type PointerEvent, useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { Notices } from '../../ui/notices.tsx';
+import { useZone } from '../../ui/use-screen.ts';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
 import { hasPart, isAlbum, withAlbums } from '../message/albums.ts';
@@ -82,7 +84,9 @@ export function EntryList(props: {
         {actions.popup && (
           <MessagePopup pool={pool} popup={actions.popup} onClose={actions.close} />
         )}
-        <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
+        <ErrorBoundary subject={newest} fallback={null}>
+          <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
+        </ErrorBoundary>
         <Notices notices={actions.notices.filter(isStillTrue)} />
         {!scroll.atEnd && <DownButton {...{ pool, scroll, reading }} />}
       </div>
@@ -112,6 +116,7 @@ function Rows(props: {
   const { entries } = pool;
   const { entryId } = usePlace();
   const { pointed, handlersOf } = usePointedRow();
+  const zone = useZone();
   const rows = virtualizer.getVirtualItems();
   // While a row has the focus, Tab leads out of the list.
   const [focused, setFocused] = useState<Id>();
@@ -150,6 +155,7 @@ function Rows(props: {
               hidden={hidden.get(entry.id)}
               followsHidden={hidden.has(before?.id ?? '')}
               onOpen={props.onOpen}
+              zone={zone}
               isFirstUnread={hasPart(entry, props.firstUnread)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}

@@ -1,9 +1,11 @@
 import type { Entry, Id, RetractedEntry } from '@rockpool/client-core';
 import { memo } from 'react';
 import { Button } from '../../ui/button.tsx';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { dayInWords, timeInWords } from '../../ui/words.ts';
 import { useMessageContext } from '../message/message-context.ts';
 import { MessageRow, type RowState } from '../message/message-row.tsx';
+import { PlainMessage } from '../message/plain-message.tsx';
 import type { Message } from '../rights.ts';
 import { whisperedTo } from '../rights.ts';
 import { messageTraits } from '../traits.ts';
@@ -23,10 +25,24 @@ interface EntryRowProps extends RowState {
   /** This many messages are hidden here. */
   readonly hidden: number | undefined;
   readonly onOpen: (id: Id) => void;
+  /** Times are worded differently in another zone. */
+  readonly zone: string;
 }
 
-/** One entry, preceded by a line where a new day or the unread messages begin. */
 export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
+  const { entry, hidden } = props;
+  return (
+    <ErrorBoundary
+      subject={entry}
+      fallback={hidden === undefined && <PlainMessage entry={entry} />}
+    >
+      <DatedEntry {...props} />
+    </ErrorBoundary>
+  );
+});
+
+/** One entry, preceded by a line where a new day or the unread messages begin. */
+function DatedEntry(props: EntryRowProps) {
   const { entry, before, hidden, isFirstUnread } = props;
   const day = dayInWords(entry.timeMs, Date.now());
   const newDay = before === undefined || dayInWords(before.timeMs, Date.now()) !== day;
@@ -52,7 +68,7 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
       )}
     </>
   );
-});
+}
 
 function isUnconfirmed(entry: Entry | undefined): boolean {
   return (entry?.kind === 'text' || entry?.kind === 'file') && entry.isUnconfirmed === true;

@@ -13,6 +13,7 @@ import { rich } from '../../platform/language/rich.ts';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
@@ -116,8 +117,13 @@ function Content(props: MessageRowProps) {
   const mark = <Stamp {...props} />;
   const text = entry.kind === 'text' ? <Text {...{ entry, isTabStop, mark }} /> : undefined;
   const Body = messageBodies.find(({ takes }) => takes(entry))?.Body;
-  if (Body !== undefined) return <Body {...{ entry, mark, text }} tabIndex={isTabStop ? 0 : -1} />;
-  return entry.kind === 'file' ? <p className="entry-text">{fileName(entry)}</p> : text;
+  const plain = entry.kind === 'file' ? <p className="entry-text">{fileName(entry)}</p> : text;
+  if (Body === undefined) return plain;
+  return (
+    <ErrorBoundary subject={entry} fallback={plain}>
+      <Body {...{ entry, mark, text }} tabIndex={isTabStop ? 0 : -1} />
+    </ErrorBoundary>
+  );
 }
 
 function Text(props: {

@@ -1,6 +1,6 @@
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
-import { type MouseEvent, memo, type ReactNode, useState } from 'react';
+import { type ComponentProps, type MouseEvent, memo, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -10,11 +10,12 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
+import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
-import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
+import { ONE_PANE, useMediaQuery, useZone } from '../../ui/use-screen.ts';
 import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { SETTINGS_DIALOG } from '../dialogs.tsx';
@@ -53,7 +54,7 @@ export function PoolRail(props: {
   const [showsArchived, setShowsArchived] = useState(false);
   const awaited = awaitedRows.flatMap((rowsOf) => rowsOf(view));
   const rows = withAwaited(props.pools, view.ownPool?.id, awaited);
-  const today = new Date().toDateString();
+  const today = `${new Date().toDateString()} ${useZone()}`;
   const archived = rows.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
   const usual = rows.filter((pool) => !archived.includes(pool));
@@ -217,8 +218,9 @@ export function PoolItem(props: {
   readonly isOwn: boolean;
   readonly draft: string;
   readonly active: boolean;
-  /** A time is worded differently on the next day. */
+  /** A time is worded differently on the next day, and in another zone. */
   readonly today?: string;
+  readonly omitsNewest?: boolean;
   readonly onOpen: (poolId: Id) => void;
 }) {
   const { isOwn } = props;
@@ -234,7 +236,7 @@ export function PoolItem(props: {
     .find(Boolean);
   const mark = live ?? (draft === '' ? undefined : t('draft'));
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
-  const line = live ? '' : draft || entryInWords(newest, pool, isOwn);
+  const line = live || props.omitsNewest ? '' : draft || entryInWords(newest, pool, isOwn);
   return (
     <button
       type="button"
@@ -248,7 +250,7 @@ export function PoolItem(props: {
           <span className="pool-rail-name" dir="auto" data-invented={pool.hasInventedName}>
             {poolName(pool)}
           </span>
-          {newest !== undefined && (
+          {newest !== undefined && !props.omitsNewest && (
             <span className="pool-rail-time soft small">
               {shortTimeInWords(newest.timeMs, Date.now())}
             </span>
@@ -267,7 +269,13 @@ export function PoolItem(props: {
   );
 }
 
-const KeptItem = memo(PoolItem);
+const KeptItem = memo(function KeptItem(props: ComponentProps<typeof PoolItem>) {
+  return (
+    <ErrorBoundary subject={props.pool} fallback={<PoolItem {...props} omitsNewest />}>
+      <PoolItem {...props} />
+    </ErrorBoundary>
+  );
+});
 
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
   // Only the saved row of a new device has no members.

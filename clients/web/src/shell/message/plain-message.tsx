@@ -1,0 +1,16 @@
+import type { Entry } from '@rockpool/client-core';
+import { t } from './texts.ts';
+
+/** Stands in for an entry that cannot be drawn. It asks no feature and formats no time, because those may be what fails. */
+export function PlainMessage({ entry }: { readonly entry: Entry }) {
+  const isMessage = entry.kind === 'text' || entry.kind === 'file';
+  const whisperTo = isMessage ? entry.whisperTo : undefined;
+  return (
+    <span className="entry-text">
+      <bdi>{entry.author.name}</bdi>
+      {whisperTo &&
+        ` (${entry.mine ? t('whisperTo', { name: whisperTo.name }) : t('whisperToMe')})`}
+      : <bdi>{entry.kind === 'text' ? entry.text : entry.kind === 'file' ? entry.name : '…'}</bdi>
+    </span>
+  );
+}
