@@ -67,6 +67,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
       await browser.shows('Rockpool | Notifications work.');
     });
   });
+  await afterLosses(scene);
   await test.step('a pool is muted in its details', async () => {
     await choosePool(ben, 'Harbour');
     await ben.press('Mute notifications');
@@ -89,6 +90,26 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
     await ben.button('Sign in with a passkey').waitFor();
     await becomes(() => browser.subscription, undefined);
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  });
+}
+
+async function afterLosses({ test, stub, ben, browser }: Scene): Promise<void> {
+  await test.step('the next start replaces a subscription that its service has ended', async () => {
+    const { endpoint = '' } = browser.subscription ?? {};
+    stub.unsubscribe(endpoint);
+    await inDialog(ben, async () => {
+      await ben.press('Send a test notification');
+      assert.equal((await stub.next()).status, 410);
+    });
+    await ben.reload();
+    await becomes(() => (browser.subscription?.endpoint ?? endpoint) !== endpoint, true);
+  });
+  await test.step('the next start offers notifications whose permission is lost', async () => {
+    await ben.page.context().clearPermissions();
+    await ben.reload();
+    await ben.page.getByText('Notifications have stopped').waitFor();
+    await ben.press('Turn on notifications');
+    await inDialog(ben, () => ben.page.getByText('Also while Rockpool is closed').waitFor());
   });
 }
 

@@ -67,7 +67,8 @@ t.test('[BOARD-3] what two draw apart merges in one order, and is no message', a
   await world.time.pass(3_000);
   const [atA, atB] = [await open(laterA), await open(laterB)];
   t.same(atA.bytes(), [1, 2, 3, 4]);
-  t.same(new Set(atA.updates), new Set(atB.updates));
+  const seenFromB = atA.updates.map((it) => ({ ...it, isMine: !it.isMine }));
+  t.same(new Set(seenFromB), new Set(atB.updates));
   await stopAll(laterA, laterB);
 });
 
