@@ -7,7 +7,7 @@ import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-browser.js';
 
 /** Why `decodeText` has refused a file, to follow its name. */
 export const UNDECODABLE =
-  'is not text in UTF-8, Windows-1252 or UTF-16 with a byte order mark, or it mixes encodings';
+  'is not text in UTF-8, Windows-1252 or UTF-16 with its byte order mark, or it mixes encodings';
 
 /** The signs that bytes, or some of them, are in another encoding than the one in which they were read. */
 const MISREAD = {
