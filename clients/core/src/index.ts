@@ -160,6 +160,7 @@ export type { Report } from './features/moderation/api.ts';
 export type { BrowserSubscription } from './features/notifications/api.ts';
 export type { FirstSync } from './features/own-devices/api.ts';
 export type { Importance } from './features/pins/api.ts';
+export type { NewPoll } from './features/polls/api.ts';
 export type { InviteView } from './features/pools/api.ts';
 export type { ProgramTopic, ProgramTopicHost } from './features/program-topics/api.ts';
 export type { Reaction } from './features/reactions/api.ts';

@@ -27,6 +27,7 @@ import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
 import { Session } from '../net/session/session.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import { SentMessages } from '../pool/sent-messages.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView, Notice, Stage } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
@@ -69,6 +70,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly entriesShown: number;
   readonly entriesUnshown: number;
   readonly writer: RowWriter;
+  readonly sent: SentMessages;
   readonly session: Session;
   readonly chains: Chains;
   readonly mesh: Mesh;
@@ -118,6 +120,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#scope = scope;
     this.#expiry = new DeviceExpiry(this, scope);
     this.writer = new RowWriter(platform.store);
+    this.sent = new SentMessages(platform.store);
     this.arrival = new CurrentArrival(platform, () => this.changed());
     this.#notices = new NoticeList(platform.clock, () => this.changed());
     this.#publisher = new Publisher(scope, (before) =>

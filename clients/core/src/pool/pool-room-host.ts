@@ -12,10 +12,12 @@ import type { RelayQuota } from '../net/paths/relay-quota.ts';
 import type { Session } from '../net/session/session.ts';
 import type { Notice } from '../view/client.ts';
 import type { PoolView } from '../view/pool.ts';
+import type { SentMessages } from './sent-messages.ts';
 
 export interface PoolRoomHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
+  readonly sent: SentMessages;
   readonly session: Session;
   readonly chains: Chains;
   readonly mesh: Mesh;

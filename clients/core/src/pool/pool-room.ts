@@ -15,6 +15,7 @@ import type { MeshDevice } from '../net/mesh/mesh-host.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { RecordBatch } from '../records/logs/record-batch.ts';
 import type { NewestRule, RecordReader } from '../records/readers.ts';
 import { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
@@ -434,17 +435,14 @@ export class PoolRoom {
     this.changed();
   }
 
-  /** Writes a record and returns the id of its entry. Other devices get the notes from `writeNotes` before the record. */
+  /** Writes a record and returns the id of its entry. */
   async write<K extends 'text' | 'file' | 'profile' | 'pool'>(
     kind: K,
     body: RecordBodies[K],
-    writeNotes?: (record: HeldRecord) => Promise<unknown>,
+    batch?: RecordBatch,
   ): Promise<string> {
     const room = await this.current();
-    const record = await room.logs.write(kind, body);
-    const { logKey, header } = record;
-    // The record is stored, so the person must not be asked to send it again.
-    await writeNotes?.(record).catch(this.#log.warning('A note could not be written.'));
+    const { logKey, header } = await room.logs.write(kind, body, batch);
     room.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
@@ -454,9 +452,10 @@ export class PoolRoom {
     kind: K,
     body: SecondBodies[K],
     flags?: number,
+    rowsOf?: RecordBatch['rowsOf'],
   ): Promise<string> {
     const room = await this.current();
-    const { logKey, header } = await room.logs.writeSecond(kind, body, flags);
+    const { logKey, header } = await room.logs.writeSecond(kind, body, flags, rowsOf);
     room.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }

@@ -19,7 +19,7 @@ type Offered = Identity | State | People | Devices | Settings | Records | Entrie
 /** What one feature may tell or ask all others. */
 type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onMadeOwner';
 type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
-type Services = 'platform' | 'writer' | 'session' | 'chains' | 'mesh' | 'swarm';
+type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';
 
 export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
   readonly scope: Scope;

@@ -8,6 +8,7 @@ import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
 import { failed, succeeded } from '../base/result.ts';
 import { cleanLines } from '../base/text/clean-text.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
+import { note, type RecordBatch } from '../records/logs/record-batch.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
 import type { Message } from './notes/marked-entry.ts';
@@ -17,7 +18,7 @@ import type { Room } from './room.ts';
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
 export type SendingRoom = Pick<
   Room,
-  Writing | 'members' | 'userId' | 'isOwner' | 'rules' | 'message' | 'view'
+  Writing | 'host' | 'members' | 'userId' | 'isOwner' | 'rules' | 'message' | 'view'
 >;
 
 export interface SendOptions {
@@ -27,14 +28,19 @@ export interface SendOptions {
   readonly mentions?: readonly Id[];
   /** The only member who can read it, beside the author. */
   readonly whisperTo?: Id;
+  /** A random id, without a slash. A message whose id this device has stored already is not sent again. */
+  readonly sendId?: string;
 }
+
+/** Inside the engine, "everybody" must be said, so that no caller can forget a whisper. */
+type Addressed = Omit<SendOptions, 'whisperTo'> & { readonly whisperTo: Id | undefined };
 
 type Content = { readonly text: string } | { readonly file: FileBody; readonly preview?: Preview };
 
-/** Writes the message, and resolves with the id of its entry. Other devices get the note from `writeNote` before the message. */
+/** Writes the message, and resolves with the id of its entry. A whisper takes no notes. */
 export type WriteMessage = (
   content: Content,
-  writeNote?: (of: Bytes) => Promise<unknown>,
+  notesOf?: RecordBatch['notesOf'],
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /**
@@ -43,9 +49,12 @@ export type WriteMessage = (
  */
 export async function prepareMessage(
   room: SendingRoom,
-  { replyTo, mentions, whisperTo }: SendOptions,
+  { replyTo, mentions, whisperTo, sendId }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
+  // This comes first, because the rules may have changed since the message was stored.
+  const earlier = sendId === undefined ? undefined : await room.host.sent.find(sendId);
+  if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
     return failedFinally('WHISPER_NO_RECIPIENT');
@@ -55,32 +64,40 @@ export async function prepareMessage(
   const answered = replyTo === undefined ? undefined : await findAnswered(room, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
-  const sent = (entryId: Id) => {
-    if (!isQuiet) for (const part of room.parts.values()) part.onSent?.(entryId, isUnpushed);
-    return succeeded({ entryId });
-  };
-  const write: WriteMessage = async (content, writeNote) => {
-    if (recipient !== undefined) {
-      const whole = { ...content, ...(to && { replyTo: to }) };
-      const entryId = await room.privateMessages?.write(recipient.user, whole);
-      return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : sent(entryId);
-    }
+  const write = async (content: Content, { notesOf, rowsOf }: RecordBatch) => {
+    if (recipient !== undefined)
+      return room.privateMessages?.write(
+        recipient.user,
+        { ...content, ...(to && { replyTo: to }) },
+        rowsOf,
+      );
     const users = taggedUsers(room, 'text' in content ? content.text : '', mentions);
     const preview = 'file' in content ? content.preview : undefined;
-    const writeNotes = ({ id: of }: HeldRecord) =>
-      Promise.all([
-        to && room.writeSecond('reply', { v: 1, of, to }),
-        users && room.writeSecond('mention', { v: 1, of, users }),
-        preview && room.writeSecond('preview', { ...preview, of }),
-        writeNote?.(of),
-      ]);
-    const entryId = await ('text' in content
-      ? room.write('text', { v: 1, text: content.text }, writeNotes)
-      : room.write('file', content.file, writeNotes));
-    return sent(entryId);
+    const allNotesOf = (of: Bytes) => [
+      ...(to ? [note('reply', { v: 1, of, to })] : []),
+      ...(users ? [note('mention', { v: 1, of, users })] : []),
+      ...(preview ? [note('preview', { ...preview, of })] : []),
+      ...(notesOf?.(of) ?? []),
+    ];
+    const batch = { notesOf: allNotesOf, rowsOf };
+    return 'text' in content
+      ? room.write('text', { v: 1, text: content.text }, batch)
+      : room.write('file', content.file, batch);
   };
-  return succeeded<WriteMessage>((content, writeNote) => {
-    const written = write(content, writeNote);
+  const send: WriteMessage = async (content, notesOf) => {
+    const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
+      const entryId = await write(content, { notesOf, rowsOf });
+      if (entryId !== undefined && !isQuiet)
+        for (const part of room.parts.values()) part.onSent?.(entryId, isUnpushed);
+      return entryId;
+    };
+    const entryId = await (sendId === undefined
+      ? writeAndTell()
+      : room.host.sent.once(sendId, writeAndTell));
+    return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
+  };
+  return succeeded<WriteMessage>((content, notesOf) => {
+    const written = send(content, notesOf);
     if (!isQuiet && !isUnpushed) for (const part of room.parts.values()) part.onSending?.(written);
     return written;
   });

@@ -159,9 +159,12 @@ export const rowKeys = {
   /** It exists while files come only on request, because too many must stay. */
   fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
+  /** Prefix that is followed by the `sendId` of a message that is stored. */
+  sent: 'sent/',
   /** Prefixes that are followed by pool, user and key of a file that is not offered yet. */
   outgoing: 'outgoing/',
   outgoingContent: 'outgoingContent/',
+  outgoingSlice: (contentKey: string, index: number) => `${contentKey}/${digits(index)}`,
   /** Prefix that is followed by the id of a batch that a guest has of this shared folder. */
   folderBatches: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}/`,
   /** Prefix that is followed by the stream of a parcel in the backup. The row has the head of that parcel. */

@@ -30,6 +30,11 @@ export class RowWriter {
     return this.#next;
   }
 
+  /** Like `put`. The rows are in one batch. */
+  async putAll(rows: readonly Row[]): Promise<void> {
+    await Promise.all(new Set(rows.map(([key, value]) => this.put(key, value))));
+  }
+
   /** For a row that only saves work after a restart, or is written again with its next change. */
   putUnawaited(key: string, value: Bytes | undefined): void {
     // The engine logs each failure of its store.

@@ -163,6 +163,9 @@ export const files = {
     keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(),
     /** Stores the content of that file, or removes it. */
     keepOutgoingContent: onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(),
+    /** Stores the content of a recording instead, while it grows. */
+    keepOutgoingSlice:
+      onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => Acted>(),
     /** The notes of all pools, in the order of their keys. */
     listOutgoing: onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(),
     readOutgoingContent: onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(),

@@ -49,7 +49,7 @@ export async function offerFile(
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const preview = previewToSend(room, options.preview, options.album);
   if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
-  const write = await prepareMessage(room, options, { isUnpushed });
+  const write = await prepareMessage(room, { whisperTo: undefined, ...options }, { isUnpushed });
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
   const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });

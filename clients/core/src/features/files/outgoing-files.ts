@@ -2,7 +2,7 @@
 // they are locked and erased with it.
 
 import type { Bytes } from '@rockpool/protocol';
-import { toHex } from '@rockpool/protocol';
+import { concatBytes, toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -20,6 +20,10 @@ export function outgoingFiles(engine: FeatureContext) {
     const user = pools.has(poolId) ? engine.account()?.user : undefined;
     return user && `${prefix}${poolId}/${toHex(user[1])}/${key}`;
   };
+  const slicesOf = async (poolId: Id, key: string) => {
+    const row = rowOf(rowKeys.outgoingContent, poolId, key);
+    return row === undefined ? [] : store.list(`${row}/`);
+  };
   return {
     async keepOutgoing(poolId: Id, key: string, note: Bytes) {
       const row = rowOf(rowKeys.outgoing, poolId, key);
@@ -34,6 +38,12 @@ export function outgoingFiles(engine: FeatureContext) {
       await store.write([[row, content]]);
       return succeeded();
     },
+    async keepOutgoingSlice(poolId: Id, key: string, index: number, slice: Bytes) {
+      const row = rowOf(rowKeys.outgoingContent, poolId, key);
+      if (row === undefined) return failed('CHAIN_UNKNOWN');
+      await store.write([[rowKeys.outgoingSlice(row, index), slice]]);
+      return succeeded();
+    },
     async listOutgoing() {
       const kept = (await store.list(rowKeys.outgoing)).flatMap(([row, note]) => {
         const [, poolId = '', , key = ''] = row.split('/');
@@ -43,13 +53,17 @@ export function outgoingFiles(engine: FeatureContext) {
     },
     async readOutgoingContent(poolId: Id, key: string) {
       const row = rowOf(rowKeys.outgoingContent, poolId, key);
-      const content = row && (await store.get(row));
+      const slices = (await slicesOf(poolId, key)).map(([, slice]) => slice);
+      const content = slices.length > 0 ? concatBytes(...slices) : row && (await store.get(row));
       return succeeded(content ? { content } : {});
     },
     async forgetOutgoing(poolId: Id, key: string) {
       const prefixes = [rowKeys.outgoing, rowKeys.outgoingContent];
       const rows = prefixes.flatMap((prefix) => rowOf(prefix, poolId, key) ?? []);
-      await Promise.all(rows.map((row) => writer.erase(row)));
+      const erase = (row: string) => writer.erase(row);
+      const eraseSlices = async () =>
+        Promise.all((await slicesOf(poolId, key)).map(([row]) => erase(row)));
+      await Promise.all([...rows.map(erase), eraseSlices()]);
       return succeeded();
     },
   };

@@ -3,6 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
+import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/entries.ts' {
@@ -44,6 +45,7 @@ export const forwarding = {
         poolId: Id,
         entryIds: readonly Id[],
         toPoolId: Id,
+        options?: Pick<SendOptions, 'whisperTo' | 'sendId'>,
       ) => Acted<{ readonly entryIds: readonly Id[] }>
     >({ isLocal: true }),
     /** Forwards one text or file to the person's own pool. */

@@ -12,6 +12,7 @@ import type { Room } from '../../pool/room.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
+import { note } from '../../records/logs/record-batch.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { AlbumPlace } from '../files/api.ts';
 import { openFile, writeOffer } from '../files/offer-file.ts';
@@ -38,7 +39,11 @@ export async function forward(
   poolId: Id,
   entryIds: readonly Id[],
   toPoolId: Id,
-  { isQuiet = false } = {},
+  {
+    isQuiet = false,
+    sendId,
+    ...audience
+  }: Pick<SendOptions, 'whisperTo' | 'sendId'> & { readonly isQuiet?: boolean } = {},
 ): Acted<{ readonly entryIds: readonly Id[] }> {
   const isToOwn = engine.rooms.get(toPoolId)?.isOwn === true;
   const originals: Original[] = [];
@@ -50,8 +55,9 @@ export async function forward(
   const albums = newAlbums(engine, originals);
   /** The ids of the copies, by those of their originals. */
   const copies = new Map<Id, Id>();
-  for (const { entry, room } of originals) {
-    const target = await findTarget(engine, toPoolId, entry, isQuiet);
+  for (const [index, { entry, room }] of originals.entries()) {
+    const options = { ...audience, ...(sendId && { sendId: `${sendId}.${index}` }) };
+    const target = await findTarget(engine, toPoolId, entry, options, isQuiet);
     if (!target.ok) return target;
     const captionId = copies.get(entry.album?.captionId ?? '');
     const copy = await (entry.kind === 'file'
@@ -107,20 +113,25 @@ async function findTarget(
   engine: FeatureContext,
   poolId: Id,
   original: Message,
+  given: SendOptions,
   isQuiet: boolean,
 ): Acted<Target> {
   // Names in the text were meant for another pool, so it tags nobody.
-  const call = await engine.redirect({ action: 'sendText', poolId, args: ['', { mentions: [] }] });
+  const call = await engine.redirect({
+    action: 'sendText',
+    poolId,
+    args: ['', { ...given, mentions: [] }],
+  });
   if (!call.ok) return call;
   const room = await engine.sleep.use(call.value.poolId);
   if (!room?.isMember) return failed('CHAIN_UNKNOWN');
   if (room.isSendingPaused) return pausedFailure(room.view().alarm);
   const options: SendOptions = call.value.args[1] ?? {};
-  const prepared = await prepareMessage(room, options, { isQuiet });
+  const prepared = await prepareMessage(room, { whisperTo: undefined, ...options }, { isQuiet });
   if (!prepared.ok) return prepared;
   const isMarked = !room.isOwn && (!original.mine || original.isForwarded === true);
   const write: WriteMessage = (content) =>
-    prepared.value(content, async (of) => isMarked && room.writeSecond('forwarded', { v: 1, of }));
+    prepared.value(content, (of) => (isMarked ? [note('forwarded', { v: 1, of })] : []));
   return succeeded({ room, whisperTo: options.whisperTo, write });
 }
 

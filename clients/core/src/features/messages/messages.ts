@@ -113,7 +113,7 @@ async function sendText(
   const text = cleanLines(typed);
   if (isBlank(text)) return succeeded({});
   if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedFinally('PROTOCOL_TOO_LARGE');
-  const write = await prepareMessage(room, options);
+  const write = await prepareMessage(room, { whisperTo: undefined, ...options });
   return write.ok ? write.value({ text }) : write;
 }
 

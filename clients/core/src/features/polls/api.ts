@@ -5,6 +5,7 @@ import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
 import { anyText, flag } from '../../engine/input.ts';
+import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 export interface NewPoll {
@@ -15,6 +16,9 @@ export interface NewPoll {
   /** A person may choose several options. */
   readonly isMultiple?: boolean;
 }
+
+/** A poll is always for everybody. */
+export type PollOptions = Pick<SendOptions, 'sendId'>;
 
 export interface Poll {
   readonly question: string;
@@ -84,7 +88,9 @@ export const polls = {
     /** Resolves with the id of the new entry. */
     createPoll: forPrograms(
       [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
-      inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
+      inPool<
+        (poolId: Id, poll: NewPoll, options?: PollOptions) => Acted<{ readonly entryId: Id }>
+      >(),
     ),
     /** Replaces this person's vote. `choices` are indexes of options, from 0. An empty list withdraws the vote. */
     vote: forPrograms(

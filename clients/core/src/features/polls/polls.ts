@@ -6,8 +6,9 @@ import { noteKind } from '../../pool/notes/notes.ts';
 import type { Room } from '../../pool/room.ts';
 import type { SendingRoom } from '../../pool/write-message.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
+import { note } from '../../records/logs/record-batch.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
-import type { NewPoll, polls } from './api.ts';
+import type { NewPoll, PollOptions, polls } from './api.ts';
 import { failed } from './api.ts';
 import { VOTES_KEPT } from './limits.ts';
 import { pollInText, textOfPoll } from './poll-text.ts';
@@ -28,7 +29,7 @@ export function start(): PartOf<typeof polls> {
         mark: (message) => mark(room, message),
       },
       actions: {
-        createPoll: (poll) => createPoll(room, poll),
+        createPoll: (poll, options) => createPoll(room, poll, options),
         vote: (entryId, choices) => vote(room, entryId, choices),
         closePoll: (entryId) => closePoll(room, entryId),
       },
@@ -42,7 +43,7 @@ function mark(room: PollsRoom, { entry, origin, notes, lastEdit }: NotedMessage)
   const isMultiple = notes.filter(POLL.has).find(isByAuthor)?.value;
   const asked = isMultiple === undefined ? undefined : pollInText(origin.text ?? '');
   if (isMultiple === undefined || asked === undefined) return {};
-  const end = notes.findIndex((note) => END.has(note) && (note.isByOwner || isByAuthor(note)));
+  const end = notes.findIndex((it) => END.has(it) && (it.isByOwner || isByAuthor(it)));
   const votes = new Map<string, readonly number[]>();
   for (const { user, value } of (end === -1 ? notes : notes.slice(0, end)).filter(VOTE.has)) {
     votes.delete(user);
@@ -70,13 +71,17 @@ function isAllowed(choices: readonly number[], options: number, isMultiple: bool
   return (isMultiple || choices.length <= 1) && choices.every((place) => place < options);
 }
 
-async function createPoll(room: PollsRoom, poll: NewPoll): Acted<{ readonly entryId: Id }> {
+async function createPoll(
+  room: PollsRoom,
+  poll: NewPoll,
+  options?: PollOptions,
+): Acted<{ readonly entryId: Id }> {
   const text = textOfPoll(poll);
   if (text === undefined) return failed('POLL_INVALID');
-  const write = await prepareMessage(room, {});
+  const write = await prepareMessage(room, { ...options, whisperTo: undefined });
   if (!write.ok) return write;
   const multiple = poll.isMultiple ? 1 : 0;
-  return write.value({ text }, (of) => room.writeSecond('poll', { v: 1, of, multiple }));
+  return write.value({ text }, (of) => [note('poll', { v: 1, of, multiple })]);
 }
 
 function vote(room: PollsRoom, entryId: Id, given: readonly number[]): Acted {

@@ -13,6 +13,7 @@ import { noteKind } from '../../pool/notes/notes.ts';
 import type { Room } from '../../pool/room.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
+import { note } from '../../records/logs/record-batch.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { isQuietNow, levelOf } from '../notifications/news.ts';
@@ -143,11 +144,11 @@ class PoolRinging {
       ({ entry, ring }) => !entry.mine && ring.untilMs !== undefined,
     );
     if (!isAlone || !isSmall || isCalled) return succeeded();
-    const prepared = await prepareMessage(room, {});
+    const prepared = await prepareMessage(room, { whisperTo: undefined });
     if (!prepared.ok) return prepared;
-    const sent = await prepared.value({ text: CALL_TEXT }, (of) =>
-      room.writeSecond('ring', { v: 1, of, step: 'started' }),
-    );
+    const sent = await prepared.value({ text: CALL_TEXT }, (of) => [
+      note('ring', { v: 1, of, step: 'started' }),
+    ]);
     return sent.ok ? succeeded() : sent;
   }
 

@@ -5,6 +5,7 @@ import type { SecondBodies } from '@rockpool/protocol';
 import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
 import { Turns } from '../../base/turns.ts';
 import type { Room } from '../../pool/room.ts';
+import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import { GRANT_DELAY_MAX_MS, GRANT_DELAY_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
@@ -91,8 +92,9 @@ export async function writeSealed(
   room: Room,
   kind: 'whisper' | 'grant',
   sealed: SecondBodies['whisper'],
+  rowsOf?: RecordBatch['rowsOf'],
 ): Promise<Id> {
-  const entryId = await room.writeSecond(kind, sealed);
+  const entryId = await room.writeSecond(kind, sealed, 0, rowsOf);
   await (await room.current()).privateMessages?.opened;
   return entryId;
 }

@@ -1,6 +1,6 @@
 // Turns the whispers that this person can read into entries, and says where their own have arrived.
 
-import type { Bytes, Ref } from '@rockpool/protocol';
+import type { Bytes } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
@@ -76,17 +76,19 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   }
 
   /** Whispers are written in the order of the calls, although a node may answer the second one first. */
-  write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
-    return this.#writes.run(() => this.#write(to, content));
+  write(...whisper: Parameters<PrivateMessages['write']>): Promise<Id | undefined> {
+    return this.#writes.run(() => this.#write(...whisper));
   }
 
-  async #write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
+  async #write(
+    ...[to, content, rowsOf]: Parameters<PrivateMessages['write']>
+  ): Promise<Id | undefined> {
     const { chains, session } = this.#room.host;
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);
     const sealed = await this.#keys.seal(to, content);
     if (sealed === undefined) return undefined;
-    const id = await writeSealed(this.#room, 'whisper', sealed);
+    const id = await writeSealed(this.#room, 'whisper', sealed, rowsOf);
     this.onCaughtUp();
     return id;
   }

@@ -13,6 +13,7 @@ import type { Position } from '../../records/logs/device-log.ts';
 import { type HeldRecord, type LogLength, logKeyOf } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../../records/timeline.ts';
 import type { Entry, FileEntry, Id, TextEntry } from '../../view/entries.ts';
@@ -40,7 +41,11 @@ export interface PrivateMessages {
   /** Resolves once the private messages among the records so far have become entries. */
   readonly opened: Promise<void>;
   /** Resolves with the id of the new entry. Undefined if no device of the recipient is known. */
-  write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined>;
+  write(
+    to: Ref,
+    content: Omit<WhisperContent, 'v' | 'to'>,
+    rowsOf?: RecordBatch['rowsOf'],
+  ): Promise<Id | undefined>;
   /** Undefined unless the record is such a message, and this person can read it. */
   contentOf(record: HeldRecord): Promise<WhisperContent | undefined>;
   /** The key of such a message that this person has opened. */

@@ -23,6 +23,9 @@ import type { PoolLogHost } from './pool-log-host.ts';
 import { markOf, RecordIndex } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
+/** Stores the rows of new records, so that the caller can put others into their batch. */
+export type StoreRows = (rows: readonly Row[], records: readonly HeldRecord[]) => Promise<unknown>;
+
 export class HeldLogs {
   readonly byKey = new Map<string, DeviceLog>();
   readonly rows: StoredRecords;
@@ -162,8 +165,16 @@ export class HeldLogs {
   }
 
   /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
-  async append(records: readonly HeldRecord[], others: readonly Row[] = []): Promise<void> {
-    await this.#index(records, [...others, ...records.flatMap((it) => this.rows.rowsOf(it))]);
+  async append(
+    records: readonly HeldRecord[],
+    others: readonly Row[] = [],
+    store?: StoreRows,
+  ): Promise<void> {
+    await this.#index(
+      records,
+      [...others, ...records.flatMap((it) => this.rows.rowsOf(it))],
+      store,
+    );
     for (const record of records) {
       const { device, incarnation } = record.header;
       const log = this.byKey.get(record.logKey) ?? emptyLog(device, incarnation);
@@ -186,18 +197,25 @@ export class HeldLogs {
     return records;
   }
 
-  async #index(records: readonly HeldRecord[], others: readonly Row[]): Promise<void> {
+  async #index(
+    records: readonly HeldRecord[],
+    others: readonly Row[],
+    store: StoreRows = (rows) => this.write(rows),
+  ): Promise<void> {
     const lengths = new Map<string, number>();
     for (const { logKey, header } of records) {
       const length = lengths.get(logKey) ?? this.index.lengths.get(logKey) ?? 0;
       if (header.seq <= length) lengths.set(logKey, header.seq + 1);
     }
-    await this.write([
-      ...others,
-      ...(await this.#summaryRows(records)),
-      ...records.flatMap((record) => this.index.rowsOf(record)),
-      ...[...lengths].map(([logKey, length]) => this.index.lengthRow(logKey, length)),
-    ]);
+    await store(
+      [
+        ...others,
+        ...(await this.#summaryRows(records)),
+        ...records.flatMap((record) => this.index.rowsOf(record)),
+        ...[...lengths].map(([logKey, length]) => this.index.lengthRow(logKey, length)),
+      ],
+      records,
+    );
     for (const [logKey, length] of lengths) this.index.lengths.set(logKey, length);
   }
 
@@ -255,8 +273,8 @@ export class HeldLogs {
   }
 
   /** Writes the rows in one batch. */
-  async write(rows: readonly Row[]): Promise<void> {
-    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.put(key, value))));
+  write(rows: readonly Row[]): Promise<void> {
+    return this.#host.writer.putAll(rows);
   }
 
   /** Like `write`, for rows that had bodies. */

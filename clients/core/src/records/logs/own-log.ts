@@ -5,7 +5,7 @@ import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
 import { composeRecords, type RecordContent } from './compose-records.ts';
 import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
-import type { HeldLogs } from './held-logs.ts';
+import type { HeldLogs, StoreRows } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import { NOTHING } from './log-ends.ts';
 import { conflictAt } from './own-conflict.ts';
@@ -37,7 +37,10 @@ export class OwnLog {
     this.#held.ownKey = logKeyOf(this.#host.self, incarnation);
   }
 
-  async write(contents: readonly RecordContent[]): Promise<readonly HeldRecord[]> {
+  async write(
+    contents: readonly RecordContent[],
+    store?: StoreRows,
+  ): Promise<readonly HeldRecord[]> {
     await this.replaceLogFromFuture();
     // A device that joins a pool again begins a new log, because its former log stays ended.
     const end = this.#host.recordContext().endOf(this.#held.ownKey);
@@ -50,7 +53,7 @@ export class OwnLog {
       this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#host.self, this.#incarnation);
     const records = await composeRecords(this.#host, log, contents);
     // Store the records before using them. If the store refuses them, they must not be sent or referred to.
-    await this.#held.append(records);
+    await this.#held.append(records, [], store);
     for (const record of records) this.#host.onStored(record);
     return records;
   }

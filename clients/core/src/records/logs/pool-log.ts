@@ -10,7 +10,7 @@ import {
   positionOf,
   positionsIn,
 } from './device-log.ts';
-import { HeldLogs } from './held-logs.ts';
+import { HeldLogs, type StoreRows } from './held-logs.ts';
 import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
 import { LooseRecords } from './loose-records.ts';
@@ -172,15 +172,20 @@ export class PoolLog {
   }
 
   /** Appends are queued in groups, with other work in between, so that the first records are sent while the last are written. */
-  append(content: RecordContent): Promise<HeldRecord> {
+  append(content: RecordContent, store?: StoreRows): Promise<HeldRecord> {
     const write = async () => {
-      const [record] = await this.#own.write([content]);
+      const [record] = await this.#own.write([content], store);
       if (record === undefined) throw new Error('no record was created');
       return record;
     };
     const written = this.#turn.then(() => this.#enqueue(write));
     if (++this.#appends % APPENDS_PER_TURN === 0) this.#turn = written.then(nothing, nothing);
     return written;
+  }
+
+  /** Appends these records in one write. */
+  appendAll(contents: readonly RecordContent[], store: StoreRows): Promise<unknown> {
+    return this.#turn.then(() => this.#enqueue(() => this.#own.write(contents, store)));
   }
 
   /** Appends these records in one write with all others that wait in this way. Resolves with all records of that write. */

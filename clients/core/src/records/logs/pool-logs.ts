@@ -42,6 +42,7 @@ import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
+import { note, type RecordBatch, storeInBatch } from './record-batch.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -83,7 +84,7 @@ export interface PoolLogsHost
   onEndsChanged(isShownChanged: boolean): void;
   /** Records could not be read or hidden after an end had changed. */
   onEndsFailed(cause: unknown): void;
-  /** Called when PoolLogs itself writes a `closed`, `name` or `moved` record. The listener sends it to peers. */
+  /** Called when PoolLogs itself writes a note, or a `closed` or `moved` record. The listener sends it to peers. */
   onWritten(logKey: string): void;
 }
 
@@ -457,14 +458,13 @@ export class PoolLogs {
   }
 
   /** Names that are too long for the first log are shortened there, and follow in full in the second. */
-  async write<K extends RecordKind>(kind: K, body: RecordBodies[K]): Promise<HeldRecord> {
+  write<K extends RecordKind>(kind: K, body: RecordBodies[K], batch: RecordBatch = {}) {
     const name = 'name' in body && kind !== 'file' ? body.name : '';
     const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
-    if (short === name) return this.#first.append({ kind, body: encodeCbor(body) });
-    const record = await this.#first.append({ kind, body: encodeCbor({ ...body, name: short }) });
-    const { logKey } = await this.writeSecond('name', { v: 1, of: record.id, name });
-    this.#host.onWritten(logKey);
-    return record;
+    const notesOf = (of: Bytes) => [note('name', { v: 1, of, name })];
+    const stored = short === name ? body : { ...body, name: short };
+    const store = storeInBatch(short === name ? batch : { notesOf }, this.#second, this.#host);
+    return this.#first.append({ kind, body: encodeCbor(stored) }, store);
   }
 
   /** `flags` has FLAG_SHOWN if people should be told when their version does not know the kind. */
@@ -472,8 +472,10 @@ export class PoolLogs {
     kind: K,
     body: SecondBodies[K],
     flags = 0,
+    rowsOf?: RecordBatch['rowsOf'],
   ): Promise<HeldRecord> {
-    return this.#second.append({ kind, flags, body: encodeCbor(body) });
+    const store = storeInBatch({ rowsOf }, this.#second, this.#host);
+    return this.#second.append({ kind, flags, body: encodeCbor(body) }, store);
   }
 
   /** Deletes the body of a record on every device. Others ignore it unless this person wrote it or is an owner. */

@@ -1,0 +1,79 @@
+// Remembers by their `sendId` which messages are stored. A client that has stopped cannot know that, and sends them again.
+
+import { utf8 } from '@rockpool/protocol';
+import type { StorePort } from '../base/ports.ts';
+import { rowKeys } from '../base/store/row-keys.ts';
+import type { Row } from '../base/store/row-writer.ts';
+import type { Id } from '../view/entries.ts';
+
+/** A client repeats at its next start what it sent last, so older ids are not asked for. */
+export const SEND_IDS_MAX = 500;
+
+interface Sent {
+  /** It counts the messages, because a clock may go back. */
+  readonly number: number;
+  readonly entryId: Id;
+}
+
+/** One for all pools, because a private chat may send the repeat through another pool. */
+export class SentMessages {
+  readonly #store: StorePort;
+  /** The oldest comes first. */
+  readonly #sent = new Map<string, Sent>();
+  readonly #writing = new Map<string, Promise<unknown>>();
+  #loaded: Promise<void> | undefined;
+  #lastNumber = 0;
+
+  constructor(store: StorePort) {
+    this.#store = store;
+  }
+
+  /** Resolves with the entry that this id has become. */
+  async find(sendId: string): Promise<Id | undefined> {
+    this.#loaded ??= this.#load().catch((cause: unknown) => {
+      this.#loaded = undefined;
+      throw cause;
+    });
+    await this.#loaded;
+    return this.#sent.get(sendId)?.entryId;
+  }
+
+  /** Runs `write` unless the message is stored. It must store the rows in the batch of the message's record. */
+  async once(
+    sendId: string,
+    write: (rowsOf: (entryId: Id) => readonly Row[]) => Promise<Id | undefined>,
+  ): Promise<Id | undefined> {
+    const attempt = async () => (await this.find(sendId)) ?? this.#write(sendId, write);
+    const writing = this.#writing.get(sendId)?.then(attempt, attempt) ?? attempt();
+    this.#writing.set(sendId, writing);
+    try {
+      return await writing;
+    } finally {
+      if (this.#writing.get(sendId) === writing) this.#writing.delete(sendId);
+    }
+  }
+
+  async #write(sendId: string, write: Parameters<SentMessages['once']>[1]) {
+    const number = ++this.#lastNumber;
+    const forgotten = [...this.#sent.keys()].slice(0, 1 - SEND_IDS_MAX);
+    const entryId = await write((entryId) => [
+      [rowKeys.sent + sendId, utf8(JSON.stringify({ number, entryId }))],
+      ...forgotten.map((id): Row => [rowKeys.sent + id, undefined]),
+    ]);
+    if (entryId === undefined) return undefined;
+    for (const id of forgotten) this.#sent.delete(id);
+    this.#sent.set(sendId, { number, entryId });
+    return entryId;
+  }
+
+  async #load(): Promise<void> {
+    const rows = (await this.#store.list(rowKeys.sent)).map(([key, row]) => {
+      const sent: Sent = JSON.parse(new TextDecoder().decode(row));
+      return [key.slice(rowKeys.sent.length), sent] as const;
+    });
+    for (const [id, sent] of rows.sort(([, a], [, b]) => a.number - b.number)) {
+      this.#sent.set(id, sent);
+      this.#lastNumber = sent.number;
+    }
+  }
+}

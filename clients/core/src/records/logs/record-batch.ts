@@ -1,0 +1,35 @@
+// Stores a record together with its notes, so that no crash can turn a poll into a plain text or a reply into a message.
+
+import { type Bytes, encodeCbor, type SecondBodies, type SecondKind } from '@rockpool/protocol';
+import type { Row, RowWriter } from '../../base/store/row-writer.ts';
+import type { RecordContent } from './compose-records.ts';
+import { entryId } from './entry-id.ts';
+import type { StoreRows } from './held-logs.ts';
+import type { PoolLog } from './pool-log.ts';
+
+/** What is stored in the batch of a record. */
+export interface RecordBatch {
+  /** Records for the second log, given the id of one of the first. Other devices get them before it. */
+  readonly notesOf?: ((of: Bytes) => readonly RecordContent[]) | undefined;
+  readonly rowsOf?: ((entryId: string) => readonly Row[]) | undefined;
+}
+
+export function note<K extends SecondKind>(kind: K, body: SecondBodies[K]): RecordContent {
+  return { kind, flags: 0, body: encodeCbor(body) };
+}
+
+/** The first log waits here for the second, so nothing in the queue of the second may wait for the first. */
+export function storeInBatch(
+  { notesOf, rowsOf }: RecordBatch,
+  second: PoolLog,
+  host: { readonly writer: Pick<RowWriter, 'putAll'>; onWritten(logKey: string): void },
+): StoreRows {
+  return async (rows, records) => {
+    const others = records.flatMap((it) => rowsOf?.(entryId(it.logKey, it.header.seq)) ?? []);
+    const notes = records.flatMap(({ id }) => notesOf?.(id) ?? []);
+    const store = (ofNotes: readonly Row[]) => host.writer.putAll([...rows, ...others, ...ofNotes]);
+    if (notes.length === 0) return store([]);
+    await second.appendAll(notes, store);
+    host.onWritten(second.ownKey);
+  };
+}
