@@ -39,26 +39,31 @@ function storedOriginals(): StoredOriginals {
   };
 }
 
-t.test('a file with a handle is read in place, also by the next page', async (t) => {
-  const stored = storedOriginals();
-  let file: File | undefined = new LargeFile();
-  const handle = { getFile: async () => file ?? Promise.reject(new Error('not allowed')) };
-  const first = await linkedBlobs(storageWith(Number.POSITIVE_INFINITY), stored);
-  t.equal(await first.link?.('a1', { content: file, handle }), true);
+t.test(
+  'a file with a handle is read in place only without room, also by the next page',
+  async (t) => {
+    const stored = storedOriginals();
+    let file: File | undefined = new LargeFile();
+    const handle = { getFile: async () => file ?? Promise.reject(new Error('not allowed')) };
+    const roomy = await linkedBlobs(storageWith(LINKED_BYTES_MIN), stored);
+    t.equal(await roomy.link?.('a1', { content: file, handle }), false);
+    const first = await linkedBlobs(storageWith(0), stored);
+    t.equal(await first.link?.('a1', { content: file, handle }), true);
 
-  const next = await linkedBlobs(storageWith(0), stored);
-  t.same([...(await next.read('a1', 1, 2))], [2, 3]);
-  t.equal(await next.size('a1'), LINKED_BYTES_MIN);
-  t.equal(await next.asFile('a1'), file);
-  file = new LargeFile(2);
-  t.equal(await next.size('a1'), undefined, 'it was changed');
-  file = undefined;
-  t.equal(await next.size('a1'), undefined, 'it was deleted, or may not be read');
-  t.equal((await next.read('a1', 0, 1)).length, 0);
-  t.same(await next.names?.(), ['a1']);
-  await next.remove('a1');
-  t.equal((await stored.all()).size, 0);
-});
+    const next = await linkedBlobs(storageWith(0), stored);
+    t.same([...(await next.read('a1', 1, 2))], [2, 3]);
+    t.equal(await next.size('a1'), LINKED_BYTES_MIN);
+    t.equal(await next.asFile('a1'), file);
+    file = new LargeFile(2);
+    t.equal(await next.size('a1'), undefined, 'it was changed');
+    file = undefined;
+    t.equal(await next.size('a1'), undefined, 'it was deleted, or may not be read');
+    t.equal((await next.read('a1', 0, 1)).length, 0);
+    t.same(await next.names?.(), ['a1']);
+    await next.remove('a1');
+    t.equal((await stored.all()).size, 0);
+  },
+);
 
 t.test('without a handle that can be stored, a file is copied if it fits', async (t) => {
   const content = new LargeFile();

@@ -89,10 +89,27 @@ t.test('a file without a location is sent byte for byte', async (t) => {
   }
 });
 
-t.test('a video keeps its location, and the person is told so', async (t) => {
-  const video = fileOf(MOVIE, 'a.heic', 'image/heic');
+t.test('a video loses its location and nothing else, unless the person sends it', async (t) => {
+  const video = fileOf(MOVIE, 'a.mov', 'video/quicktime');
+  const sent = Buffer.from(await (await fileToSend(video)).arrayBuffer());
+  t.same(
+    [SECRET, KEPT, PIXELS].map((it) => sent.includes(join(it))),
+    [false, true, true],
+  );
+  t.same([sent.length, (await findLocation(video)).rest], [MOVIE.length, 'nothing']);
+  keepsLocation.add(video);
   t.equal(await fileToSend(video), video);
-  t.equal((await findLocation(video)).rest, 'video');
+});
+
+t.test('a video whose positions cannot be removed needs a question', async (t) => {
+  const track = box('moov', box('trak', box('stsd', '\0\0\0\0\0\0\0\x01', box('gpmd'))));
+  const webm = (tags: string) => join('\x1a\x45\xdf\xa3 webm ', tags, PIXELS);
+  const videos = [join(box('ftyp', 'mp41'), track), webm('LOCATION +52+013/'), webm('ENCODER')];
+  const findings = await Promise.all(videos.map((it) => findLocation(fileOf(it))));
+  t.same(
+    findings.map(({ rest }) => rest),
+    ['unsure', 'unsure', 'nothing'],
+  );
 });
 
 t.test('a photo of several gigabytes loses its location, and little of it is read', async (t) => {

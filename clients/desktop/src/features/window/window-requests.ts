@@ -1,4 +1,4 @@
-// Lets the person at a window choose files or a directory, send them in place, sign out, and quit.
+// Lets the person at a window choose files or a directory, send them, sign out, and quit.
 
 import { stat } from 'node:fs/promises';
 import type { FileSource } from '@rockpool/client-core';
@@ -58,7 +58,15 @@ export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
   offerChosen: request(
     map({ poolId: anyId, id: anyId, options: anyOptions, onProgress: pageFunction<OnProgress>() }),
     async ({ poolId, id, options, onProgress }, context) => {
-      const file = await offeredSource(chosenPath(context.caller, id), context.gone);
+      const { original, ...source } = await offeredSource(
+        chosenPath(context.caller, id),
+        context.gone,
+      );
+      // A copy stays when the person moves the original, so only what would take over half of the free space is read in place.
+      const isCopied =
+        source.size < IN_PLACE_BYTES_MIN ||
+        2 * source.size <= ((await context.blobs.room()) ?? Infinity);
+      const file = isCopied ? source : { ...source, original };
       const task = windowTask(context, onProgress);
       const read: FileSource['read'] = async (offset, length) => {
         task.signal.throwIfAborted();
@@ -96,13 +104,11 @@ async function chosenFile(caller: Caller, path: string): Promise<ChosenFile> {
   return { ...chosen, ...described, modifiedMs: Math.round(mtimeMs), url };
 }
 
-/** Like `rockpool send`, this copies a small folder, so that it stays available when the person changes it. */
 async function offeredSource(path: string, signal: AbortSignal): Promise<FileSource> {
   const [item] = await findFilesToSend([path], { signal });
   if (item?.folder === undefined) return sourceAt(path);
   const { original, name } = item.folder;
-  const source = sourceOfOriginal(original, name);
-  return source.size < IN_PLACE_BYTES_MIN ? source : { ...source, original };
+  return { ...sourceOfOriginal(original, name), original };
 }
 
 /** With `original`, the engine keeps no copy. */

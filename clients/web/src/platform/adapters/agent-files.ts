@@ -5,7 +5,7 @@ import { log, logged } from '../log.ts';
 
 /** The agent keeps a copy of a smaller file in any case, which stays when the original is moved. */
 const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
-/** The page needs the whole of a photo, to make it smaller and to remove its location. */
+/** The page needs the whole of a photo or video, to make it smaller and to remove its location. */
 const PHOTO_BYTES_MAX = 200_000_000;
 
 /** Only its size and `arrayBuffer()` of its slices are real, which is enough to look for a location in it. */
@@ -38,7 +38,8 @@ export async function chooseThroughAgent(
   const files: File[] = [];
   for (const chosen of answer.value) {
     const { size, mediaType, name, modifiedMs } = chosen;
-    const isRead = size < (mediaType.startsWith('image/') ? PHOTO_BYTES_MAX : IN_PLACE_BYTES_MIN);
+    const isRead =
+      size < (/^(image|video)\//.test(mediaType) ? PHOTO_BYTES_MAX : IN_PLACE_BYTES_MIN);
     const read = async () => (await fetched(chosen)).blob();
     // If this fails, the agent says why when the file is sent.
     const content = isRead ? await read().catch(logged('A chosen file was not read.')) : undefined;

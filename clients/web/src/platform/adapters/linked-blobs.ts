@@ -1,12 +1,10 @@
-// Reads large files where they are, instead of copying them into the browser's storage.
-//
-// With a handle, a later page can read the file too, as far as the browser permits. Without one, only this page can, so the
-// file is copied unless the copy does not fit.
+// Reads a large file where it is if a copy does not fit into the browser's storage. With a handle, a later page can read the file
+// too, as far as the browser permits. Without one, only this page can.
 
 import type { FileSource } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
 
-/** Smaller files are always copied: a copy needs no permission, and outlasts its original. */
+/** Smaller files are always copied, and fail if there is no room. */
 export const LINKED_BYTES_MIN = 200_000_000;
 
 /** The `original` of a FileSource in a browser. It can be passed to another tab. */
@@ -50,6 +48,7 @@ export async function linkedBlobs(
     async link(name, original) {
       const { content, handle, doesNotFit } = original as Original;
       if (content.size < LINKED_BYTES_MIN) return false;
+      if (!doesNotFit && content.size <= ((await blobs.room()) ?? content.size)) return false;
       if (stored && handle && content instanceof File) {
         const kept = { handle, size: content.size, lastModified: content.lastModified };
         const isStored = await stored.put(name, kept).then(
@@ -61,7 +60,6 @@ export async function linkedBlobs(
           return true;
         }
       }
-      if (!doesNotFit && content.size <= ((await blobs.room()) ?? content.size)) return false;
       links.set(name, linkWhileUnchanged(content));
       return true;
     },

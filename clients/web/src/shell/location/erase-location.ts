@@ -1,4 +1,4 @@
-// Erases where a photo was taken. The content decides which parser reads a file, and a parser changes only what its format
+// Erases where a photo or video was taken. The content decides which parser reads a file, and a parser changes only what its format
 // defines as a location. So the pixels, the orientation and the colours stay exactly as they are, and so does any other file.
 
 import { EditedBlob } from './edited-blob.ts';
@@ -23,6 +23,10 @@ export interface Erasure {
 
 /** Enough for the list of brands with which a file of boxes begins. */
 const HEAD_BYTES = 256;
+
+/** No camera writes WebM or Matroska, but a converter copies the position into a tag near the start. */
+const MATROSKA_SIGNATURE = '\x1a\x45\xdf\xa3';
+const MATROSKA_TAGS_BYTES = 16 * 1024;
 
 const withoutMetadata: Eraser = async () => {};
 const withoutParser: Eraser = () => Promise.reject(new Doubt('the format has no parser'));
@@ -53,6 +57,10 @@ export async function eraseLocation(file: Blob): Promise<Erasure> {
   const isVideo = hasBoxes && !isPhotoBrand(head);
   // The rest of a video that is cut off may be gigabytes, and is not searched.
   const eraseInBoxFile = isVideo ? eraseInBoxes : withTrailer(eraseInBoxes);
+  if (begins(head, MATROSKA_SIGNATURE)) {
+    const hasTag = /location/i.test(await whole.text(0, MATROSKA_TAGS_BYTES));
+    return { kind: 'video', doubt: hasTag ? 'a tag may have a position' : undefined };
+  }
   const erase = hasBoxes
     ? eraseInBoxFile
     : FORMATS.find(([signatures]) => signatures.some((it) => begins(head, it)))?.[1];

@@ -37,9 +37,7 @@ export function LocationChoice({ file }: { readonly file: File }) {
   if (finding === undefined) return null;
   return (
     <>
-      {finding.rest !== 'nothing' && (
-        <p className="attachment-note small">{t(`rest.${finding.rest}`)}</p>
-      )}
+      {finding.rest === 'unsure' && <p className="attachment-note small">{t('rest.unsure')}</p>}
       {finding.withoutLocation !== file && (
         <label className="attachment-location small">
           <input

@@ -1,4 +1,4 @@
-// A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
+// A photo or video is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
 import { Turns } from '@rockpool/client-core/turns';
@@ -9,15 +9,15 @@ import { eraseLocation } from './erase-location.ts';
 export interface LocationFinding {
   /** The same file, unless a location was removed. */
   readonly withoutLocation: File;
-  /** `video` has a location, which stays. `unsure` could not be checked, or has one that cannot be removed. */
-  readonly rest: 'nothing' | 'video' | 'unsure';
+  /** `unsure` could not be checked, or has a location that cannot be removed. */
+  readonly rest: 'nothing' | 'unsure';
 }
 
 /** A name or type never decides what is changed. It only tells that an unknown content is meant as a photo. */
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;
 
-/** The photos whose location the person wants to send. */
+/** The files whose location the person wants to send. */
 export const keepsLocation = new WeakSet<File>();
 const findings = new WeakMap<File, Promise<LocationFinding>>();
 /** Files are examined one at a time, because somebody may attach hundreds. */
@@ -50,7 +50,6 @@ async function examine(file: File): Promise<LocationFinding> {
   const { name, type, lastModified } = file;
   try {
     const { kind, erased, doubt } = await eraseLocation(file);
-    if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
     // The agent reads this file from the disk itself, so the page cannot remove its location, and the person must be asked.
     if (erased && chosenOf(file)) return { withoutLocation: file, rest: 'unsure' };
     const isUnknownPhoto = kind === 'other' && (PHOTO_TYPE.test(type) || PHOTO_NAME.test(name));
