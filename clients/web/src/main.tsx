@@ -3,9 +3,11 @@ import { loadLanguage } from './platform/language/load-language.ts';
 import { logUncaught } from './platform/log.ts';
 import { Page, type PageState } from './start/page.tsx';
 import { startPage } from './start/start-page.ts';
+import { ignoreStraySecondTaps } from './ui/second-tap.ts';
 import './ui/tokens.css';
 
 logUncaught(window);
+ignoreStraySecondTaps();
 
 // In a browser that is too old, the script from `plugins/oldest-browsers.ts` has replaced this element.
 const element = document.getElementById('root');

@@ -34,7 +34,8 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await expect(page.getByRole('timer')).toHaveCount(0);
     await choosePool(speaker, 'Harbour');
     await page.getByText('The recording has ended').waitFor();
-    await speaker.press('Send the voice message');
+    // The second click lands on the microphone's button.
+    await page.getByRole('button', { name: 'Send the voice message' }).dblclick();
     const voice = listener.page.getByRole('article', { name: 'Voice message' });
     await voice.getByRole('slider').waitFor();
     await expect(voice, 'it says only its duration').toHaveText(/^0:(?!00)\d\d$/);
