@@ -22,13 +22,14 @@ syncBuiltinESMExports();
 const { Test } = await import('tap');
 
 const CURRENT = import.meta.resolve('./test-current.ts');
-const PAGE = import.meta.resolve('../clients/web/src/');
+const PAGE = ['src/', 'test/'].map((it) => import.meta.resolve(`../clients/web/${it}`));
 let fileCount = 0;
 registerHooks({
   resolve(specifier, context, next) {
     const found = next(specifier === 'tap' ? CURRENT : specifier, context);
-    // The modules of the page keep state, and read globals while they load, so each file gets its own.
-    return found.url.startsWith(PAGE) ? { ...found, url: `${found.url}?${fileCount}` } : found;
+    // The modules of the page and their kits keep state, and read globals while they load, so each file gets its own.
+    const isOfPage = PAGE.some((it) => found.url.startsWith(it));
+    return isOfPage ? { ...found, url: `${found.url}?${fileCount}` } : found;
   },
 });
 fc.configureGlobal({ seed: Number(process.env['TEST_SEED']) });

@@ -35,6 +35,11 @@ journey(
     await test.step('one answer is chosen by keyboard, and changed', async () => {
       await ada.add('Start a poll');
       await fillIn(ada, WHEN, ['Saturday', 'Sunday', 'Monday']);
+      // Enter in the last answer adds another, and the form outlasts the page.
+      await ada.page.keyboard.press('Enter');
+      await hasFocus(ada.page.getByRole('dialog').getByRole('textbox').last());
+      await ada.page.reload();
+      await expect(ada.page.getByRole('dialog').getByRole('textbox')).toHaveCount(5);
       await looksRight(ada, 'ask');
       await ada.press('Ask');
       await ada.page.getByRole('dialog').waitFor({ state: 'detached' });

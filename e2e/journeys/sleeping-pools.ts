@@ -106,6 +106,15 @@ async function opensFromStoredScreen(ada: Person): Promise<void> {
   await expect(ada.messageField).toHaveValue('On my way');
   await becomes(held.isShown, false);
   await becomes(async () => (await page.evaluate(placesOfTexts, false)).join(), places.join());
+  await ada.press('Send');
+  await stopWithScreen(page, 'On my way');
+  const again = await openHeld(page, address);
+  await becomes(async () => (await again.text()).includes('On my way'), true);
+  await page.keyboard.type('Nearly there\nAt the');
+  await becomes(async () => (await again.text()).includes('Nearly thereSending'), true);
+  await again.release();
+  await ada.reads('Nearly there');
+  await expect(ada.messageField).toHaveValue('At the');
 }
 
 journey(

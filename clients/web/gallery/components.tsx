@@ -1,12 +1,13 @@
 // Every shared component in every state, on one page: the scene `components`.
 
-import type { ClientView, FileEntry, ServerView } from '@rockpool/client-core';
+import type { ClientView, FileEntry, PoolView, ServerView } from '@rockpool/client-core';
 import { Plus, Settings } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { FileCard } from '../src/features/files/file-card.tsx';
 import { VoiceButton } from '../src/features/files/voice/voice-button.tsx';
 import { useView } from '../src/platform/services.ts';
 import { Attachments } from '../src/shell/composer/attachments.tsx';
+import type { Draft } from '../src/shell/composer/draft.ts';
 import type { Outbox, Outgoing } from '../src/shell/composer/outbox.ts';
 import { OutgoingList } from '../src/shell/composer/outgoing-list.tsx';
 import { AlarmBanner } from '../src/shell/conversation/conversation.tsx';
@@ -44,7 +45,8 @@ const OUTGOING: readonly Outgoing[] = [
 ];
 const OUTBOX: Outbox = {
   items: [],
-  sendText: async () => undefined,
+  sendText: () => new Promise(nothing),
+  keepRecording: () => undefined,
   setAttached: nothing,
   sendFiles: nothing,
   retry: nothing,
@@ -209,9 +211,9 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
       <Group name="Sending">
         <Attachments draft={{ ...NO_CHANGES, files: [FILE], folders: [] }} />
         <div className="composer-row">
-          <VoiceButton audience="" onRecorded={nothing} />
+          <VoiceButton pool={{} as PoolView} draft={{} as Draft} outbox={OUTBOX} disabled={false} />
         </div>
-        <OutgoingList items={OUTGOING} outbox={OUTBOX} />
+        <OutgoingList items={OUTGOING} outbox={OUTBOX} onSendNow={nothing} />
       </Group>
       <Group name="Files">
         {file &&

@@ -1,7 +1,6 @@
 import type { Entry } from '@rockpool/client-core';
 import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
-import { keepUnsent } from '../src/shell/composer/outbox.ts';
 
 /** A storage with room for `charactersMax` in each text. */
 function storageOf(charactersMax = 100) {
@@ -64,23 +63,6 @@ t.test('a text that is too long for the storage needs the page', async (t) => {
   t.equal(drafts.hasUnsavedContent, false);
 });
 
-t.test('texts that were not stored yet become drafts again, in their order', async (t) => {
-  const drafts = new Drafts(storageOf());
-  const draftOf = (poolId: string) => drafts.of('ada', poolId, ignore);
-  draftOf('zoo').write('three');
-  const text = { kind: 'text', poolId: 'zoo' } as const;
-  const sent = {
-    id: 3,
-    kind: 'file',
-    poolId: 'zoo',
-    file,
-    shareRead: 0,
-    batch: { count: 1 },
-  } as const;
-  keepUnsent([{ ...text, id: 1, text: 'one' }, { ...text, id: 2, text: 'two' }, sent], draftOf);
-  t.equal(draftOf('zoo').text, 'one\ntwo\nthree');
-});
-
 t.test('a whisper’s draft is never shared, and stays a whisper after a reload', async (t) => {
   const storage = storageOf();
   const drafts = new Drafts(storage);
@@ -98,15 +80,6 @@ t.test('a whisper’s draft is never shared, and stays a whisper after a reload'
   const { whisperTo, text, replyTo, files } = draft();
   t.strictSame([whisperTo, text, replyTo, files], [undefined, 'to all', undefined, []]);
   t.equal(draft().to('cam').text, '');
-});
-
-t.test('a whisper that was not stored yet does not join the draft for everybody', async (t) => {
-  const drafts = new Drafts(storageOf());
-  const draftOf = (poolId: string) => drafts.of('ada', poolId, ignore);
-  const options = { whisperTo: 'ben', replyTo: 'first' };
-  keepUnsent([{ id: 1, kind: 'text', poolId: 'zoo', text: 'secret', options }], draftOf);
-  t.equal(draftOf('zoo').text, '');
-  t.match(draftOf('zoo').to('ben'), { text: 'secret', replyTo: 'first' });
 });
 
 const message = (timeMs: number, text: string, userId?: string) =>
@@ -128,18 +101,6 @@ t.test('a draft that a killed browser has kept goes if it was sent, and only the
   t.equal(afterKill('I am in', undefined, message(2, 'Training is at the same place')), 'I am in');
 });
 
-t.test('a text that was stored just before its page ended is no draft again', async (t) => {
-  const entries = [message(1, 'two'), message(2, 'one')];
-  const drafts = new Drafts(storageOf(), () => entries);
-  const draftOf = () => drafts.of('ada', 'zoo', ignore);
-  const item = { id: 1, kind: 'text', poolId: 'zoo', afterMs: 1 } as const;
-  const whisper = { ...item, text: 'secret', options: { whisperTo: 'ben' } };
-  keepUnsent([{ ...item, text: 'one' }, { ...item, text: 'two' }, whisper], draftOf);
-  entries.push(message(3, 'secret', 'ben'));
-  drafts.dropSent('ada', ignore);
-  t.same([draftOf().text, draftOf().to('ben').text], ['two', '']);
-});
-
 t.test('a text is in the storage at every moment while it changes', async (t) => {
   const storage = storageOf();
   const draft = () => new Drafts(storage).of('ada', 'zoo', ignore);
@@ -149,14 +110,15 @@ t.test('a text is in the storage at every moment while it changes', async (t) =>
   t.same(removals.args(), []);
 });
 
-t.test('an edit covers the draft, and needs the page', async (t) => {
-  const drafts = new Drafts(storageOf());
-  const draft = () => drafts.of('ada', 'zoo', ignore);
+t.test('an edit covers the draft, and outlasts the page', async (t) => {
+  const storage = storageOf();
+  const draft = () => new Drafts(storage).of('ada', 'zoo', ignore);
+  const edit = { entryId: 'first', text: 'corrected', original: 'corected' };
   draft().write('half a thought');
-  draft().setEdit({ entryId: 'first', text: 'corrected', original: 'corected' });
-  t.equal(drafts.hasUnsavedContent, true);
+  draft().setEdit(edit);
+  t.same(draft().edit, edit);
   draft().setEdit(undefined);
-  t.same([draft().text, drafts.hasUnsavedContent], ['half a thought', false]);
+  t.strictSame([draft().text, draft().edit], ['half a thought', undefined]);
 });
 
 t.test('another tab can begin whispering, but neither end nor redirect it', async (t) => {

@@ -18,7 +18,9 @@ async function interrupted(stopping: (engine: Rockpool) => Partial<Rockpool>, is
   const other = a.pool.members.find(({ isMe }) => !isMe)?.userId ?? '';
   const first = page('first', { ...a.rockpool, ...stopping(a.rockpool) });
   const send = (queue: SendQueue, ...names: string[]) =>
-    queue.outbox().sendFiles(a.pool.id, files(...names), isWhisper ? { whisperTo: other } : {});
+    queue
+      .outbox()
+      .sendFiles({ poolId: a.pool.id, whisperTo: isWhisper ? other : undefined }, files(...names));
   const earlier = page('earlier');
   send(earlier, 'b');
   await a.until('an earlier file is sent', () => earlier.items.get().length === 0);
@@ -98,7 +100,9 @@ t.test('attached files are copied before Send, and erased unless they are sent',
   for (const file of sent) file.arrayBuffer = never;
   changed.slice = () =>
     Object.assign(new Blob(), { arrayBuffer: () => Promise.reject(new Error()) });
-  new SendQueue(engine, kept).outbox().sendFiles(b.pool.id, sent.toReversed());
+  new SendQueue(engine, kept)
+    .outbox()
+    .sendFiles({ poolId: b.pool.id, whisperTo: undefined }, sent.toReversed());
   t.equal(await rows(), 7, 'the copy of a file that has changed is not sent');
   const next = new SendQueue(b.rockpool, new KeptFiles(b.rockpool, 'next'));
   await world.time.settled(next.resume(async () => {}));
@@ -126,22 +130,37 @@ t.test('the next page gets a video as it was offered, and does not shrink it aga
   await stopAll(a, b);
 });
 
-t.test('a recording that was not sent waits for the person, unless it was discarded', async (t) => {
-  const { world, a, b } = await twoInAPool();
-  const first = new KeptFiles(a.rockpool, 'first');
+t.test('a recording outlasts its page: sent once after Send, and offered before it', async (t) => {
+  t.capture(console, 'warn');
+  const { world, a, b, placeA } = await twoInAPool();
+  const engine = { ...a.rockpool, offerFile: never };
+  const first = new SendQueue(engine, new KeptFiles(engine, 'first')).outbox();
+  const toAll = { poolId: a.pool.id, whisperTo: undefined };
   const options = { whisperTo: b.view.me?.userId ?? '' };
-  const [, discard] = files('kept', 'discarded').map((it) =>
-    first.keepDraft(a.pool.id, it, options),
-  );
+  const [running, discarded, sent] = files('running', 'discarded', 'sent').map((named) => {
+    const kept = first.keepRecording(toAll, named);
+    for (let slice = 0; slice < 12; slice++) kept?.add(new Blob([`${slice} `]));
+    return kept;
+  });
+  first.keepRecording(toAll, new File([], 'empty'));
+  running?.address({ ...toAll, ...options });
   await world.time.pass(1_000);
-  discard?.();
+  discarded?.forget();
+  const whole = '0 1 2 3 4 5 6 7 8 9 10 11 ';
+  const file = new File([whole], 'sent');
+  sent?.finish(file);
+  first.sendFiles(toAll, [file]);
   await world.time.pass(1_000);
   const next = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'next'));
   await world.time.settled(next.resume(async () => {}));
-  t.match(next.items.get(), {
-    length: 1,
-    0: { file: { name: 'kept' }, options, error: { message: /recording/ } },
-  });
+  await a.until('one is sent', () => a.files.length === 1 && next.items.get().length === 1);
+  t.match(a.files, [{ name: 'sent', size: whole.length }]);
+  const [left] = next.items.get();
+  t.match(left, { file: { name: 'running' }, options, error: { message: /recording/ } });
+  t.equal(left?.kind === 'file' && (await (left.file as File).text()), whole);
+  if (left) next.outbox().drop(left);
+  await world.time.pass(1_000);
+  t.same(await placeA.store.list('outgoing'), []);
   await stopAll(a, b);
 });
 

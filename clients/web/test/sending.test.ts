@@ -1,72 +1,22 @@
 // From the message field to the engine.
-import type { ActionResult, MemberView, PoolView, Rockpool } from '@rockpool/client-core';
+import type { PoolView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
-import { createElement } from 'react';
-import { renderToStaticMarkup } from 'react-dom/server';
 import t from 'tap';
-import { setPageStorage } from '../src/platform/adapters/borrowed-computer.ts';
-import { type AppServices, ServicesContext } from '../src/platform/services.ts';
-import { type Draft, Drafts } from '../src/shell/composer/draft.ts';
-import { type Outbox, SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
+import { unfinishedAlbums } from '../src/shell/composer/outbox.ts';
 import { isValidAvcRecord } from '../src/shell/composer/smaller-video.ts';
-import {
-  fieldState,
-  type Sending,
-  sendDraft,
-  useSending,
-} from '../src/shell/composer/use-sending.ts';
+import { fieldState } from '../src/shell/composer/use-sending.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { recordedVoices } from '../src/shell/pictures/preview-kind.ts';
 import { DEVICE_FAILURE } from '../src/ui/own-error.ts';
+import { members, newDraft, newOutbox, pool, pressSend } from './send-kit.ts';
 
-const members = [
-  { userId: 'me', name: 'Mia', role: 'member', isMe: true },
-  { userId: 'ann', name: 'Ann', role: 'member' },
-  { userId: 'zoe', name: 'Zoe', role: 'owner' },
-] as unknown as MemberView[];
-const pool = { id: 'pool', role: 'member', members } as const;
+const ALL = { poolId: 'pool', whisperTo: undefined };
 const FULL = {
   ok: false,
   error: { code: 'STORE_FULL', message: 'Full.', remedy: 'Free some.' },
 } as const;
 const OFFERED = { ok: true, value: { entryId: 'entry' } } as const;
 const file = (name: string) => new File(['tide'], name);
-
-/** Returns a function that gives the draft as it is now. */
-function newDraft() {
-  const values = new Map<string, string>();
-  const drafts = new Drafts({
-    getItem: (key) => values.get(key) ?? null,
-    setItem: (key, value) => void values.set(key, value),
-    removeItem: (key) => void values.delete(key),
-  });
-  return () => drafts.of('me', 'pool', () => {});
-}
-
-/** An outbox over an engine whose calls the test answers. */
-function newOutbox() {
-  type Call = { args: unknown[] } & PromiseWithResolvers<ActionResult<unknown>>;
-  const calls = new TransformStream<Call & { name: string }, Call & { name: string }>();
-  const [writer, reader] = [calls.writable.getWriter(), calls.readable.getReader()];
-  const action =
-    (name: string) =>
-    (...args: unknown[]) => {
-      const answer = Promise.withResolvers<ActionResult<unknown>>();
-      void writer.write({ name, args, ...answer });
-      return answer.promise;
-    };
-  const engine = {
-    sendText: action('sendText'),
-    offerFile: action('offerFile'),
-    retract: action('retract'),
-  };
-  const queue = new SendQueue(engine as unknown as Rockpool);
-  return {
-    outbox: () => queue.outbox(),
-    nextCall: async () => (await reader.read()).value!,
-    changed: () => new Promise<void>((resolve) => queue.items.subscribe(resolve)),
-  };
-}
 
 t.test('a field can be sent if it has a visible text or a file, and fits', async (t) => {
   const draft = newDraft();
@@ -105,11 +55,14 @@ t.test('a whisper and its file go to one member, tag nobody, and answer once', a
   draft().write('@Zoe must not know');
   draft().attach({ files: [file('a.txt')], folders: [] });
   draft().reply('question');
-  sendDraft(pool, draft(), outbox());
+  pressSend(draft(), outbox());
   t.strictSame(
     outbox().items.map(({ kind, options }) => [kind, options]),
     [
-      ['text', { whisperTo: 'ann', replyTo: 'question' }],
+      [
+        'text',
+        { whisperTo: 'ann', replyTo: 'question', sendId: outbox().items[0]?.options?.sendId },
+      ],
       ['file', { whisperTo: 'ann' }],
     ],
   );
@@ -121,8 +74,9 @@ t.test('a whisper and its file go to one member, tag nobody, and answer once', a
 
 t.test('a text that was refused stays with its error until a retry succeeds', async (t) => {
   const { outbox, nextCall, changed } = newOutbox();
-  void outbox().sendText('pool', 'hi', { replyTo: 'question' });
-  (await nextCall()).resolve(FULL);
+  void outbox().sendText({ ...ALL, replyTo: 'question' }, { text: 'hi' });
+  const first = await nextCall();
+  first.resolve(FULL);
   await changed();
   t.equal(outbox().items[0]?.error, FULL.error);
   outbox().retry(outbox().items[0]!);
@@ -131,7 +85,8 @@ t.test('a text that was refused stays with its error until a retry succeeds', as
     [undefined],
   );
   const again = await nextCall();
-  t.same(again.args, ['pool', 'hi', { replyTo: 'question' }]);
+  t.match(again.args, ['pool', 'hi', { replyTo: 'question', sendId: String }]);
+  t.same(again.args, first.args, 'it has the same id');
   again.resolve(OFFERED);
   await changed();
   t.same(outbox().items, []);
@@ -140,7 +95,7 @@ t.test('a text that was refused stays with its error until a retry succeeds', as
 t.test('a text is not lost if the engine throws', async (t) => {
   t.capture(console, 'warn');
   const { outbox, nextCall, changed } = newOutbox();
-  void outbox().sendText('pool', 'hi');
+  void outbox().sendText(ALL, { text: 'hi' });
   (await nextCall()).reject(new TypeError('a fault'));
   await changed();
   t.equal(outbox().items[0]?.error, DEVICE_FAILURE);
@@ -152,7 +107,7 @@ t.test('photos wait for their caption, and name it in their album', async (t) =>
   const jpeg = Uint8Array.of(0xff, 0xd8, 0xff, 0xda, 0, 2, 7);
   draft().write('From the ridge');
   draft().attach({ files: ['a.jpg', 'b.jpg'].map((it) => new File([jpeg], it)), folders: [] });
-  sendDraft(pool, draft(), outbox());
+  pressSend(draft(), outbox());
   (await nextCall()).resolve({ ok: true, value: { entryId: 'caption' } });
   const first = await nextCall();
   const album = { index: 0, count: 2, captionId: 'caption' };
@@ -164,7 +119,7 @@ t.test('photos wait for their caption, and name it in their album', async (t) =>
 
 t.test('files go one after another, and a cancelled one is skipped or taken back', async (t) => {
   const { outbox, nextCall } = newOutbox();
-  outbox().sendFiles('pool', ['a', 'b', 'c'].map(file));
+  outbox().sendFiles(ALL, ['a', 'b', 'c'].map(file));
   const first = await nextCall();
   t.match(first, { name: 'offerFile', args: ['pool', { name: 'a' }] });
   for (const item of outbox().items.slice(0, 2)) outbox().drop(item);
@@ -184,11 +139,11 @@ t.test('the H.264 of Chromium is used, and the damaged one of Firefox is not', a
 t.test('a voice message does not wait for earlier files', async (t) => {
   t.capture(console, 'warn');
   const { outbox, nextCall } = newOutbox();
-  outbox().sendFiles('pool', ['a', 'b'].map(file));
+  outbox().sendFiles(ALL, ['a', 'b'].map(file));
   t.match((await nextCall()).args[1], { name: 'a' });
   const voice = file('voice');
   recordedVoices.add(voice);
-  outbox().sendFiles('pool', [voice]);
+  outbox().sendFiles(ALL, [voice]);
   t.match((await nextCall()).args[1], { name: 'voice' });
 });
 
@@ -200,54 +155,9 @@ t.test('a caption is not called delivered while one of its photos is not sent', 
   const shown = { members: people, entries: [caption], delivery } as unknown as PoolView;
   const words = () => rowFacts(shown, [], unfinishedAlbums.get()).newestMark;
   const photo = new File(['tide'], 'seal.png', { type: 'image/png' });
-  outbox().sendFiles('pool', [photo], {}, { caption: Promise.resolve(caption.id) });
+  outbox().sendFiles(ALL, [photo], { caption: Promise.resolve(caption.id) });
   await changed();
   t.equal(words(), 'Only on this device');
   for (const item of outbox().items) outbox().drop(item);
   t.equal(words(), 'Delivered to Ann');
 });
-
-function Composer(props: { draft: Draft; outbox: Outbox; results: Sending[] }) {
-  const shown = { ...pool, entries: [] } as unknown as PoolView;
-  props.results.push(useSending(shown, props.draft, props.outbox));
-  return null;
-}
-
-/** What the composer's hook returns for this draft. */
-function sendingOf(draft: Draft, outbox: Outbox): Sending {
-  // The person has chosen a size for photos, so the hook does not ask what screen this is.
-  setPageStorage({ getItem: () => 'original', setItem() {}, removeItem() {} });
-  const results: Sending[] = [];
-  const composer = createElement(Composer, { draft, outbox, results });
-  const value = { rockpool: {} } as AppServices;
-  renderToStaticMarkup(createElement(ServicesContext, { value }, composer));
-  return results[0]!;
-}
-
-const WAYS_OF_SENDING: Record<string, (draft: () => Draft, outbox: Outbox) => void> = {
-  text(draft, outbox) {
-    draft().write('psst');
-    sendingOf(draft(), outbox).send();
-  },
-  file(draft, outbox) {
-    draft().attach({ files: [file('a.txt')], folders: [] });
-    sendingOf(draft(), outbox).send();
-  },
-  'voice message'(draft, outbox) {
-    const voice = file('voice.webm');
-    recordedVoices.add(voice);
-    sendingOf(draft(), outbox).sendFile(voice);
-  },
-};
-
-for (const [way, send] of Object.entries(WAYS_OF_SENDING)) {
-  t.test(`a whispered ${way} goes only to its reader, as the reply that it is`, async (t) => {
-    const drafts = newDraft();
-    const draft = () => drafts().to('ann');
-    const { outbox, nextCall } = newOutbox();
-    draft().reply('question');
-    send(draft, outbox());
-    t.match((await nextCall()).args[2], { whisperTo: 'ann', replyTo: 'question' });
-    t.equal(draft().replyTo, undefined);
-  });
-}

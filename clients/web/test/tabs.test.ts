@@ -143,6 +143,18 @@ t.test('when the host closes, a guest goes on with the same API', async (t) => {
   t.same(new Set(guest.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');
 });
 
+t.test(
+  'a text with an id is sent by the next host, if the first closes before its answer',
+  async (t) => {
+    const { host, guest, engine } = await hostAndGuest(t);
+    void guest.rockpool.sendText('a', 'never answered', { sendId: 'id' });
+    await until(() => engine.calls.some(([name]) => name === 'sendText'));
+    host.tab.close();
+    await until(() => guest.engines[0]?.calls.some(([name]) => name === 'sendText') === true);
+    t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'never answered']);
+  },
+);
+
 t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
   const { host, guest, engine } = await hostAndGuest(t);
   const content = Promise.withResolvers<Uint8Array>();

@@ -5,13 +5,10 @@ import type { FileEntry, Rockpool } from '@rockpool/client-core';
 import t from 'tap';
 import { languageTags, readCatalogs } from '../plugins/catalog-files.ts';
 import { compileCatalog } from '../plugins/compile-catalog.ts';
-import {
-  RECORDING_MS_MAX,
-  type Recording,
-  startRecording,
-} from '../src/features/files/voice/recording.ts';
+import { RECORDING_MS_MAX, startRecording } from '../src/features/files/voice/recording.ts';
 import { isPlayable, stopPlaying, trackOf } from '../src/features/files/voice/track.ts';
 import { language, setLanguage } from '../src/platform/language/language.ts';
+import type { Recording } from '../src/shell/composer/draft.ts';
 import { isVoice } from '../src/shell/pictures/preview-kind.ts';
 
 /** Returns the state of the microphone. */
@@ -26,7 +23,9 @@ function pretendBrowser(formats: readonly string[], refusal?: string) {
     static isTypeSupported = (type: string) => formats.includes(type);
     ondataavailable = (_event: { data: Blob }) => {};
     onstop = () => {};
-    start() {}
+    start(sliceMs?: number) {
+      if (sliceMs) queueMicrotask(() => this.ondataavailable({ data: new Blob(['first ']) }));
+    }
     stop() {
       this.ondataavailable({ data: new Blob(['sound']) });
       this.onstop();
@@ -41,14 +40,23 @@ t.test(
   'a recording has the first format that the browser knows, and frees the microphone',
   async (t) => {
     const microphone = pretendBrowser(['audio/mp4', 'audio/webm']);
-    const recording = (await startRecording()) as Recording;
+    const recording = (await startRecording(() => undefined)) as Recording;
     t.equal(microphone.isOn, true);
     recording.stop();
     const file = await recording.file;
-    t.same([file.type, await file.text(), microphone.isOn], ['audio/webm', 'sound', false]);
+    t.same([file.type, await file.text(), microphone.isOn], ['audio/webm', 'first sound', false]);
     t.match(file.name, /^[^:]+\.webm$/);
   },
 );
+
+t.test('a recording is stored while it runs', async (t) => {
+  pretendBrowser(['audio/ogg']);
+  const slices: Blob[] = [];
+  const kept = { add: (slice: Blob) => slices.push(slice), address() {}, finish() {}, forget() {} };
+  const recording = (await startRecording(() => kept)) as Recording;
+  t.equal(await new Blob(slices).text(), 'first ');
+  recording.stop();
+});
 
 t.test('the name of a recording tells a voice message in every language', async (t) => {
   const before = language();
@@ -57,7 +65,7 @@ t.test('the name of a recording tells a voice message in every language', async 
   for (const tag of languageTags()) {
     const voice = compileCatalog(readCatalogs(tag)['voice'] ?? {}, tag);
     setLanguage({ tag, locale: tag, catalogs: { voice } });
-    const recording = (await startRecording()) as Recording;
+    const recording = (await startRecording(() => undefined)) as Recording;
     recording.stop();
     const { name } = await recording.file;
     t.ok(isVoice({ name, mediaType: 'audio/ogg' } as FileEntry), JSON.stringify(name));
@@ -67,7 +75,7 @@ t.test('the name of a recording tells a voice message in every language', async 
 t.test('a recording ends by itself at its limit', async (t) => {
   const microphone = pretendBrowser(['audio/ogg']);
   mock.timers.enable({ apis: ['setTimeout'] });
-  await startRecording();
+  await startRecording(() => undefined);
   mock.timers.tick(RECORDING_MS_MAX - 1);
   const before = microphone.isOn;
   mock.timers.tick(1);
@@ -81,7 +89,7 @@ t.test(
     const messages = new Set<string>();
     for (const refusal of [undefined, 'NotAllowedError', 'NotFoundError', 'NotReadableError']) {
       const microphone = pretendBrowser(refusal ? ['audio/ogg'] : [], refusal);
-      const started = await startRecording();
+      const started = await startRecording(() => undefined);
       if ('message' in started) messages.add(started.message);
       t.equal(microphone.isOn, false);
     }

@@ -9,7 +9,7 @@ import { setTimeout } from 'node:timers/promises';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import type { BrowserContext } from 'playwright-core';
 import { openProfile } from '../browser/browser.ts';
-import { choosePool, hasDraft } from '../browser/web-app.ts';
+import { choosePool } from '../browser/web-app.ts';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { attachPhotos } from '../files/photos.ts';
 import type { BrowserTest } from '../journey.ts';
@@ -196,7 +196,7 @@ export async function openCopies(test: BrowserTest, commit: string, directory: s
       await restoresEverything(copy);
       const ada = await copy.personIn(await openProfile(at('profile')));
       await choosePool(ada, HARBOUR);
-      await hasDraft(ada, TEXTS.unsent);
+      await ada.reads(TEXTS.unsent);
       await ada.previews(PHOTO);
     },
   );

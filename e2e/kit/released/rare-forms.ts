@@ -69,6 +69,7 @@ export interface RareForms {
 }
 
 export const RARE_FILE = 'rare.json.br';
+export const SEND_ID = 'send-id';
 export const ORIGINAL = Buffer.from('read in place');
 /** A little more than one block. */
 export const DOWNLOAD = Buffer.from('limpet '.repeat(40_000));

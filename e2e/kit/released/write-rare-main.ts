@@ -303,6 +303,7 @@ await session([ann], async (a) => {
   const file = new File(['tide'], 'unsent.txt', { type: 'text/plain' });
   const unsent = { poolId: a.pool.id, key: kept.newKey(sentMs), sentMs, file };
   await second.time.settled(kept.keep([unsent]));
+  await act(a, (it, pool) => it.sendText(pool, 'once', { sendId: rare.SEND_ID }));
 });
 later.sending = await ann.keep();
 
@@ -539,7 +540,6 @@ await (await load('clients/desktop/src/platform/adapters/master-key')).openMaste
     read: (name: string) => Buffer.from(keyring[name] ?? '', 'hex'),
   },
 });
-await (await (await load('cluster/src/node/level-hold')).LevelHold.read('.')).set(true);
 (await load('server/src/launcher/launcher-file')).writeLauncherFile('.', {
   version: 1,
   nodes: rare.NODES,

@@ -70,7 +70,7 @@ export interface Feature {
   readonly poolNotes?: readonly ((pool: PoolView) => PoolNote | undefined)[];
   /** In the menu "+" beside the message field. Each is asked when the menu is drawn, and undefined offers nothing. */
   readonly addChoices?: readonly ((
-    to: Pick<ComposerProps, 'pool' | 'whisperTo'>,
+    to: PoolProps & Pick<Draft, 'whisperTo'>,
     view: ClientView,
   ) => Choice | undefined)[];
   /** Between the message field and the button that sends. */
@@ -142,12 +142,10 @@ export interface ListProps extends PoolProps, Pick<ActionHost, 'tell'> {
 }
 
 export interface ComposerProps extends PoolProps {
-  /** The only member who gets what is sent now. */
-  readonly whisperTo: Id | undefined;
+  readonly draft: Draft;
+  readonly outbox: Outbox;
   /** Nothing new can be sent now, for example during an edit. */
   readonly disabled: boolean;
-  /** Sends a file at once, as the reply or whisper that the field is set to. */
-  readonly sendFile: (file: File) => void;
 }
 
 export interface DetailProps extends PoolProps {

@@ -15,8 +15,10 @@ import { useHeld } from '../ui/held.ts';
 import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse, WIDE_SCREEN } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
-import { useKeepUnsent, useOutbox } from './composer/outbox.ts';
 import { useDrafts } from './composer/use-drafts.ts';
+import { useEarlyTexts } from './composer/use-early-texts.ts';
+import { SenderContext, useOutbox } from './composer/use-outbox.ts';
+import { AudienceDialog } from './composer/whisper-guard.tsx';
 import { Conversation } from './conversation/conversation.tsx';
 import { Dialogs } from './dialogs.tsx';
 import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
@@ -85,7 +87,7 @@ function Panes() {
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
   useAwake(isConversationShown || shown === 'details' ? active?.id : undefined);
-  useKeepUnsent(outbox.items, draftOf);
+  useEarlyTexts(listed, { outbox, draftOf });
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
   // A new device opens this pool before the others.
@@ -94,7 +96,7 @@ function Panes() {
     rockpool.setActivePool(wantedId, [], wantedId === undefined ? [] : [wantedId]);
   }, [rockpool, wantedId]);
 
-  return (
+  const panes = (
     <div className="home" data-pane={shown}>
       <PoolRail
         pools={listed}
@@ -142,8 +144,10 @@ function Panes() {
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       {drawAll(slots.pageParts, { pool: active })}
       <LocationQuestion />
+      <AudienceDialog />
     </div>
   );
+  return <SenderContext value={{ outbox, draftOf }}>{panes}</SenderContext>;
 }
 
 /** When the details cover the conversation, they have an address and Back closes them. Beside the conversation they have none. */

@@ -3,6 +3,7 @@
 
 import { type Entry, isUnread, type PoolView, type TextEntry } from '@rockpool/client-core';
 import { language } from '../platform/language/language.ts';
+import { earlyLabels } from '../shell/composer/texts.ts';
 import { changeInWords } from '../shell/conversation/change-in-words.ts';
 import { continues } from '../shell/conversation/entry-row.tsx';
 import { type RowFacts, rowFacts } from '../shell/conversation/row-facts.ts';
@@ -50,12 +51,13 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
     return { ...lines, message: messageOf(entry, pool, { ...facts.of(entry), startsGroup, time }) };
   });
   return {
+    userId: pool.members.find(({ isMe }) => isMe)?.userId ?? '',
     language: language().tag,
     date: new Date().toDateString(),
     name: poolName(pool),
     hue: pool.hue,
     isPair: poolTraits(pool).pair !== undefined,
-    labels: { back: t('allPools'), field: t('message') },
+    labels: { back: t('allPools'), ...earlyLabels() },
     hasMore: from > 0 || pool.hasOlder === true,
     rows,
   };

@@ -192,7 +192,9 @@ function Opening() {
   }
   return (
     <WelcomeFrame title={t('opening')}>
-      <p role="status">{t('openingTakesLong')}</p>
+      <p role="status" data-opening>
+        {t('openingTakesLong')}
+      </p>
       <Button onClick={() => location.reload()}>{t('reload')}</Button>
     </WelcomeFrame>
   );

@@ -10,6 +10,7 @@ import { language } from '../platform/language/language.ts';
 import { logged } from '../platform/log.ts';
 import { isSecretLink, THE_END } from '../platform/place/place.ts';
 import { places } from '../platform/place/use-place.ts';
+import { earlyTarget, earlyTexts } from '../shell/composer/early-texts.ts';
 import { MESSAGE_FIELD } from '../shell/focus.ts';
 import { isTouchScreen } from '../ui/touch.ts';
 import { type Screen, StoredScreen } from './stored-screen.tsx';
@@ -34,7 +35,7 @@ export function showStoredScreen(): Promise<unknown> {
 async function paint(): Promise<void> {
   const poolId = firstPoolId();
   const screen = poolId !== undefined && opensAtEnd(poolId) && (await readScreen(poolId));
-  if (!screen || screen.language !== language().tag) return;
+  if (!screen || screen.language !== language().tag || screen.userId === undefined) return;
   // In a closed tree, nothing that looks for the panes' elements finds these.
   const host = document.body.appendChild(document.createElement('div'));
   const tree = host.attachShadow({ mode: 'closed' });
@@ -56,7 +57,8 @@ async function paint(): Promise<void> {
   addEventListener('popstate', () => {
     if (places.current().pane || firstPoolId() !== poolId) host.remove();
   });
-  flushSync(() => createRoot(cover).render(<StoredScreen {...{ screen, onBack }} />));
+  earlyTarget.set(poolId);
+  flushSync(() => createRoot(cover).render(<StoredScreen {...{ poolId, screen, onBack }} />));
   showEnd(cover);
   const field = cover.querySelector('textarea');
   if (field === null) throw new Error('the stored screen has no field');
@@ -110,28 +112,30 @@ function handOver(poolId: Id, { host, cover, field }: Drawn): void {
   const hasUnread = cover.querySelector('.entry-unread') !== null;
   const observer = new MutationObserver(() => {
     if (!document.querySelector(PAGE_CONTENT)) return;
+    // The hint that the start takes long must not take the field from somebody who uses it.
+    if (document.querySelector('#root [data-opening]') && earlyTexts.get().length > 0) return;
     const real = find(MESSAGE_FIELD);
-    if (real instanceof HTMLTextAreaElement) moveTyping(field, real);
+    moveTyping(field, real instanceof HTMLTextAreaElement ? real : undefined);
     if (!cover.inert) setTimeout(() => host.remove(), SETTLE_MAX_MS);
     cover.inert = true;
     // In a second tab the pool may still sleep, and the line of unread messages comes a moment after the rows.
     const lacksLine = hasUnread && real && !find('.entry-unread');
     if (host.isConnected && (lacksLine || find('.entry-list-frame[aria-busy]'))) return;
     host.remove();
-    // The person may have gone to another pool, and finds the text on coming back.
-    if (field.value === '') observer.disconnect();
+    observer.disconnect();
   });
   observer.observe(document.body, { childList: true, subtree: true });
 }
 
-function moveTyping(from: HTMLTextAreaElement, to: HTMLTextAreaElement): void {
+/** The panes put the text into the pool's draft, also if the person has gone to another pool. */
+function moveTyping(from: HTMLTextAreaElement, to: HTMLTextAreaElement | undefined): void {
+  if (earlyTarget.get() === undefined) return;
   // On a phone, the keyboard stays open if the focus goes from one field to another.
-  if (from.matches(':focus') && !document.querySelector('dialog[open]')) to.focus();
+  if (from.matches(':focus') && !document.querySelector('dialog[open]')) to?.focus();
   const { value, selectionStart, selectionEnd } = from;
-  if (value === '') return;
-  from.value = '';
-  // A draft may have come from another tab meanwhile.
-  to.setRangeText(value, 0, 0);
-  to.setSelectionRange(selectionStart, selectionEnd);
-  to.dispatchEvent(new Event('input', { bubbles: true }));
+  flushSync(() => earlyTarget.set(undefined));
+  if (value === '' || to === undefined) return;
+  // A draft may have come from another tab meanwhile, and the text follows it.
+  const offset = to.value.length - value.length;
+  to.setSelectionRange(offset + selectionStart, offset + selectionEnd);
 }

@@ -15,6 +15,7 @@ import { isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
 import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
+import { storeEarlyTexts } from '../shell/composer/early-texts.ts';
 import { ownError } from '../ui/own-error.ts';
 import { loadPanesEarly, type PageState } from './page.tsx';
 import { showStoredScreen } from './show-stored-screen.tsx';
@@ -48,6 +49,7 @@ async function startTab(show: (state: PageState) => void): Promise<void> {
   const loadKey = () => loadDraftKey().catch(logged('Drafts cannot be stored.'));
   setPageStorage(erasableStorage);
   await loadKey();
+  storeEarlyTexts();
   const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
   const takeOver = () =>
     void tab.takeOver().catch(logged('This tab did not take the engine over.'));

@@ -1,8 +1,10 @@
 // Draws a pool from stored data, with the classes of the panes. Each text is where the panes will put it. Only the message field,
 // links and the way back work, so other controls are empty spaces, which invite no press.
 
+import type { Id } from '@rockpool/client-core';
 import { ArrowLeft } from 'lucide-react';
 import type { CSSProperties } from 'react';
+import { EarlyField, type EarlyLabels } from '../shell/composer/early-field.tsx';
 import type { Block } from '../shell/message/markdown.ts';
 import { blocksOf, type ShownSpan } from '../shell/message/text-blocks.tsx';
 import { Avatar } from '../ui/avatar.tsx';
@@ -12,13 +14,15 @@ import './stored-screen.css';
 
 /** It has words instead of times and ids of texts, because formatting them would take longer than drawing them. */
 export interface Screen {
+  /** Releases up to 0.5.0 stored none, and their screens are not shown. */
+  readonly userId: Id;
   readonly language: string;
   /** The day on which "Today" was true. */
   readonly date: string;
   readonly name: string;
   readonly hue: number;
   readonly isPair: boolean;
-  readonly labels: { readonly back: string; readonly field: string };
+  readonly labels: EarlyLabels & { readonly back: string };
   /** The list has further rows above these. */
   readonly hasMore: boolean;
   readonly rows: readonly ScreenRow[];
@@ -47,8 +51,12 @@ export interface ScreenMessage {
 
 const EMPTY_LINE = '\u00a0';
 
-export function StoredScreen(props: { readonly screen: Screen; readonly onBack: () => void }) {
-  const { name, hue, isPair, labels, rows, hasMore, date } = props.screen;
+export function StoredScreen(props: {
+  readonly poolId: Id;
+  readonly screen: Screen;
+  readonly onBack: () => void;
+}) {
+  const { userId, name, hue, isPair, labels, rows, hasMore, date } = props.screen;
   const isWide = matchMedia(WIDE_SCREEN).matches;
   const isToday = date === new Date().toDateString();
   return (
@@ -82,12 +90,7 @@ export function StoredScreen(props: { readonly screen: Screen; readonly onBack: 
           </div>
         </div>
         <div className="composer">
-          <div className="composer-box">
-            <div className="composer-row">
-              <span className="icon-button" />
-              <textarea aria-label={labels.field} autoComplete="off" dir="auto" rows={1} />
-            </div>
-          </div>
+          <EarlyField {...{ userId, labels }} target={props.poolId} />
         </div>
       </main>
       {isWide && <div className="details" />}

@@ -53,7 +53,9 @@ export function BroadcastDialog(props: {
     [capture],
   );
   const poolId = props.pool.id;
-  const onRecorded = (file: File) => props.outbox.sendFiles(poolId, [file]);
+  // The recording goes to those who could listen.
+  const onRecorded = (file: File) =>
+    props.outbox.sendFiles({ poolId, whisperTo: undefined }, [file]);
   const isGood =
     canEncode() && !isSending && !tooLongInWords(form.title, BROADCAST_TITLE_BYTES_MAX);
   return (

@@ -3,15 +3,13 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
-import { useServices } from '../../platform/services.ts';
+import { useSendApart } from '../../shell/composer/use-outbox.ts';
 import { CaptureNotes, LiveNote } from '../../shell/live/capture/capture-notes.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Button } from '../../ui/button.tsx';
-import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { countdownInWords, listInWords } from '../../ui/words.ts';
 import type { CallProps } from './call-tiles.tsx';
 import { isGone, type Partner } from './partners.ts';
@@ -93,14 +91,12 @@ export function CallNotes({ call, pool }: CallProps) {
 
 /** Invites the others by a message, where the call does not ring. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
-  const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
+  const sendText = useSendApart(pool, 'public');
   const [isSent, setIsSent] = useState(false);
-  const send = async () => setIsSent((await run(() => rockpool.sendText(pool.id, t('come')))).ok);
+  const send = () => sendText({ text: t('come') }, () => setIsSent(true));
   return (
     <div className="call-invitation">
-      {error && <Failure error={error} />}
-      <Button look="quiet" busy={busy || isSent} onClick={send}>
+      <Button look="quiet" busy={isSent} onClick={send}>
         {t(isSent ? 'told' : 'tell')}
       </Button>
     </div>

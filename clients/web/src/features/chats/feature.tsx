@@ -18,6 +18,9 @@ import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog, openPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { EarlyField } from '../../shell/composer/early-field.tsx';
+import { earlyTarget } from '../../shell/composer/early-texts.ts';
+import { earlyLabels } from '../../shell/composer/texts.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import type {
   DialogProps,
@@ -38,6 +41,7 @@ import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
+import { isTouchScreen } from '../../ui/touch.ts';
 import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
 import { PoolRequest, PoolRequests } from './pool-request.tsx';
 import { RequestRow } from './request-row.tsx';
@@ -108,13 +112,14 @@ export const chats: Feature = {
 };
 
 /** The chat that is being opened. */
-const opening = new Held<{ readonly name: string; readonly error?: ActionError } | undefined>(
-  undefined,
-);
+const opening = new Held<
+  { readonly name: string; readonly partnerId?: Id; readonly error?: ActionError } | undefined
+>(undefined);
+opening.subscribe(() => earlyTarget.set(opening.get()?.partnerId));
 
 async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Promise<void> {
   const name = shownName(person);
-  opening.set({ name });
+  opening.set({ name, partnerId: person.userId });
   const started = await rockpool.startChat(poolId, person.userId).catch(failedUnexpectedly);
   const isAwaited = opening.get() !== undefined;
   // Closing the dialog gives the focus back to the shared pool, so that must happen before the chat opens.
@@ -123,17 +128,33 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
   );
   if (!started.ok || !isAwaited) return;
   // Back must not lead to the list of people.
-  if (places.current().dialog === undefined) openPool(started.value.poolId);
-  else places.replace({ poolId: started.value.poolId });
+  // The chat's field has the focus before the next key.
+  flushSync(() => {
+    if (places.current().dialog === undefined) openPool(started.value.poolId);
+    else places.replace({ poolId: started.value.poolId });
+  });
 }
 
-/** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. */
+/** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. Its own field takes that. */
 function Opening() {
   const chat = useHeld(opening);
+  const { userId = '' } = useView().me ?? {};
   return (
     chat && (
       <Dialog title={t('open', { name: chat.name })} onClose={() => opening.set(undefined)}>
-        {chat.error ? <Failure error={chat.error} /> : <p role="status">{t('opening')}</p>}
+        {chat.error ? (
+          <Failure error={chat.error} />
+        ) : (
+          // On a phone, the keyboard must not open by itself.
+          <p role="status" {...(isTouchScreen() && { tabIndex: -1, 'data-first': true })}>
+            {t('opening')}
+          </p>
+        )}
+        {chat.partnerId && (
+          <div>
+            <EarlyField userId={userId} target={chat.partnerId} labels={earlyLabels()} />
+          </div>
+        )}
       </Dialog>
     )
   );

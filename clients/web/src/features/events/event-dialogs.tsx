@@ -1,9 +1,11 @@
 // Planning, repeating and cancelling an event.
 
-import type { PoolView } from '@rockpool/client-core';
+import type { Id, PoolView } from '@rockpool/client-core';
 import { toCleanLine } from '@rockpool/protocol';
-import { type FormEvent, useState } from 'react';
+import type { FormEvent } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
+import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
+import { useSendApart } from '../../shell/composer/use-outbox.ts';
 import type { PoolProps, PopupProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { mayWrite } from '../../shell/rights.ts';
@@ -25,23 +27,26 @@ const LENGTH_MAX = 120;
 const START = /^\d{4}-\d\d-\d\dT\d\d:\d\d$/;
 
 export function PlanDialog(
-  props: PoolProps & { readonly first?: Plan; readonly onClose: () => void },
+  props: PoolProps & { readonly first?: Plan; readonly repeats?: Id; readonly onClose: () => void },
 ) {
   const { pool, first, onClose } = props;
-  const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
-  const [plan, setPlan] = useState(first ?? { title: '', start: '', zone: ownZone(), place: '' });
-  const field = (name: keyof Plan) => ({
-    value: plan[name],
-    onChange: ({ target }: { target: HTMLInputElement }) =>
-      setPlan({ ...plan, [name]: target.value }),
+  const sendPoll = useSendApart(pool, 'public');
+  const { zone = ownZone(), ...empty } = first ?? { title: '', start: '', place: '' };
+  const { form, change, clear } = useFormDraft(pool.id, `event/${props.repeats ?? 'new'}`, empty);
+  const plan = { ...form, zone };
+  const field = (name: keyof typeof form) => ({
+    value: form[name],
+    onChange: ({ target }: { target: HTMLInputElement }) => change({ [name]: target.value }),
   });
   const leftMs = START.test(plan.start) ? startMsOf(plan) - Date.now() : Number.NaN;
   const keptDays = pool.rules?.keptDays ?? 0;
-  const send = async (event: FormEvent) => {
+  const send = (event: FormEvent) => {
     event.preventDefault();
     const poll = pollOfPlan(plan, answersInWords());
-    if ((await run(() => rockpool.createPoll(pool.id, poll))).ok) onClose();
+    sendPoll({ text: plan.title, poll }, () => {
+      clear();
+      onClose();
+    });
   };
   return (
     <Dialog title={inMenu(first ? 'repeat' : 'plan')} onClose={onClose}>
@@ -56,11 +61,9 @@ export function PlanDialog(
         />
         <TextField label={t('place')} dir="auto" maxLength={LENGTH_MAX} {...field('place')} />
         {keptDays > 0 && leftMs > keptDays * DAY_MS && <Caution>{t('expires')}</Caution>}
-        {error !== undefined && <Failure error={error} />}
         <Button
           look="primary"
           type="submit"
-          busy={busy}
           disabled={toCleanLine(plan.title) === '' || !(leftMs > 0)}
         >
           {t('send')}
@@ -78,7 +81,12 @@ function usePool(): PoolView | undefined {
 export function RepeatDialog({ entry, onClose }: PopupProps) {
   const pool = usePool();
   const event = eventOf(entry);
-  return pool && event && <PlanDialog {...{ pool, onClose }} first={nextWeek(event, Date.now())} />;
+  return (
+    pool &&
+    event && (
+      <PlanDialog {...{ pool, onClose }} repeats={entry.id} first={nextWeek(event, Date.now())} />
+    )
+  );
 }
 
 /** It shows the date, because repeated events have the same title. */
@@ -87,16 +95,17 @@ export function CancelDialog({ entry, onClose }: PopupProps) {
   const { busy, error, run } = useAction();
   const pool = usePool();
   const event = eventOf(entry);
-  const [isSaid, setSaid] = useState(false);
   if (pool === undefined || event === undefined) return null;
   const cancel = async () => {
     // Closing a poll notifies nobody, so a reply does. It goes first: if the page stops in between, people know, and the
-    // event can be cancelled again.
-    if (!isSaid && mayWrite(pool)) {
+    // event can be cancelled again, without a second reply.
+    if (mayWrite(pool)) {
       const text = `${t('cancel.said')} ${event.title} · ${dayInWords(event)}`;
-      const said = await rockpool.sendText(pool.id, text, { replyTo: entry.id });
+      const said = await rockpool.sendText(pool.id, text, {
+        replyTo: entry.id,
+        sendId: `cancel-${entry.id}`,
+      });
       if (!said.ok) return said;
-      setSaid(true);
     }
     const closed = await rockpool.closePoll(pool.id, entry.id);
     if (closed.ok) onClose();

@@ -34,7 +34,7 @@ import { SharedButton } from './shared/shared-button.tsx';
 import { t } from './texts.ts';
 import { Transfers } from './transfers.tsx';
 import { PlayingPanel } from './voice/playing-panel.tsx';
-import { VoiceInComposer } from './voice/voice-button.tsx';
+import { VoiceButton } from './voice/voice-button.tsx';
 
 const FolderDialog = dialogOnUse(
   async () => (await import('./folders/folder-dialog.tsx')).FolderDialog,
@@ -63,7 +63,7 @@ export const files: Feature = {
   },
   panels: [PlayingPanel],
   railNotes: [atEnd(Transfers)],
-  composerButtons: [VoiceInComposer],
+  composerButtons: [VoiceButton],
   messageBodies: [{ takes: (entry) => filesOf(entry).length > 0, Body: FileBody }],
   quoteParts: [QuotedPicture],
   messageDetails: [(props) => filesOf(props.entry).length > 0 && <FileFacts {...props} />],

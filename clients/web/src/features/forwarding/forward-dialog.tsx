@@ -1,8 +1,11 @@
 // Asks to which pools some messages go, and forwards them.
 
-import { type ActionResult, foldText, type Id, type PoolView } from '@rockpool/client-core';
+import { foldText, type Id, type PoolView } from '@rockpool/client-core';
 import { type FormEvent, useState } from 'react';
-import { useServices, useView } from '../../platform/services.ts';
+import { rich } from '../../platform/language/rich.ts';
+import { useView } from '../../platform/services.ts';
+import { t as ofComposer } from '../../shell/composer/texts.ts';
+import { useSender } from '../../shell/composer/use-outbox.ts';
 import { partsOf } from '../../shell/message/albums.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
 import { inListOrder } from '../../shell/rail/list-order.ts';
@@ -16,6 +19,7 @@ import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
+import { audiencesOf, forwardTo } from './send-forward.ts';
 import { t } from './texts.ts';
 import './forward-dialog.css';
 
@@ -31,7 +35,7 @@ export function ForwardDialog(props: {
   readonly onClose: () => void;
 }) {
   const { poolId, messages } = props;
-  const { rockpool } = useServices();
+  const sender = useSender();
   const { busy, error, run } = useAction();
   const hasWhisper = messages.some(({ whisperTo, isInChat }) => whisperTo && !isInChat);
   const targets = useTargets(poolId, hasWhisper);
@@ -41,19 +45,17 @@ export function ForwardDialog(props: {
   const [reached, setReached] = useState<readonly Id[]>([]);
   const to = targets.filter(({ id }) => chosen.includes(id));
 
-  async function forwardToAll(): Promise<ActionResult<unknown>> {
-    const entryIds = messages.flatMap(partsOf).map(({ id }) => id);
-    for (const { id } of to.filter((pool) => !reached.includes(pool.id))) {
-      const result = await rockpool.forward(poolId, entryIds, id);
-      if (!result.ok) return result;
-      setReached((before) => [...before, id]);
-    }
-    return { ok: true, value: undefined };
-  }
   async function submit(event: FormEvent) {
     event.preventDefault();
     setNoneChosen(to.length === 0);
-    if (busy || to.length === 0 || !(await run(forwardToAll)).ok) return;
+    if (busy || to.length === 0) return;
+    const open = to.filter((pool) => !reached.includes(pool.id));
+    const audiences = await audiencesOf(open, sender);
+    if (audiences === undefined) return;
+    const entryIds = messages.flatMap(partsOf).map(({ id }) => id);
+    const content = { text: messages.map(beginningOf).join(' '), forward: { poolId, entryIds } };
+    const onReached = (id: Id) => setReached((before) => [...before, id]);
+    if (!(await run(() => forwardTo(audiences, content, sender.outbox, onReached))).ok) return;
     props.onClose();
     props.onDone(t('done', { pools: listInWords(to.map(poolName)) }));
   }
@@ -124,7 +126,10 @@ function Targets(props: {
         {shown.map((pool) => (
           <label key={pool.id}>
             <PoolAvatar pool={pool} isOwn={pool.id === ownPool?.id} />
-            <bdi>{poolName(pool)}</bdi>
+            <bdi>
+              {poolName(pool)}
+              <WhisperLine pool={pool} />
+            </bdi>
             <input
               type="checkbox"
               checked={chosen.includes(pool.id)}
@@ -136,5 +141,20 @@ function Targets(props: {
         {shown.length === 0 && <p className="soft">{t('noPools')}</p>}
       </fieldset>
     </>
+  );
+}
+
+/** While the person whispers in a pool, a forward to it is a whisper too. */
+function WhisperLine({ pool }: { readonly pool: PoolView }) {
+  const { whisperTo } = useSender().draftOf(pool.id);
+  const member = pool.members.find(({ userId }) => userId === whisperTo);
+  return (
+    whisperTo && (
+      <small className="forward-whisper">
+        {member
+          ? rich(ofComposer, 'whisper.to', { name: shownName(member) })
+          : ofComposer('whisper.gone')}
+      </small>
+    )
   );
 }

@@ -2,13 +2,11 @@ import { MapPin } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/places.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { useServices } from '../../platform/services.ts';
+import { useSendApart } from '../../shell/composer/use-outbox.ts';
 import type { MessageBodyProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { Failure } from '../../ui/failure.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { GOOD_METRES, type Located, locate } from './locate.ts';
 import { degreesOf, mapLink, textOfSpot } from './map-links.ts';
 import { inMenu } from './menu-texts.ts';
@@ -58,8 +56,7 @@ function after(ms: number, run: () => void): () => void {
 }
 
 export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
-  const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
+  const sendText = useSendApart(pool, 'public');
   const [{ state, spot }, setLocated] = useState<Located>({ state: 'searching' });
   const isSearching = state === 'searching';
   useEffect(
@@ -67,19 +64,16 @@ export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: (
     [isSearching],
   );
   const isRough = spot !== undefined && spot.accuracyMetres > GOOD_METRES;
-  const send = async () => {
-    if (spot && (await run(() => rockpool.sendText(pool.id, textOfSpot(spot)))).ok) onClose();
-  };
+  const send = () => spot && sendText({ text: textOfSpot(spot) }, onClose);
   return (
     <Dialog title={inMenu('send')} onClose={onClose}>
       <p role="status">{t(state)}</p>
       {spot && <MapLink spot={spot} />}
       {isRough && <Caution>{t('approximate')}</Caution>}
-      {error !== undefined && <Failure error={error} />}
       {!isSearching && (isRough || spot === undefined) && (
         <Button onClick={() => setLocated({ state: 'searching' })}>{t('again')}</Button>
       )}
-      <Button look="primary" busy={busy} disabled={spot === undefined} onClick={send}>
+      <Button look="primary" disabled={spot === undefined} onClick={send}>
         {t('send')}
       </Button>
     </Dialog>

@@ -1,13 +1,13 @@
 import { Plus } from 'lucide-react';
-import { type FormEvent, useState } from 'react';
-import { useServices } from '../../platform/services.ts';
+import { type FormEvent, type KeyboardEvent, useState } from 'react';
+import { isConfirmingWord } from '../../shell/composer/message-field.ts';
+import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
+import { useSendApart } from '../../shell/composer/use-outbox.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
 
 // The engine checks these limits again.
@@ -16,64 +16,81 @@ const OPTIONS_MAX = 12;
 const OPTION_LENGTH_MAX = 100;
 const QUESTION_LENGTH_MAX = 300;
 
+const EMPTY = { question: '', fields: ['', ''], isMultiple: false };
+
 export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
-  const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
-  const [question, setQuestion] = useState('');
-  const [fields, setFields] = useState(() =>
-    Array.from({ length: OPTIONS_MIN }, (_, id) => ({ id, text: '' })),
-  );
-  const [isMultiple, setMultiple] = useState(false);
+  const send = useSendApart(pool, 'public');
+  const { form, change, clear } = useFormDraft(pool.id, 'poll', EMPTY);
+  const { question, fields, isMultiple } = form;
+  // Only an added field takes the focus, and not one of a stored form.
+  const [firstCount] = useState(fields.length);
   // Empty fields are ignored, so the form needs no way to remove a field.
-  const typed = fields.map(({ text }) => text.trim());
+  const typed = fields.map((text) => text.trim());
   const options = typed.filter((text) => text !== '');
   const isRepeated = (at: number) => typed[at] !== '' && typed.indexOf(typed[at] ?? '') < at;
   const isComplete =
     question.trim() !== '' &&
     options.length >= OPTIONS_MIN &&
     !typed.some((_, at) => isRepeated(at));
-  const ask = async (event: FormEvent) => {
+  const ask = (event: FormEvent) => {
     event.preventDefault();
     const poll = { question: question.trim(), options, isMultiple };
-    if ((await run(() => rockpool.createPoll(pool.id, poll))).ok) onClose();
+    send({ text: poll.question, poll }, () => {
+      clear();
+      onClose();
+    });
   };
+  const addField = () => change({ fields: [...fields, ''] });
+  /** Enter goes on to the next answer, because a poll that is sent too early cannot be edited. */
+  const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
+    if (event.key !== 'Enter' || isConfirmingWord(event)) return;
+    event.preventDefault();
+    const field = event.currentTarget;
+    const all = [...(field.form?.querySelectorAll<HTMLElement>('[enterkeyhint]') ?? [])];
+    const next = all[all.indexOf(field) + 1];
+    if (next) next.focus();
+    else if (field.value.trim() !== '' && fields.length < OPTIONS_MAX) addField();
+    else field.form?.querySelector<HTMLElement>('[type=submit]')?.focus();
+  };
+  const typing = { dir: 'auto', enterKeyHint: 'next', onKeyDown } as const;
   return (
     <Dialog title={t('start')} onClose={onClose}>
       <form className="dialog-form" onSubmit={ask}>
         <TextField
           label={t('question')}
-          dir="auto"
+          {...typing}
           maxLength={QUESTION_LENGTH_MAX}
           value={question}
-          onChange={({ target }) => setQuestion(target.value)}
+          onChange={({ target }) => change({ question: target.value })}
         />
-        {fields.map(({ id, text }) => (
+        {[...fields.entries()].map(([id, text]) => (
           <TextField
             key={id}
             label={t('option', { place: id + 1 })}
             hint={isRepeated(id) ? t('repeated') : undefined}
-            dir="auto"
-            autoFocus={id >= OPTIONS_MIN}
+            {...typing}
+            autoFocus={id >= firstCount}
             maxLength={OPTION_LENGTH_MAX}
             value={text}
-            onChange={({ target }) => setFields(fields.with(id, { id, text: target.value }))}
+            onChange={({ target }) => change({ fields: fields.with(id, target.value) })}
           />
         ))}
         {fields.length < OPTIONS_MAX && (
-          <Button
-            icon={<Plus aria-hidden="true" />}
-            onClick={() => setFields([...fields, { id: fields.length, text: '' }])}
-          >
+          <Button icon={<Plus aria-hidden="true" />} onClick={addField}>
             {t('addOption')}
           </Button>
         )}
         <div>
-          <Switch label={t('isMultiple')} isOn={isMultiple} busy={false} onChange={setMultiple}>
+          <Switch
+            label={t('isMultiple')}
+            isOn={isMultiple}
+            busy={false}
+            onChange={(isOn) => change({ isMultiple: isOn })}
+          >
             {t('isOpenVote')}
           </Switch>
         </div>
-        {error !== undefined && <Failure error={error} />}
-        <Button look="primary" type="submit" busy={busy} disabled={!isComplete}>
+        <Button look="primary" type="submit" disabled={!isComplete}>
           {t('ask')}
         </Button>
       </form>

@@ -1,7 +1,7 @@
 // The engine's API for the components of one tab. It stays the same object when the engine moves to another tab, and keeps
 // the last view meanwhile, so that nothing on the screen is built again.
 
-import type { ActionResult, ClientView, Id, Rockpool } from '@rockpool/client-core';
+import type { ActionResult, ClientView, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from '@rockpool/client-core/remote';
 import { log } from '../log.ts';
 
@@ -59,11 +59,22 @@ export class TabRockpool<Used extends Backend> {
   async #run(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
-      return await (name === 'offerFile' ? this.#offerFile(args) : this.#call(name, args));
+      if (name === 'offerFile') return await this.#offerFile(args);
+      const { sendId } = Object(args.at(-1)) as SendOptions;
+      return await (sendId === undefined ? this.#call(name, args) : this.#send(name, args));
     } catch (cause) {
       log.warn('An action did not reach the engine.', cause);
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
+  }
+
+  /** A message with a `sendId` is stored only once, so it is repeated if the engine moves before it has answered. */
+  async #send(name: ActionName, args: readonly unknown[]): Promise<unknown> {
+    const backend = await this.ready();
+    const sent = (await this.#call(name, args).catch(
+      this.#options.failure,
+    )) as ActionResult<unknown>;
+    return sent.ok || backend === this.#backend ? sent : this.#send(name, args);
   }
 
   /** Reading a file takes long, so it begins again if the engine moves meanwhile. `onceSinceMs` prevents a second offer. */

@@ -14,7 +14,6 @@ import {
 import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
-import { Failure } from '../../ui/failure.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
@@ -25,24 +24,16 @@ import { AddMenu, CameraButton } from './add-menu.tsx';
 import { Attachments } from './attachments.tsx';
 import { EditNote, OnlyOwnersWrite, ReplyNote, thenWrite, WhisperNote } from './composer-notes.tsx';
 import type { Draft } from './draft.ts';
+import { isConfirmingWord, isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
 import type { Outbox } from './outbox.ts';
 import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { useTyped } from './use-drafts.ts';
-import { type Sending, useSending } from './use-sending.ts';
+import { type Sending, sendLeftRecording, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
-import { useWhisperGuard } from './whisper-guard.tsx';
+import { WhisperGuardNote } from './whisper-guard.tsx';
 import './composer.css';
-
-/**
- * Some input methods confirm a word with an Enter that has this key code instead of `isComposing` (Safari on
- * macOS).
- */
-const INPUT_METHOD_KEY_CODE = 229;
-
-/** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
-const NOT_IN_BROWSER_FILES = 'off';
 
 interface FieldProps {
   readonly pool: PoolView;
@@ -64,7 +55,13 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   }, [hasField]);
   return (
     <div className="composer">
-      {outgoing.length > 0 && <OutgoingList items={outgoing} outbox={outbox} />}
+      {outgoing.length > 0 && (
+        <OutgoingList
+          items={outgoing}
+          outbox={outbox}
+          onSendNow={(item) => sendLeftRecording(item, { pool, draft, outbox })}
+        />
+      )}
       {sending.isTooLong && (
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>
@@ -78,7 +75,6 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
           <Caution>{t('emptyEdit')}</Caution>
         </div>
       )}
-      {sending.editError && <Failure error={sending.editError} />}
       {!draft.edit && draft.files.length + draft.folders.length > 0 && (
         <Attachments draft={draft} />
       )}
@@ -94,9 +90,8 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
 }
 
 /** The field, with its buttons and the notes about what it will send. */
-function Box(props: FieldProps & { readonly sending: Sending }) {
-  const { pool, draft } = props;
-  const { sending, note } = useWhisperGuard(pool, draft, props.sending);
+function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: Outbox }) {
+  const { pool, draft, sending, outbox } = props;
   const field = useRef<HTMLTextAreaElement>(null);
   const notesId = useId();
   const { composerButtons } = useSlots();
@@ -108,7 +103,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   return (
     <div className="composer-box" data-whisper={isWhisper}>
       <div id={notesId}>
-        {note}
+        <WhisperGuardNote {...{ pool, draft }} />
         {draft.edit && <EditNote draft={draft} />}
         {isWhisper && <WhisperNote pool={pool} draft={draft} />}
         {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
@@ -123,12 +118,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
         {!isTouchScreen() && (
           <EmojiButton field={field} disabled={sending.isPaused} onWrite={sending.write} />
         )}
-        {drawAll(composerButtons, {
-          pool,
-          whisperTo: draft.whisperTo,
-          disabled,
-          sendFile: sending.sendFile,
-        })}
+        {drawAll(composerButtons, { pool, draft, outbox, disabled })}
         <span className="composer-send">
           <IconButton
             label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}
@@ -155,7 +145,6 @@ function useAttach(draft: Draft, field: RefObject<HTMLTextAreaElement | null>) {
   };
 }
 
-/** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
 function Field(
   props: FieldProps & {
     readonly sending: Sending;
@@ -196,7 +185,7 @@ function Field(
     const { key, altKey, shiftKey } = event;
     const hasControl = event.ctrlKey || event.metaKey;
     const editsLast = key === 'ArrowUp' && !(altKey || shiftKey || hasControl) && text === '';
-    if (key === 'Enter' && (hasControl || !(shiftKey || isTouchScreen()))) sending.send();
+    if (isSendKey(event)) sending.send();
     else if (key === 'Escape' && draft.edit) draft.setEdit(undefined);
     else if (key === 'Escape' && draft.replyTo) draft.reply(undefined);
     else if (!(editsLast && isPlain && sending.editLast())) return;
@@ -235,10 +224,6 @@ function Field(
       />
     </>
   );
-}
-
-function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
-  return nativeEvent.isComposing || keyCode === INPUT_METHOD_KEY_CODE;
 }
 
 /** Fits the field to its text in browsers without `field-sizing`. */

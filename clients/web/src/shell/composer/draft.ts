@@ -1,4 +1,4 @@
-// Unsent texts and attached files. Texts are stored on this device; files and edits only last as long as the page.
+// Unsent texts and attached files. Texts and edits are stored on this device; files only last as long as the page.
 // A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
 // whisper's draft, so it cannot become a message to everybody.
 
@@ -6,6 +6,7 @@ import { cleanLines, type Entry, type Id } from '@rockpool/client-core';
 import { keysIn, type PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { grouped, ungrouped, withAdded, without } from './attached.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
+import type { KeptRecording } from './kept-files.ts';
 import type { Attachment } from './offer-attachment.ts';
 import { lastSentMs, sentSince } from './sent-since.ts';
 import type { Transferred } from './transferred-files.ts';
@@ -18,7 +19,17 @@ export interface Edit {
   readonly original: string;
 }
 
+/** A voice message that is being recorded, or waits for Send. */
+export interface Recording {
+  /** Resolves once the microphone is released: after `stop`, at the time limit, or when it is unplugged. */
+  readonly file: Promise<File>;
+  readonly kept: KeptRecording | undefined;
+  elapsedMs(): number;
+  stop(): void;
+}
+
 export interface Draft extends Transferred {
+  readonly recording: Recording | undefined;
   readonly text: string;
   readonly whisperTo: Id | undefined;
   readonly replyTo: Id | undefined;
@@ -27,9 +38,8 @@ export interface Draft extends Transferred {
   readonly edit: Edit | undefined;
   /** The time of the person's last message before the text was written. Drafts that earlier releases stored have none. */
   readonly afterMs: number | undefined;
+  setRecording(recording: Recording | undefined): void;
   write(text: string): void;
-  /** Puts a text back that an ended page was sending, unless it has been sent. */
-  putBack(text: string, afterMs: number | undefined, replyTo: Id | undefined): void;
   attach(transferred: Transferred): void;
   /** Turns the text into an attached file. */
   attachText(): void;
@@ -60,7 +70,7 @@ export class Drafts {
   /** Values that did not fit into the storage. */
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
-  readonly #edits = new Map<string, Edit>();
+  readonly #recordings = new Map<string, Recording>();
   /** To whom this tab whispers, by pool. It is kept in memory, so that another tab cannot change it while the person types. */
   readonly #partners = new Map<string, Id>();
   /** The texts that earlier pages have left, by key. */
@@ -100,7 +110,7 @@ export class Drafts {
     const hasFiles = [...this.#attached.values()].some(
       (it) => it.files.length + it.folders.length > 0,
     );
-    return hasFiles || this.#unstored.size + this.#edits.size > 0;
+    return hasFiles || this.#unstored.size > 0;
   }
 
   /** The draft that is in the field. It belongs to an account, because several people may use this device. */
@@ -118,7 +128,13 @@ export class Drafts {
       return name.endsWith('-draft') && user === userId && poolIds.includes(pool);
     };
     for (const key of keysIn(this.#storage).filter(isLeft)) this.#storage.removeItem(key);
-    for (const held of [this.#unstored, this.#attached, this.#edits, this.#partners, this.#left])
+    for (const held of [
+      this.#unstored,
+      this.#attached,
+      this.#recordings,
+      this.#partners,
+      this.#left,
+    ])
       for (const key of [...held.keys()].filter(isLeft)) held.delete(key);
   }
 
@@ -128,12 +144,12 @@ export class Drafts {
     const tagged = this.#read(`${key}/tagged`).split(' ').filter(Boolean);
     const attached = this.#attached.get(key) ?? NOTHING;
     const after = this.#read(`${key}/after`);
-    const entries = () => this.#entriesOf(poolKey.split('/')[2] ?? '');
+    const poolId = poolKey.split('/')[2] ?? '';
     const change = (newText: string, newAttached: Transferred) => {
       if (newText !== text) {
         this.#store(key, newText);
         const isStored = newText !== '' && !this.#unstored.has(key);
-        this.#store(`${key}/after`, isStored ? `${lastSentMs(entries())}` : '');
+        this.#store(`${key}/after`, isStored ? `${lastSentMs(this.#entriesOf(poolId))}` : '');
       }
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
@@ -152,18 +168,15 @@ export class Drafts {
       whisperTo,
       replyTo: this.#read(`${key}/reply`) || undefined,
       tagged,
-      edit: this.#edits.get(poolKey),
+      edit: JSON.parse(this.#read(`${poolKey}/edit`) || 'null') ?? undefined,
       write: (newText) => change(newText, attached),
       afterMs: after === '' ? undefined : Number(after),
-      putBack: (unsent, afterMs = lastSentMs(entries()), replyTo) => {
-        if (sentSince(entries(), afterMs, whisperTo).includes(cleanLines(unsent))) return;
-        if (replyTo !== undefined) draft.reply(replyTo);
-        if (text !== '' && text !== unsent) return draft.write(`${unsent}\n${text}`);
-        draft.write(unsent);
-        if (whisperTo === undefined) return;
-        // Its message may not be decrypted yet.
-        this.#store(`${key}/after`, `${afterMs}`);
-        this.#left.set(key, unsent);
+      recording: this.#recordings.get(key),
+      setRecording: (recording) => {
+        if (recording === undefined) this.#recordings.delete(key);
+        else this.#recordings.set(key, recording);
+        recording?.kept?.address({ poolId, whisperTo });
+        onChange(false);
       },
       attach: (added) => change(text, withAdded(attached, added)),
       attachText: () => {
@@ -178,18 +191,14 @@ export class Drafts {
         onChange(entryId !== draft.replyTo && text !== '' && whisperTo === undefined);
       },
       tag: (userId) => set(`${key}/tagged`, [...new Set([...tagged, userId])].join(' ')),
-      setEdit: (edit) => {
-        if (edit === undefined) this.#edits.delete(poolKey);
-        else this.#edits.set(poolKey, edit);
-        onChange(false);
-      },
+      setEdit: (edit) => set(`${poolKey}/edit`, edit && JSON.stringify(edit)),
       clear: () => {
         this.#store(`${key}/reply`, '');
         change('', NOTHING);
       },
       to: (other) => this.#draft(poolKey, other, onChange),
       open: () => {
-        this.#edits.delete(poolKey);
+        this.#store(`${poolKey}/edit`, '');
         if (whisperTo === undefined) this.#partners.delete(poolKey);
         else this.#partners.set(poolKey, whisperTo);
         set(`${poolKey}/open`, whisperTo);
@@ -226,5 +235,9 @@ export function moveDraft(from: Draft, target: () => Draft): void {
   to.write([to.text, from.text].filter(Boolean).join('\n'));
   target().attach(from);
   if (from.replyTo !== undefined) to.reply(from.replyTo);
+  if (from.recording !== undefined && to.recording === undefined) {
+    to.setRecording(from.recording);
+    from.setRecording(undefined);
+  }
   from.clear();
 }

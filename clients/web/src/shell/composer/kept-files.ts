@@ -5,6 +5,7 @@ import { isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { keepsLocation } from '../location/photo-location.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
+import { type Audience, optionsOf } from './audience.ts';
 import { keepsSize } from './photo-size.ts';
 
 /** A copy is held in memory for a moment. Larger files are only named, as are those beyond the limit of their message. */
@@ -13,7 +14,12 @@ const KEPT_MESSAGE_BYTES_MAX = 512 * 1024 * 1024;
 
 type FileKeeper = Pick<
   Rockpool,
-  'keepOutgoing' | 'keepOutgoingContent' | 'listOutgoing' | 'readOutgoingContent' | 'forgetOutgoing'
+  | 'keepOutgoing'
+  | 'keepOutgoingContent'
+  | 'keepOutgoingSlice'
+  | 'listOutgoing'
+  | 'readOutgoingContent'
+  | 'forgetOutgoing'
 >;
 
 export interface KeptFile {
@@ -51,6 +57,15 @@ export interface LeftFile extends KeptFile {
   readonly lost?: 'file' | 'folder';
 }
 
+/** The stored copy of a recording for which the person has not pressed Send. */
+export interface KeptRecording {
+  add(slice: Blob): void;
+  address(to: Audience): void;
+  /** Sending this file then takes over the copy, so that the next page finds the recording exactly once. */
+  finish(file: File): void;
+  forget(): void;
+}
+
 let keyCount = 0;
 
 /** The engine logs its failures. A file that is not kept is still sent, as long as the page runs. */
@@ -61,6 +76,7 @@ export class KeptFiles {
   readonly #open = new Set<string>();
   /** The results of `#copy`, by key. */
   readonly #copies = new Map<string, Promise<boolean>>();
+  readonly #recordingKeys = new WeakMap<object, string>();
   #attached: readonly KeptFile[] = [];
 
   constructor(engine: FileKeeper, pageId: string) {
@@ -74,12 +90,34 @@ export class KeptFiles {
     return key;
   }
 
-  /** Keeps a recording that is not sent yet. Returns a function that erases it. */
-  keepDraft(poolId: Id, file: File, options: SendOptions): () => void {
-    const sentMs = Date.now();
-    const draft = { poolId, key: this.newKey(sentMs), sentMs, file, options, isDraft: true };
-    void this.keep([draft]);
-    return () => this.forget(draft);
+  /** `named` is empty, and has the name and type of the recording. */
+  keepRecording(first: Audience, named: File): KeptRecording {
+    const [{ poolId }, sentMs] = [first, Date.now()];
+    const draft = { poolId, key: this.newKey(sentMs), sentMs, file: named, isDraft: true };
+    const { key } = draft;
+    const address = (to: Audience) => this.#note({ ...draft, options: optionsOf(to) });
+    const store = async (slice: Blob, index: number) => {
+      const content = new Uint8Array(await slice.arrayBuffer());
+      const isKept =
+        this.#open.has(key) &&
+        (await this.#engine.keepOutgoingSlice(poolId, key, index, content)).ok;
+      if (!this.#open.has(key)) this.forget(draft);
+      return isKept;
+    };
+    let isWhole = address(first).then(() => true);
+    let count = 0;
+    return {
+      address: (to) => void address(to),
+      // Nothing is stored after a slice that failed, because what follows a gap cannot be played.
+      add: (slice) => {
+        isWhole = isWhole.then((it) => it && store(slice, count++));
+      },
+      finish: (file) => {
+        this.#recordingKeys.set(file, key);
+        this.#copies.set(key, isWhole);
+      },
+      forget: () => this.forget(draft),
+    };
   }
 
   /** Keeps the files that are in the composer now, and erases those that have left it without being sent. */
@@ -93,11 +131,11 @@ export class KeptFiles {
     return this.keep(attached);
   }
 
-  /** Takes over the key of an attached file, and with it the copy. Any other file gets a new key. */
+  /** Takes over the key of an attached file or a recording, and with it the copy. Any other file gets a new key. */
   takeKey(poolId: Id, file: KeptFile['file'], sentMs: number): string {
     const taken = this.#attached.find((it) => it.poolId === poolId && it.file === file);
     this.#attached = this.#attached.filter((it) => it !== taken);
-    return taken?.key ?? this.newKey(sentMs);
+    return taken?.key ?? this.#recordingKeys.get(file) ?? this.newKey(sentMs);
   }
 
   /** Stores all names first, which is quick, and then the contents that have no copy yet. `onFile` follows each file. */
@@ -174,6 +212,11 @@ export class KeptFiles {
       const { name, type, sentMs, index, options, album, isSmaller, isDraft } = note;
       const read = await this.#engine.readOutgoingContent(poolId, key);
       const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
+      // A recording has no content during its first second.
+      if (isDraft && !content) {
+        this.forget({ poolId, key });
+        continue;
+      }
       const file = new File(content ? [content] : [], name, { type: type ?? '' });
       if (note.isVoice) recordedVoices.add(file);
       if (note.keepsSize) keepsSize.add(file);

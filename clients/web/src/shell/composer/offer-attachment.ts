@@ -60,7 +60,8 @@ export async function prepared(chosen: Attachment, isSmaller = false): Prepared 
 /** The page does not have the content of a file that an agent reads in place. */
 export function isShrinkableVideo(file: Attachment): file is File {
   const isVideo = file instanceof File && previewKind(described(file)) === 'video';
-  return isVideo && 'VideoEncoder' in globalThis && !chosenOf(file) && !keepsSize.has(file);
+  if (!isVideo || keepsSize.has(file) || keepsLocation.has(file)) return false;
+  return 'VideoEncoder' in globalThis && !chosenOf(file);
 }
 
 export interface Offering {

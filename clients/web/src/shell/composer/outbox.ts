@@ -1,22 +1,24 @@
 // Messages and files that were sent from this page but are not in their pool yet. They stay when another pool is opened,
 // and the next page takes over what this one leaves.
 
-import type { ActionError, AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
-import { useEffect, useEffectEvent, useState } from 'react';
-import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import {
+  type ActionError,
+  type ActionResult,
+  type AlbumPlace,
+  cleanLines,
+  type Id,
+  type Rockpool,
+  type SendOptions,
+} from '@rockpool/client-core';
 import { notePreparing } from '../../platform/adapters/unsent.ts';
 import { logged } from '../../platform/log.ts';
-import { useServices, useView } from '../../platform/services.ts';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Held } from '../../ui/held.ts';
 import { failedUnexpectedly, ownError } from '../../ui/own-error.ts';
-import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
-import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
 import { albumPlaces } from './album-places.ts';
+import { type Audience, optionsOf } from './audience.ts';
 import { ChosenFolder } from './chosen-folder.ts';
-import type { Draft } from './draft.ts';
-import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
-import { KeptFiles, type LeftFile } from './kept-files.ts';
+import type { KeptFiles, KeptRecording, LeftFile } from './kept-files.ts';
 import {
   type Attachment,
   isShrinkableVideo,
@@ -24,7 +26,9 @@ import {
   type Prepared,
   prepared,
 } from './offer-attachment.ts';
+import { sentSince } from './sent-since.ts';
 import { t } from './texts.ts';
+import type { PageNotes, TextContent, UnsentText } from './unsent-texts.ts';
 
 /** With `FILE_CHANGED`, the list offers to choose the file again. */
 const LOST = {
@@ -33,8 +37,6 @@ const LOST = {
 };
 
 export const LEFT_RECORDING = ownError(t, 'leftRecording');
-/** Items with these errors are listed again by the next page. */
-const LASTING: readonly unknown[] = [LOST.file, LOST.folder, LEFT_RECORDING];
 
 interface OutgoingItem {
   readonly id: number;
@@ -44,11 +46,8 @@ interface OutgoingItem {
   readonly error?: ActionError;
 }
 
-export interface OutgoingText extends OutgoingItem {
+export interface OutgoingText extends OutgoingItem, TextContent {
   readonly kind: 'text';
-  readonly text: string;
-  /** That of its draft. */
-  readonly afterMs?: number | undefined;
 }
 
 /** A file or folder that is being read, hashed and copied, so that others can download it. */
@@ -74,7 +73,7 @@ export interface OutgoingFile extends OutgoingItem {
 }
 
 interface BatchOptions {
-  /** What `sendText` has returned for the text that goes with the files. */
+  /** The entry of the text that goes with the files. */
   readonly caption?: Promise<Id | undefined> | undefined;
   /** Photos and videos are sent smaller. */
   readonly isSmaller?: boolean | undefined;
@@ -87,23 +86,21 @@ export interface Batch extends BatchOptions {
 
 export type Outgoing = OutgoingText | OutgoingFile;
 
+type SentText = ActionResult<{ readonly entryId?: Id }> & { readonly item: OutgoingText };
+
 export interface Outbox {
   readonly items: readonly Outgoing[];
-  /** Resolves with the id of the new entry, or undefined if that failed. */
+  /** If it fails, it stays listed. */
   sendText(
-    poolId: Id,
-    text: string,
-    options?: SendOptions,
-    afterMs?: number,
-  ): Promise<Id | undefined>;
+    to: Audience,
+    content: TextContent,
+    more?: Pick<SendOptions, 'mentions' | 'sendId'>,
+  ): Promise<SentText>;
+  /** Stores a recording while it grows. Undefined where nothing is stored. */
+  keepRecording(to: Audience, file: File): KeptRecording | undefined;
   /** Copies and prepares the files that are in the composer now, in place of those of the last call. Sends nothing. */
   setAttached(poolId: Id, files: readonly File[], isSmaller?: boolean): void;
-  sendFiles(
-    poolId: Id,
-    files: readonly Attachment[],
-    options?: Omit<SendOptions, 'mentions'>,
-    batch?: BatchOptions,
-  ): void;
+  sendFiles(to: Audience, files: readonly Attachment[], batch?: BatchOptions): void;
   /** Retries a failed item. */
   retry(item: Outgoing): void;
   /** Cancels a file that is being read, or removes a failed item. */
@@ -122,6 +119,19 @@ export function isLost(item: Outgoing): boolean {
   return item.error === LOST.file;
 }
 
+/** Whether the next page lists the item again as it is. */
+export function isLasting({ kind, error }: Outgoing): boolean {
+  return (
+    error !== undefined &&
+    (kind === 'text' || [LOST.file, LOST.folder, LEFT_RECORDING].includes(error))
+  );
+}
+
+type Engine = Pick<
+  Rockpool,
+  'sendText' | 'createPoll' | 'forward' | 'editText' | 'offerFile' | 'retract' | 'view'
+>;
+
 let lastId = 0;
 
 /** The ids of the albums, and of their captions, of which a file has not been sent yet. Lost files will never join them. */
@@ -129,7 +139,8 @@ export const unfinishedAlbums = new Held<readonly Id[]>([]);
 
 export class SendQueue {
   readonly items = new Held<readonly Outgoing[]>([]);
-  readonly #rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>;
+  readonly #rockpool: Engine;
+  readonly #texts: PageNotes<UnsentText> | undefined;
   readonly #kept: KeptFiles | undefined;
   readonly #dropped = new Set<number>();
   /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
@@ -139,10 +150,12 @@ export class SendQueue {
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
   #attachedChanges = 0;
 
-  constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>, kept?: KeptFiles) {
+  constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageNotes<UnsentText>) {
+    this.#texts = texts;
     this.#rockpool = rockpool;
     this.#kept = kept;
     this.items.subscribe(() => {
+      texts?.store(this.items.get().filter(({ kind }) => kind === 'text') as OutgoingText[]);
       notePreparing(this.items.get().some(isBeingPrepared));
       const coming = this.items.get().filter((it) => !isLost(it));
       const albums = coming.flatMap((it) => (it.kind === 'file' && it.album) || []);
@@ -155,10 +168,20 @@ export class SendQueue {
   outbox(): Outbox {
     return {
       items: this.items.get(),
-      sendText: (poolId, text, options, afterMs) =>
-        this.#send({ id: ++lastId, kind: 'text', poolId, text, options, afterMs }),
+      sendText: (to, content, more) => {
+        const options = { ...optionsOf(to), sendId: crypto.randomUUID(), ...more };
+        return this.#queueText({
+          ...content,
+          id: ++lastId,
+          kind: 'text',
+          poolId: to.poolId,
+          options,
+        });
+      },
+      keepRecording: (to, file) => this.#kept?.keepRecording(to, file),
       setAttached: this.#setAttached,
-      sendFiles: (poolId, files, options, batchOptions) => {
+      sendFiles: (to, files, batchOptions) => {
+        const [{ poolId }, options] = [to, optionsOf(to)];
         const sentMs = Date.now();
         const placed = albumPlaces(files).map((place, index) => ({
           ...{ ...place, poolId, options, sentMs, index, isSmaller: batchOptions?.isSmaller },
@@ -173,7 +196,15 @@ export class SendQueue {
           void this.#send({ ...file, id: ++lastId, kind: 'file', shareRead: 0, batch, kept });
         }
       },
-      retry: ({ error: _error, ...item }) => void this.#send(item as Outgoing),
+      retry: ({ error, ...item }) => {
+        if (item.kind === 'text') return void this.#queueText(item);
+        // The next page must know that the recording is sent now, and to whom.
+        const kept =
+          error === LEFT_RECORDING
+            ? this.#kept?.keep([{ key: '', sentMs: 0, ...item }])
+            : item.kept;
+        void this.#send({ ...item, kept });
+      },
       drop: (item) => {
         if (item.kind === 'file' && item.file instanceof ChosenFolder) item.file.cancel();
         this.#dropped.add(item.id);
@@ -192,8 +223,32 @@ export class SendQueue {
     }
   };
 
-  /** Sends the files that other pages have left, or names them. `ended` resolves once such a page has ended. */
+  /** Sends what other pages have left, or names it. `ended` resolves once such a page has ended. */
   async resume(ended: (pageId: string) => Promise<void>): Promise<void> {
+    await Promise.all([
+      this.#texts?.takeOver(ended, (left) => this.#sendLeftTexts(left)),
+      this.#resumeFiles(ended),
+    ]);
+  }
+
+  #sendLeftTexts(left: readonly UnsentText[]): void {
+    for (const { afterMs, ...text } of left) {
+      if (afterMs !== undefined && this.#isSentSince(afterMs, text)) continue;
+      const options = { sendId: crypto.randomUUID(), ...text.options };
+      const item = { ...text, id: ++lastId, kind: 'text', options } as const;
+      // The person has seen "Not sent", and may not want it any more.
+      if (item.error) this.#list(item);
+      else void this.#queueText(item);
+    }
+  }
+
+  #isSentSince(afterMs: number, { poolId, text, options }: UnsentText): boolean {
+    const { pools, ownPool } = this.#rockpool.view();
+    const { entries = [] } = [ownPool, ...pools].find((it) => it?.id === poolId) ?? {};
+    return sentSince(entries, afterMs, options?.whisperTo).includes(cleanLines(text));
+  }
+
+  async #resumeFiles(ended: (pageId: string) => Promise<void>): Promise<void> {
     const kept = this.#kept;
     if (kept === undefined) return;
     let turn = Promise.resolve();
@@ -218,20 +273,26 @@ export class SendQueue {
           onceSinceMs,
         } as const;
         const error = lost ? LOST[lost] : isDraft && LEFT_RECORDING;
-        if (error) this.items.set([...this.items.get(), { ...item, error }]);
+        if (error) this.#list({ ...item, error });
         else void this.#send(item);
       }
     }
   }
 
-  async #send(item: Outgoing): Promise<Id | undefined> {
+  #list(item: Outgoing): void {
     this.items.set([...this.items.get().filter(({ id }) => id !== item.id), item]);
-    if (item.kind === 'text') {
-      const text = this.#sendText(item);
-      this.#lastText = text;
-      this.#lastFile = this.#lastFile.then(() => text);
-      return text;
-    }
+  }
+
+  #queueText(item: OutgoingText): Promise<SentText> {
+    this.#list(item);
+    const text = this.#sendText(item);
+    this.#lastText = text;
+    this.#lastFile = this.#lastFile.then(() => text);
+    return text;
+  }
+
+  async #send(item: OutgoingFile): Promise<void> {
+    this.#list(item);
     const { id, album, batch } = item;
     void batch.caption?.then(
       (captionId) => album && captionId && this.#update(id, { album: { ...album, captionId } }),
@@ -245,7 +306,6 @@ export class SendQueue {
       this.#lastFile = this.#lastFile.then(() => this.#sendFile(item, ready));
       this.#lastTwoFiles.push(this.#lastFile);
     }
-    return undefined;
   }
 
   async #prepare({ id, file, batch, kept }: OutgoingFile, turn?: Promise<unknown>): Prepared {
@@ -253,11 +313,21 @@ export class SendQueue {
     return this.#dropped.has(id) ? { file } : prepared(file, batch.isSmaller);
   }
 
-  async #sendText({ id, poolId, text, options }: OutgoingText): Promise<Id | undefined> {
-    const sent = await this.#rockpool.sendText(poolId, text, options).catch(failedUnexpectedly);
-    if (sent.ok) this.#remove(id);
-    else this.#update(id, { error: sent.error });
-    return sent.ok ? sent.value.entryId : undefined;
+  async #sendText(item: OutgoingText): Promise<SentText> {
+    const sent = await this.#write(item).catch(failedUnexpectedly);
+    if (sent.ok) this.#remove(item.id);
+    else this.#update(item.id, { error: sent.error });
+    return { ...sent, item };
+  }
+
+  async #write({ poolId, options, text, poll, forward, edits }: OutgoingText) {
+    const engine = this.#rockpool;
+    if (poll) return engine.createPoll(poolId, poll, options);
+    if (!(forward || edits)) return engine.sendText(poolId, text, options);
+    const done = await (forward
+      ? engine.forward(forward.poolId, forward.entryIds, poolId, options)
+      : engine.editText(poolId, edits ?? '', text));
+    return done.ok ? { ...done, value: {} } : done;
   }
 
   /** Resolves with the same video if it cannot be made smaller. */
@@ -311,67 +381,5 @@ export class SendQueue {
     const item = this.items.get().find((it) => it.id === id);
     if (item?.kind === 'file' && item.key) this.#kept?.forget({ ...item, key: item.key });
     this.items.set(this.items.get().filter((item) => item.id !== id));
-  }
-}
-
-/** A borrowed computer stores nothing, and in a window only the agent has the contents. */
-export function useKeptFiles(): KeptFiles | undefined {
-  const { rockpool, isBorrowed, askAgent } = useServices();
-  return useState(() => (isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID)))[0];
-}
-
-/** By user. Kept outside React, because a queue goes on after another tab has had exclusive use of the app. */
-const queuesOfTab = new Map<Id | undefined, SendQueue>();
-
-export function useOutbox(): Outbox {
-  const { rockpool } = useServices();
-  const kept = useKeptFiles();
-  const [queue] = useState(() => {
-    const userId = rockpool.view().me?.userId;
-    const held = queuesOfTab.get(userId) ?? new SendQueue(rockpool, kept);
-    queuesOfTab.set(userId, held);
-    return held;
-  });
-  useEffect(() => {
-    void takePlaceOf(PAGE_ID);
-    void queue.resume(takePlaceOf);
-  }, [queue]);
-  const items = useHeld(queue.items);
-  useLeaveGuard(items.some(({ error }) => !LASTING.includes(error)));
-  useWakeLock(items.some(isBeingPrepared));
-  return queue.outbox();
-}
-
-/**
- * Texts that are not stored when a page ends become drafts again. They are noted all the time, because phones end
- * a page without an event.
- */
-export function useKeepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
-  const prefix = `rockpool-unsent/${useView().me?.userId}/`;
-  const texts = items.flatMap((it) => (it.kind === 'text' ? { ...it, error: undefined } : []));
-  const noted = texts.length === 0 ? '' : JSON.stringify(texts);
-  useEffect(() => {
-    if (noted === '') pageStorage().removeItem(prefix + PAGE_ID);
-    else keepIfPossible(prefix + PAGE_ID, noted);
-  }, [prefix, noted]);
-  const restore = useEffectEvent((key: string) => {
-    keepUnsent(JSON.parse(pageStorage().getItem(key) ?? '[]'), draftOf);
-    pageStorage().removeItem(key);
-  });
-  useEffect(() => {
-    for (const key of keysIn(pageStorage())) {
-      if (!key.startsWith(prefix) || key === prefix + PAGE_ID) continue;
-      takePlaceOf(key.slice(prefix.length))
-        .then(() => restore(key))
-        .catch(logged('An unsent text was not restored.'));
-    }
-  }, [prefix]);
-}
-
-export function keepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
-  for (const item of items.toReversed()) {
-    if (item.kind !== 'text') continue;
-    const draft = draftOf(item.poolId).to(item.options?.whisperTo);
-    draft.putBack(item.text, item.afterMs, item.options?.replyTo);
   }
 }

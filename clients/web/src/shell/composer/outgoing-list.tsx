@@ -27,13 +27,15 @@ import './outgoing-list.css';
 export function OutgoingList(props: {
   readonly items: readonly Outgoing[];
   readonly outbox: Outbox;
+  /** Sends a recording that an ended page has left. */
+  readonly onSendNow: (item: Outgoing) => void;
 }) {
   return (
     <ul className="outgoing" aria-label={t('outgoing')}>
       {props.items.map((item) => {
         const together = props.items.filter((other) => isSentWith(item, other));
         if (together.length <= (isLost(item) ? 1 : 0))
-          return <OutgoingItem key={item.id} item={item} outbox={props.outbox} />;
+          return <OutgoingItem key={item.id} item={item} {...props} />;
         const Row = isLost(item) ? LostFiles : OutgoingBatch;
         // The last file stays longest, so the row and its focused button stay too.
         return (
@@ -106,7 +108,13 @@ function LostFiles(props: { readonly items: readonly OutgoingFile[]; readonly ou
   );
 }
 
-function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outbox: Outbox }) {
+function OutgoingItem(props: {
+  readonly item: Outgoing;
+  readonly outbox: Outbox;
+  readonly onSendNow: (item: Outgoing) => void;
+}) {
+  const { item, outbox, onSendNow } = props;
+  const isLeft = item.error === LEFT_RECORDING;
   const given = item.kind === 'text' ? item.text : item.file.name;
   const name = isRecorded(item) ? ofMessages('voiceMessage') : given;
   return (
@@ -148,8 +156,8 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
           item.file instanceof File && <ChooseAgain items={[item]} outbox={outbox} />
         : item.error !== undefined &&
           mayWorkLater(item.error) && (
-            <Button onClick={leavingButton(() => outbox.retry(item))}>
-              {t(item.error === LEFT_RECORDING ? 'sendNow' : 'tryAgain')}
+            <Button onClick={leavingButton(() => (isLeft ? onSendNow : outbox.retry)(item))}>
+              {t(isLeft ? 'sendNow' : 'tryAgain')}
             </Button>
           )}
       {(item.error !== undefined || item.kind === 'file') && (
@@ -177,7 +185,8 @@ function ChooseAgain(props: { readonly items: readonly OutgoingFile[]; readonly 
     // If only some are chosen, the others stay listed.
     const isChosen = ({ file }: OutgoingFile) => files.some(({ name }) => name === file.name);
     (files.length < items.length ? items.filter(isChosen) : items).forEach(outbox.drop);
-    outbox.sendFiles(first.poolId, files, first.options, first.batch);
+    const { whisperTo, replyTo } = first.options ?? {};
+    outbox.sendFiles({ poolId: first.poolId, whisperTo, replyTo }, files, first.batch);
   };
   return (
     <>

@@ -3,18 +3,19 @@
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { useEffect, useMemo } from 'react';
-import { useServices } from '../../platform/services.ts';
-import { useAction } from '../../ui/use-action.ts';
+import type { ComposerProps } from '../feature.ts';
 import { taggedIn } from '../message/tags.ts';
 import { mayEdit, maySend, mayWrite, type PoolRights, whisperPartners } from '../rights.ts';
+import { type Audience, optionsOf } from './audience.ts';
+import { withAudience } from './choose-audience.ts';
 import type { Draft } from './draft.ts';
-import type { Outbox } from './outbox.ts';
+import type { Outbox, Outgoing } from './outbox.ts';
 import { usePhotoSize } from './photo-size.ts';
 
 const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
 /** What the field shows, and whether that can be sent. */
-export function fieldState(pool: PoolRights, { edit, whisperTo, replyTo, ...draft }: Draft) {
+export function fieldState(pool: PoolRights, { edit, whisperTo, ...draft }: Draft) {
   const text = edit?.text ?? draft.text;
   const hasText = VISIBLE.test(text);
   const isTooLong = new TextEncoder().encode(text).length > MESSAGE_TEXT_BYTES_MAX;
@@ -31,37 +32,40 @@ export function fieldState(pool: PoolRights, { edit, whisperTo, replyTo, ...draf
     isEmptyEdit: edit !== undefined && !hasText,
     canSend: hasContent && !isTooLong && !isPaused,
     canAttach: reaches && !isPaused,
-    address: {
-      ...(whisperTo !== undefined && { whisperTo }),
-      ...(replyTo !== undefined && { replyTo }),
-    },
   };
 }
 
 /** Sends the text and then the files. The files are sent as the reply only if there is no text. */
-export function sendDraft(
-  pool: PoolRights & { readonly id: Id },
+function sendDraft(
+  pool: PoolRights,
+  to: Audience,
   draft: Draft,
   outbox: Outbox,
-  isSmaller = false,
-): void {
-  const { text, address } = fieldState(pool, draft);
-  const { replyTo: _replyTo, ...audience } = address;
-  const hasText = VISIBLE.test(text);
-  const tags = draft.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
-  const caption = hasText
-    ? outbox.sendText(pool.id, text, { ...address, ...tags }, draft.afterMs)
+  isSmaller: boolean,
+) {
+  const { text } = draft;
+  const tags = to.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
+  const caption = VISIBLE.test(text)
+    ? outbox.sendText(to, { text }, tags).then((sent) => (sent.ok ? sent.value.entryId : undefined))
     : undefined;
-  outbox.sendFiles(pool.id, [...draft.files, ...draft.folders], hasText ? audience : address, {
-    caption,
-    isSmaller,
-  });
+  const files = [...draft.files, ...draft.folders];
+  outbox.sendFiles(caption ? { ...to, replyTo: undefined } : to, files, { caption, isSmaller });
   draft.clear();
 }
 
+/** A recording that an ended page has left stays the whisper that it was. Any other is sent as a new one would be. */
+export function sendLeftRecording(
+  item: Outgoing,
+  { pool, draft, outbox }: Omit<ComposerProps, 'disabled'>,
+): void {
+  if (item.options?.whisperTo !== undefined) outbox.retry(item);
+  else
+    withAudience({ pool, draft, way: 'field' }, (to) =>
+      outbox.retry({ ...item, options: optionsOf(to) }),
+    );
+}
+
 export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
-  const { rockpool } = useServices();
-  const saving = useAction();
   const { edit, replyTo } = draft;
   const edited = useEntry(pool, edit?.entryId);
   const original = useEntry(pool, replyTo);
@@ -76,38 +80,28 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   }, [setAttached, pool.id, draft.files, isSmaller]);
   useEffect(() => () => void setAttached(pool.id, []), [setAttached, pool.id]);
 
-  const { text, partner, isTooLong, isEmptyEdit, isPaused, canAttach, address, ...field } =
-    fieldState(pool, draft);
-  const saveEdit = async (entryId: Id) => {
-    const isSame = edited?.kind === 'text' && edited.text === text;
-    if (isSame || (await saving.run(() => rockpool.editText(pool.id, entryId, text))).ok) {
-      draft.setEdit(undefined);
-    }
+  const field = fieldState(pool, draft);
+  const saveEdit = (edits: Id) => {
+    const { text } = field;
+    // An edit goes to those who have the message, and whispers cannot be edited.
+    const to = { poolId: pool.id, whisperTo: undefined };
+    if (edited?.kind !== 'text' || edited.text !== text) void outbox.sendText(to, { text, edits });
+    draft.setEdit(undefined);
   };
-  const canSend = field.canSend && !saving.busy;
   return {
-    text,
+    ...field,
     original,
-    partner,
-    isTooLong,
-    isEmptyEdit,
-    isPaused,
-    canSend,
-    canAttach,
-    editError: edit && saving.error,
     write(newText: string) {
-      saving.forgetError();
       if (edit) draft.setEdit({ ...edit, text: newText });
       else draft.write(newText);
     },
     send(): void {
-      if (!canSend) return;
-      if (edit) return void saveEdit(edit.entryId);
-      sendDraft(pool, draft, outbox, isSmaller);
-    },
-    sendFile(file: File) {
-      outbox.sendFiles(pool.id, [file], address);
-      draft.reply(undefined);
+      if (!field.canSend) return;
+      if (edit) saveEdit(edit.entryId);
+      else
+        withAudience({ pool, draft, way: 'field' }, (to) =>
+          sendDraft(pool, to, draft, outbox, isSmaller),
+        );
     },
     /** False if this person has written nothing that can be edited. */
     editLast(): boolean {

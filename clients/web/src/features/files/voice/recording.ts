@@ -5,6 +5,7 @@ import { toCleanLine } from '@rockpool/protocol';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { getUserMedia } from '../../../platform/adapters/audio-session.ts';
 import { texts } from '../../../platform/language/texts.ts';
+import type { Recording } from '../../../shell/composer/draft.ts';
 import { release } from '../../../shell/live/capture/ask.ts';
 import { recordedVoices } from '../../../shell/pictures/preview-kind.ts';
 import { timeInName } from '../../../ui/file-name.ts';
@@ -13,6 +14,8 @@ import { ownError } from '../../../ui/own-error.ts';
 const t = texts('voice', english);
 
 export const RECORDING_MS_MAX = 15 * 60_000;
+/** This much is lost at most if the page ends while it records. */
+const SLICE_MS = 1_000;
 /** This is enough for speech. The longest recording then has 3.6 MB. */
 const BITS_PER_SECOND = 32_000;
 /**
@@ -35,33 +38,43 @@ const FAILURES = new Map([
   ['NotSupportedError', UNSUPPORTED],
 ]);
 
-export interface Recording {
-  /** Resolves once the microphone is released: after `stop`, at the time limit, or when it is unplugged. */
-  readonly file: Promise<File>;
-  elapsedMs(): number;
-  stop(): void;
-}
+/** It gets an empty file with the name and type of the recording. */
+type Keep = (named: File) => Recording['kept'];
 
-export async function startRecording(): Promise<Recording | ActionError> {
+export async function startRecording(keep: Keep): Promise<Recording | ActionError> {
   const format = FORMATS.find(([type]) => window.MediaRecorder?.isTypeSupported(type));
   if (format === undefined || navigator.mediaDevices === undefined) return UNSUPPORTED;
   let stream: MediaStream | undefined;
   try {
     stream = await getUserMedia({ audio: true });
-    return record(stream, format);
+    return record(stream, format, keep);
   } catch (cause) {
     if (stream !== undefined) release(stream);
     return (cause instanceof Error && FAILURES.get(cause.name)) || BUSY;
   }
 }
 
-function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): Recording {
+function record(
+  stream: MediaStream,
+  [type, ending]: (typeof FORMATS)[number],
+  keep: Keep,
+): Recording {
   const options = { mimeType: type, audioBitsPerSecond: BITS_PER_SECOND };
   const recorder = new MediaRecorder(stream, options);
   const name = toCleanLine(`${t('fileName', { time: timeInName(new Date()) })}.${ending}`);
   const parts: Blob[] = [];
-  recorder.ondataavailable = ({ data }) => parts.push(data);
-  recorder.start();
+  const fileOf = (content: Blob[]) => {
+    const recorded = new File(content, name, { type });
+    recordedVoices.add(recorded);
+    return recorded;
+  };
+  recorder.start(SLICE_MS);
+  const kept = keep(fileOf([]));
+  recorder.ondataavailable = ({ data }) => {
+    if (data.size === 0) return;
+    parts.push(data);
+    kept?.add(data);
+  };
   const startMs = performance.now();
   let endMs: number | undefined;
   const stop = () => recorder.stop();
@@ -71,10 +84,10 @@ function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): 
       endMs = performance.now();
       clearTimeout(limit);
       release(stream);
-      const recorded = new File(parts, name, { type });
-      recordedVoices.add(recorded);
+      const recorded = fileOf(parts);
+      kept?.finish(recorded);
       resolve(recorded);
     };
   });
-  return { file, stop, elapsedMs: () => (endMs ?? performance.now()) - startMs };
+  return { file, kept, stop, elapsedMs: () => (endMs ?? performance.now()) - startMs };
 }

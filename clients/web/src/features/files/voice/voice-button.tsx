@@ -5,8 +5,7 @@ import { flushSync } from 'react-dom';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { usePlace } from '../../../platform/place/use-place.ts';
-import { useView } from '../../../platform/services.ts';
-import { useKeptFiles } from '../../../shell/composer/outbox.ts';
+import type { Recording } from '../../../shell/composer/draft.ts';
 import type { ComposerProps } from '../../../shell/feature.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -15,7 +14,8 @@ import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { ONE_PANE, useMediaQuery, usePageVisible } from '../../../ui/use-screen.ts';
 import { useWakeLock } from '../../../ui/use-wake-lock.ts';
 import { countdownInWords } from '../../../ui/words.ts';
-import { NOTHING_RECORDED, RECORDING_MS_MAX, type Recording, startRecording } from './recording.ts';
+import { NOTHING_RECORDED, RECORDING_MS_MAX, startRecording } from './recording.ts';
+import { discardRecording, sendRecording } from './send-recording.ts';
 import './voice-button.css';
 
 const t = texts('voice', english);
@@ -25,74 +25,57 @@ const TICK_MS = 250;
 const LIMIT_NOTICE_MS = 60_000;
 
 /**
- * The unsent recordings by audience. A recording stops when the person goes elsewhere, and is kept until it is sent or discarded.
+ * Records a voice message. Meanwhile its controls cover the element that contains this one. The recording is part of the draft:
+ * it stops when the person goes to another one, and is kept until it is sent or discarded.
  */
-const unsent = new Map<string, Recording>();
-/** What erases the stored copy of such a recording. */
-const erasers = new WeakMap<Recording, (() => void) | undefined>();
-
-/**
- * Records a voice message. Meanwhile its controls cover the element that contains this one. `onRecorded` is called when
- * the person presses Send.
- */
-export function VoiceButton(props: {
-  /** Stands for those who would get a recording: a pool, or one of its members. */
-  readonly audience: string;
-  readonly onRecorded: (file: File) => void;
-  /** Stores a recording that has ended unsent. Returns a function that erases it. */
-  readonly keep?: (file: File) => (() => void) | undefined;
-  readonly disabled?: boolean;
-}) {
+export function VoiceButton({ pool, draft, outbox, disabled }: ComposerProps) {
   const frame = useRef<HTMLDivElement>(null);
   const isStarting = useRef(false);
-  const { audience } = props;
-  const [recording, setRecording] = useState(unsent.get(audience));
+  const { recording, whisperTo } = draft;
   const [error, setError] = useState<ActionError>();
   useEffect(() => recording?.stop, [recording]);
+  const shown = useRef(draft);
+  useEffect(() => {
+    shown.current = draft;
+  });
 
   const start = async () => {
     if (isStarting.current) return;
     isStarting.current = true;
     setError(undefined);
-    const started = await startRecording();
+    const started = await startRecording((named) =>
+      outbox.keepRecording({ poolId: pool.id, whisperTo }, named),
+    );
     isStarting.current = false;
     if (!('stop' in started)) setError(started);
     // The person may have left while the browser asked for the permission.
-    else if (frame.current === null) started.stop();
-    else {
-      unsent.set(audience, started);
-      setRecording(started);
-      const file = await started.file;
-      if (unsent.get(audience) === started && file.size > 0)
-        erasers.set(started, props.keep?.(file));
-    }
+    else if (frame.current === null || shown.current.whisperTo !== whisperTo)
+      discardRecording(started);
+    else draft.setRecording(started);
   };
-  const close = () => {
-    unsent.delete(audience);
-    if (recording) erasers.get(recording)?.();
+  const close = (end: () => void) => {
     flushSync(() => {
-      setRecording(undefined);
+      end();
       setError(undefined);
     });
     frame.current?.querySelector('button')?.focus();
   };
-  const send = async ({ file }: Recording) => {
-    close();
-    const recorded = await file;
-    if (recorded.size === 0) setError(NOTHING_RECORDED);
-    else props.onRecorded(recorded);
-  };
+  const discard = () =>
+    close(() => {
+      if (recording) discardRecording(recording);
+      draft.setRecording(undefined);
+    });
+  const send = () =>
+    sendRecording({ pool, draft, outbox }, { close, onEmpty: () => setError(NOTHING_RECORDED) });
 
   return (
     <div className="voice" ref={frame}>
-      <IconButton label={t('record')} icon={<Mic />} disabled={props.disabled} onClick={start} />
-      {recording && (
-        <Controls recording={recording} onCancel={close} onSend={() => send(recording)} />
-      )}
+      <IconButton label={t('record')} icon={<Mic />} disabled={disabled} onClick={start} />
+      {recording && <Controls recording={recording} onCancel={discard} onSend={send} />}
       {error !== undefined && (
         <div className="voice-failure">
           <Failure error={error} />
-          <IconButton label={t('closeFailure')} icon={<X />} onClick={close} />
+          <IconButton label={t('closeFailure')} icon={<X />} onClick={discard} />
         </div>
       )}
     </div>
@@ -109,7 +92,7 @@ function Controls(props: {
   useLeaveGuard(true);
   // A narrow window keeps the conversation behind other panes. The microphone must not be on unseen.
   const isCovered = useMediaQuery(ONE_PANE) && pane !== undefined;
-  // A phone may end a hidden page at any moment, and only an ended recording is stored.
+  // A phone mutes the microphone of a hidden page, or keeps it on unseen.
   const isAway = !usePageVisible() && isTouchScreen();
   useEffect(() => {
     if (isCovered || isAway) props.recording.stop();
@@ -152,19 +135,4 @@ function useElapsed(recording: Recording) {
     return () => clearInterval(timer);
   }, [recording]);
   return state;
-}
-
-/** A recording ends when its audience changes, so that it cannot reach the wrong people. */
-export function VoiceInComposer({ pool, whisperTo, disabled, sendFile }: ComposerProps) {
-  const audience = `${useView().me?.deviceId}/${pool.id}/${whisperTo}`;
-  const kept = useKeptFiles();
-  return (
-    <VoiceButton
-      key={whisperTo}
-      audience={audience}
-      disabled={disabled}
-      onRecorded={sendFile}
-      keep={(file) => kept?.keepDraft(pool.id, file, whisperTo ? { whisperTo } : {})}
-    />
-  );
 }

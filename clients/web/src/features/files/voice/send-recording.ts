@@ -1,0 +1,29 @@
+import { withAudience } from '../../../shell/composer/choose-audience.ts';
+import type { Recording } from '../../../shell/composer/draft.ts';
+import type { ComposerProps } from '../../../shell/feature.ts';
+
+export function discardRecording({ stop, kept }: Recording): void {
+  stop();
+  kept?.forget();
+}
+
+/** Sends the draft's recording. `close` must run its argument, which takes the recording out of the draft. */
+export function sendRecording(
+  { pool, draft, outbox }: Omit<ComposerProps, 'disabled'>,
+  { close, onEmpty }: { close(end: () => void): void; onEmpty(): void },
+): void {
+  const { recording } = draft;
+  if (recording === undefined) return;
+  // The microphone must not record while a question is open.
+  recording.stop();
+  withAudience({ pool, draft, way: 'field' }, async (to) => {
+    close(() => {
+      draft.setRecording(undefined);
+      draft.reply(undefined);
+    });
+    const file = await recording.file;
+    if (file.size > 0) return outbox.sendFiles(to, [file]);
+    discardRecording(recording);
+    onEmpty();
+  });
+}

@@ -1,0 +1,102 @@
+// Decides who gets what the person sends. Every way of sending asks here, and the outbox takes nothing without the answer.
+
+import type { Id, MemberView, PoolView } from '@rockpool/client-core';
+import { Held } from '../../ui/held.ts';
+import { whisperPartners } from '../rights.ts';
+import type { Audience } from './audience.ts';
+import type { Draft } from './draft.ts';
+import { unansweredWhisper } from './unanswered-whisper.ts';
+
+/**
+ * A `field` message is the reply that the field is set to. An `apart` one is made elsewhere, such as a forward. A `public` one
+ * cannot be whispered, such as a poll.
+ */
+export type Way = 'field' | 'apart' | 'public';
+
+/** A recent whisper that the next message may answer. */
+export interface OpenWhisper {
+  readonly id: Id;
+  readonly author: MemberView;
+}
+
+export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
+  | { readonly kind: 'refused'; stopWhispering(): void }
+  | {
+      readonly kind: 'unanswered';
+      readonly author: MemberView;
+      sendToAll(): void;
+      /** Sends nothing, so that the person sees the new audience first. */
+      readonly whisperBack: (() => void) | undefined;
+    }
+);
+
+export const audienceQuestion = new Held<AudienceQuestion | undefined>(undefined);
+/** The whispers after which the person has chosen to write to everybody. */
+export const settledWhispers = new Held<readonly Id[]>([]);
+
+export function settleWhisper({ id }: OpenWhisper): void {
+  settledWhispers.set([...settledWhispers.get(), id]);
+}
+
+/** The whisper that a message would answer in public. */
+export function openWhisper(pool: PoolView, draft: Draft, way: Way): OpenWhisper | undefined {
+  // Whoever replies to a message of the pool has chosen the audience.
+  if (draft.whisperTo !== undefined || (way === 'field' && draft.replyTo)) return undefined;
+  const whisper = unansweredWhisper(pool);
+  if (whisper === undefined || settledWhispers.get().includes(whisper.id)) return undefined;
+  const author = whisperPartners(pool).find(({ userId }) => userId === whisper.author.userId);
+  return author && { id: whisper.id, author };
+}
+
+interface Sending {
+  readonly pool: PoolView;
+  readonly draft: Draft;
+  readonly way: Way;
+}
+
+function audienceOf({ pool, draft, way }: Sending): Audience {
+  const replyTo = way === 'field' ? draft.replyTo : undefined;
+  return { poolId: pool.id, whisperTo: draft.whisperTo, replyTo };
+}
+
+/** Undefined if the person must be asked. */
+export function audienceWithoutQuestion(sending: Sending): Audience | undefined {
+  const { pool, draft, way } = sending;
+  const isRefused = way === 'public' && draft.whisperTo !== undefined;
+  return isRefused || openWhisper(pool, draft, way) ? undefined : audienceOf(sending);
+}
+
+/** Calls `send` at once, or after the person has answered a question. Otherwise it calls `onCancel`. */
+export function withAudience(sending: Sending, send: (to: Audience) => void, onCancel = () => {}) {
+  const to = audienceWithoutQuestion(sending);
+  if (to !== undefined) return send(to);
+  const { pool, draft, way } = sending;
+  const whisper = openWhisper(pool, draft, way);
+  /** Only the first answer counts. */
+  const answer = (run: () => void) => () => {
+    if (audienceQuestion.get()?.cancel !== cancel) return;
+    audienceQuestion.set(undefined);
+    run();
+  };
+  const cancel: () => void = answer(onCancel);
+  const changeDraft = (change: () => void) =>
+    answer(() => {
+      change();
+      onCancel();
+    });
+  audienceQuestion.get()?.cancel();
+  if (whisper === undefined) {
+    const stopWhispering = changeDraft(draft.to(undefined).open);
+    return audienceQuestion.set({ kind: 'refused', pool, cancel, stopWhispering });
+  }
+  const { author } = whisper;
+  audienceQuestion.set({
+    ...{ kind: 'unanswered', pool, author, cancel },
+    sendToAll: answer(() => {
+      settleWhisper(whisper);
+      send(audienceOf(sending));
+    }),
+    whisperBack:
+      way === 'public' ? undefined : changeDraft(() => draft.to(undefined).whisper(author.userId)),
+  });
+}

@@ -1,0 +1,72 @@
+// The message field of a conversation that is not there yet.
+
+import { SendHorizontal } from 'lucide-react';
+import { IconButton } from '../../ui/button.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { type EarlyText, earlyTexts } from './early-texts.ts';
+import { isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
+
+export interface EarlyLabels {
+  readonly field: string;
+  readonly send: string;
+  readonly sending: string;
+}
+
+export function EarlyField(props: Omit<EarlyText, 'text'> & { readonly labels: EarlyLabels }) {
+  const { userId, target, labels } = props;
+  const own = useHeld(earlyTexts).filter((it) => it.userId === userId && it.target === target);
+  const typed = own.find(({ sendId }) => sendId === undefined);
+  const text = typed?.text ?? '';
+  const put = (changed: Pick<EarlyText, 'text' | 'sendId'>) => {
+    const others = earlyTexts.get().filter((it) => it !== typed);
+    earlyTexts.set(changed.text === '' ? others : [...others, { userId, target, ...changed }]);
+  };
+  const send = () => text.trim() !== '' && put({ text, sendId: crypto.randomUUID() });
+  const sent = own.filter((it) => it !== typed);
+  return (
+    <>
+      {sent.length > 0 && (
+        <ul className="outgoing">
+          {sent.map((it) => (
+            <li key={it.sendId} className="outgoing-item small">
+              <div className="outgoing-words">
+                <p className="outgoing-name" dir="auto">
+                  {it.text}
+                </p>
+                <p className="soft">{labels.sending}</p>
+              </div>
+            </li>
+          ))}
+        </ul>
+      )}
+      <div className="composer-box">
+        <div className="composer-row">
+          <span className="icon-button" />
+          <textarea
+            aria-label={labels.field}
+            autoComplete={NOT_IN_BROWSER_FILES}
+            dir="auto"
+            rows={1}
+            value={text}
+            onChange={({ target }) => put({ text: target.value })}
+            onKeyDown={(event) => {
+              if (!isSendKey(event)) return;
+              event.preventDefault();
+              send();
+            }}
+          />
+          {text !== '' && (
+            <span className="composer-send">
+              <IconButton
+                label={labels.send}
+                icon={<SendHorizontal />}
+                onMouseDown={(event) => event.preventDefault()}
+                onClick={send}
+              />
+            </span>
+          )}
+        </div>
+      </div>
+    </>
+  );
+}

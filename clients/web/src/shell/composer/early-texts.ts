@@ -1,0 +1,33 @@
+// What is typed or sent before its conversation is there, because the page is starting or a chat is being opened.
+
+import type { Id } from '@rockpool/client-core';
+import { Held } from '../../ui/held.ts';
+import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
+import { PageNotes } from './unsent-texts.ts';
+
+/** The stored form, as JSON. */
+export interface EarlyText {
+  readonly userId: Id;
+  /** A pool, or the partner of a private chat. */
+  readonly target: Id;
+  readonly text: string;
+  /** It is set once the person has pressed Send. */
+  readonly sendId?: string;
+}
+
+export const earlyTexts = new Held<readonly EarlyText[]>([]);
+/** The target whose early field is on the screen. Its unsent text stays there. */
+export const earlyTarget = new Held<Id | undefined>(undefined);
+
+let notes: PageNotes<EarlyText> | undefined;
+
+/** To be called once the page's storage encrypts. Until then the texts are only in memory. */
+export function storeEarlyTexts(): PageNotes<EarlyText> {
+  if (notes !== undefined) return notes;
+  notes = new PageNotes('rockpool-early/', PAGE_ID);
+  void takePlaceOf(PAGE_ID);
+  const store = () => notes?.store(earlyTexts.get());
+  earlyTexts.subscribe(store);
+  store();
+  return notes;
+}

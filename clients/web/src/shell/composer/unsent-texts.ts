@@ -1,0 +1,63 @@
+// Notes the texts that are not in their pool yet, so that the next page sends them. They are noted at once, because phones end a
+// page without an event.
+
+import type { ActionError, Id, NewPoll, SendOptions } from '@rockpool/client-core';
+import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { logged } from '../../platform/log.ts';
+
+/** `text` is what the list of outgoing items shows. It is sent unless one of the other fields is set. */
+export interface TextContent {
+  readonly text: string;
+  readonly poll?: NewPoll;
+  readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
+  /** The entry whose text it replaces. */
+  readonly edits?: Id;
+}
+
+/** The stored form, as JSON. */
+export interface UnsentText extends TextContent {
+  readonly poolId: Id;
+  readonly options?: SendOptions | undefined;
+  readonly error?: ActionError;
+  /** Releases up to 0.5.0 stored the time of the person's last message instead of a `sendId`. */
+  readonly afterMs?: number;
+}
+
+/** A list that each page of one person keeps in the page's storage, and that another page takes over. */
+export class PageNotes<Note> {
+  readonly #prefix: string;
+  readonly #pageId: string;
+  #stored = '[]';
+
+  constructor(prefix: string, pageId: string) {
+    this.#prefix = prefix;
+    this.#pageId = pageId;
+  }
+
+  store(notes: readonly Note[]): void {
+    const stored = JSON.stringify(notes);
+    if (stored === this.#stored) return;
+    this.#stored = stored;
+    if (notes.length === 0) pageStorage().removeItem(this.#prefix + this.#pageId);
+    else keepIfPossible(this.#prefix + this.#pageId, stored);
+  }
+
+  /** Calls `take` with the notes of each other page once it has ended. They are removed only after that, so none is lost. */
+  async takeOver(
+    ended: (pageId: string) => Promise<void>,
+    take: (notes: readonly Note[]) => void,
+  ): Promise<void> {
+    const isOther = (key: string) => key.startsWith(this.#prefix) && !key.endsWith(this.#pageId);
+    const takeOne = async (key: string) => {
+      await ended(key.slice(this.#prefix.length));
+      take(JSON.parse(pageStorage().getItem(key) ?? '[]'));
+      pageStorage().removeItem(key);
+    };
+    const keys = keysIn(pageStorage()).filter(isOther);
+    await Promise.all(keys.map((key) => takeOne(key).catch(logged('Unsent texts were not read.'))));
+  }
+}
+
+export function unsentTexts(userId: Id | undefined, pageId: string): PageNotes<UnsentText> {
+  return new PageNotes(`rockpool-unsent/${userId}/`, pageId);
+}

@@ -1,0 +1,41 @@
+// Passes what was typed before its conversation was there on to the drafts and the outbox.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { useEffect, useLayoutEffect } from 'react';
+import { useView } from '../../platform/services.ts';
+import { useHeld } from '../../ui/held.ts';
+import { audienceWithoutQuestion } from './choose-audience.ts';
+import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
+import { takePlaceOf } from './ended-pages.ts';
+import type { Sender } from './use-outbox.ts';
+
+export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void {
+  const userId = useView().me?.userId;
+  useHeld(earlyTexts);
+  useHeld(earlyTarget);
+  useEffect(() => {
+    const add = (left: readonly EarlyText[]) => earlyTexts.set([...left, ...earlyTexts.get()]);
+    void storeEarlyTexts().takeOver(takePlaceOf, add);
+  }, []);
+  // This runs before the next key, which the conversation's own field gets.
+  useLayoutEffect(() => passOnEarlyTexts(userId, pools, sender));
+}
+
+export function passOnEarlyTexts(
+  userId: Id | undefined,
+  pools: readonly PoolView[],
+  { outbox, draftOf }: Sender,
+): void {
+  for (const early of earlyTexts.get()) {
+    const { target, text, sendId } = early;
+    const pool = pools.find(({ id, chat }) => id === target || chat?.partner.userId === target);
+    const isTyped = sendId === undefined && target === earlyTarget.get();
+    if (pool === undefined || early.userId !== userId || isTyped) continue;
+    const draft = draftOf(pool.id);
+    // A text that would need a question becomes a draft, where the line at the field warns.
+    const to = sendId && audienceWithoutQuestion({ pool, draft, way: 'apart' });
+    if (to) void outbox.sendText(to, { text }, { sendId });
+    else draft.write([draft.text, text].filter(Boolean).join('\n'));
+    earlyTexts.set(earlyTexts.get().filter((it) => it !== early));
+  }
+}

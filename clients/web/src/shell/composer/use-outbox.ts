@@ -1,0 +1,72 @@
+// Gives the page its one queue, and gives every screen the way into it.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { createContext, useContext, useEffect, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { useHeld } from '../../ui/held.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { poolTraits } from '../traits.ts';
+import { withAudience } from './choose-audience.ts';
+import type { Draft } from './draft.ts';
+import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
+import { KeptFiles } from './kept-files.ts';
+import { isBeingPrepared, isLasting, type Outbox, SendQueue } from './outbox.ts';
+import { type TextContent, unsentTexts } from './unsent-texts.ts';
+
+/** By user. Kept outside React, because a queue goes on after another tab has had exclusive use of the app. */
+const queuesOfTab = new Map<Id | undefined, SendQueue>();
+
+export function useOutbox(): Outbox {
+  const { rockpool, isBorrowed, askAgent } = useServices();
+  const { me, pools } = useView();
+  const [queue] = useState(() => {
+    // A borrowed computer stores nothing, and in a window only the agent has the contents.
+    const kept = isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID);
+    const userId = me?.userId;
+    const held =
+      queuesOfTab.get(userId) ?? new SendQueue(rockpool, kept, unsentTexts(userId, PAGE_ID));
+    queuesOfTab.set(userId, held);
+    return held;
+  });
+  useEffect(() => {
+    void takePlaceOf(PAGE_ID);
+    void queue.resume(takePlaceOf);
+  }, [queue]);
+  const items = useHeld(queue.items);
+  // The failed texts of a pool that is gone would be listed nowhere.
+  useEffect(() => {
+    for (const item of items) {
+      if (item.kind !== 'text' || item.error === undefined) continue;
+      const successor = pools.find((it) => poolTraits(it).replaces?.includes(item.poolId));
+      if (successor) queue.outbox().retry({ ...item, poolId: successor.id });
+      else if (me?.leftPoolIds?.includes(item.poolId)) queue.outbox().drop(item);
+    }
+  }, [queue, items, pools, me]);
+  useLeaveGuard(!items.every(isLasting));
+  useWakeLock(items.some(isBeingPrepared));
+  return queue.outbox();
+}
+
+export interface Sender {
+  readonly outbox: Outbox;
+  readonly draftOf: (poolId: Id) => Draft;
+}
+
+export const SenderContext = createContext<Sender | undefined>(undefined);
+
+export function useSender(): Sender {
+  const sender = useContext(SenderContext);
+  if (sender === undefined) throw new Error('only the panes can send');
+  return sender;
+}
+
+/** Returns the function with which a form sends. It calls `onSent` once the outbox has the message. */
+export function useSendApart(pool: PoolView, way: 'apart' | 'public') {
+  const { outbox, draftOf } = useSender();
+  return (content: TextContent, onSent: () => void) =>
+    withAudience({ pool, draft: draftOf(pool.id), way }, (to) => {
+      void outbox.sendText(to, content);
+      onSent();
+    });
+}
