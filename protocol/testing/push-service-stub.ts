@@ -14,7 +14,6 @@ const TOKEN_LIFE_MAX_SECONDS = 24 * 3600;
 export interface StubRequest {
   readonly endpoint: string;
   readonly status: number;
-  readonly topic: string | undefined;
   readonly body: Uint8Array;
 }
 
@@ -37,7 +36,7 @@ export class PushServiceStub {
       const endpoint = stub.origin + request.url;
       const status = stub.redirect ? 307 : stub.#statusOf(endpoint, request, body);
       response.writeHead(status, stub.redirect ? { location: stub.redirect } : {}).end();
-      stub.requests.push({ endpoint, status, body, topic: request.headers['topic']?.toString() });
+      stub.requests.push({ endpoint, status, body });
       stub.#arrivals.emit('request');
     });
     await once(stub.#server.listen(0, '127.0.0.1'), 'listening');
@@ -81,8 +80,7 @@ export class PushServiceStub {
     const isWellFormed =
       method === 'POST' &&
       headers['content-encoding'] === 'aes128gcm' &&
-      /^\d+$/.test(String(headers['ttl'])) &&
-      /^[\w-]{1,32}$/.test(String(headers['topic']));
+      /^\d+$/.test(String(headers['ttl']));
     if (!isWellFormed) return 400;
     if (body.length > 4096) return 413;
     return isAuthorized(headers.authorization ?? '', vapid, this.origin) ? 201 : 403;

@@ -3,12 +3,15 @@
 import type { VariableName } from './config-variables.ts';
 import { Problem, splitList } from './setting-values.ts';
 
+export const MOZILLA_AND_APPLE = [
+  'https://updates.push.services.mozilla.com',
+  'https://*.push.apple.com',
+];
 /** Those of Google (Chrome, and other builds of Chromium), Mozilla, Apple and Microsoft. */
 const KNOWN = [
   'https://fcm.googleapis.com',
   'https://jmt17.google.com',
-  'https://updates.push.services.mozilla.com',
-  'https://*.push.apple.com',
+  ...MOZILLA_AND_APPLE,
   'https://*.notify.windows.com',
 ];
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];

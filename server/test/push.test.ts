@@ -164,6 +164,37 @@ t.test(
   },
 );
 
+t.test("[PUSH-7] Edge's 406 is tried again, and its reason is logged", async (t) => {
+  const headers = { 'x-wns-error-description': `Throttled channel ${'x'.repeat(40)}` };
+  const { forward, logged, pausesMs } = forwarderWith([
+    new Response(null, { status: 406, headers }),
+  ]);
+  t.same([await forward(), ...pausesMs], ['sent', 2_000]);
+  t.same(logged, [{ service: 'push.example', status: 406, reason: 'Throttled channel ...' }]);
+});
+
+t.test('[PUSH-7] only Apple and Mozilla get a topic', async (t) => {
+  const topics: (string | null)[] = [];
+  const request: typeof fetch = async (_url, init) => {
+    topics.push(new Headers(init?.headers).get('topic'));
+    return new Response(null, { status: 201 });
+  };
+  const keys = deriveKeyPair(randomBytes(32), 'vapid');
+  const signer = ownSigner(keys, 'mailto:ops@example.org', request);
+  const topic = randomBytes(16);
+  for (const [host, expected] of [
+    ['web.push.apple.com', topic.toString('base64url')],
+    ['updates.push.services.mozilla.com', topic.toString('base64url')],
+    ['fcm.googleapis.com', null],
+    ['jmt17.google.com', null],
+    ['wns2-par02p.notify.windows.com', null],
+    ['push.example', null],
+  ] as const) {
+    await signer.send({ endpoint: `https://${host}/a`, topic, body: randomBytes(1) });
+    t.strictSame(topics.splice(0), [expected], host);
+  }
+});
+
 t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore', async (t) => {
   const newKey = () => deriveKeyPair(randomBytes(32), 'seal');
   const newNode = () => ({

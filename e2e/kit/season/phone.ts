@@ -106,11 +106,11 @@ export class Phone {
   async answer(news: News, what: string, act: Act): Promise<void> {
     await softly(`${this.name} is told "${news.words}"`, async () => {
       await this.isPushed(news.push);
-      const waiting = new Map(this.#pushes(this.#delivered).map((it) => [it.topic, it.bytes]));
+      const waiting = this.#pushes(this.#delivered);
       this.#delivered = this.#world.stub.requests.length;
       await this.#wake();
       await this.#setWorkerClock();
-      for (const bytes of waiting.values()) await this.browser.deliverBytes(bytes);
+      for (const { bytes } of waiting) await this.browser.deliverBytes(bytes);
       // Chromium closes a notification after 25 seconds, so the last look alone would not show a wrong one.
       const seen = new Set<string>();
       const look = async () => {
@@ -142,11 +142,11 @@ export class Phone {
     return this.#world.stub.requests
       .slice(from)
       .filter(({ endpoint, status }) => endpoint === subscription?.endpoint && status === 201)
-      .map(({ body, topic }) => {
+      .map(({ body }) => {
         const bytes = (body.length > 0 && subscription?.decrypt(body)) || new Uint8Array();
         const push = decodePush(bytes);
         const about = push?.call?.state ?? push?.subject?.is ?? push?.message.text ?? UNREADABLE;
-        return { topic, bytes, about };
+        return { bytes, about };
       });
   }
 

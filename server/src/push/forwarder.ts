@@ -10,6 +10,8 @@ const UNDER_WAY_MAX = 256;
 /** The pauses before further attempts, unless the service names a longer one. */
 const RETRY_PAUSES_MS = [2_000, 20_000];
 const RETRY_PAUSE_MAX_MS = 5 * 60_000;
+/** Microsoft's service throttles with 406. The status 0 means that there was no answer. */
+const BUSY_STATUSES = [0, 406, 429];
 const WAITING_MAX = 1_024;
 const GONE_KEPT_MAX = 10_000;
 const WARNING_PAUSE_MS = 60_000;
@@ -49,9 +51,8 @@ export class Forwarder {
     const isNewest = () => this.#newest.get(topic) === message;
     let last = await this.attempt(signer, message);
     for (const leastMs of RETRY_PAUSES_MS) {
-      const { outcome, status, retryAfterMs = 0 } = last;
-      const isBusy =
-        outcome === 'limited' || status === 0 || status === 429 || (status ?? 0) >= 500;
+      const { outcome, status = -1, retryAfterMs = 0 } = last;
+      const isBusy = outcome === 'limited' || BUSY_STATUSES.includes(status) || status >= 500;
       const isPassing = isBusy && retryAfterMs <= RETRY_PAUSE_MAX_MS;
       if (!isPassing || this.#newest.size > WAITING_MAX) break;
       await pause(Math.max(leastMs, retryAfterMs));

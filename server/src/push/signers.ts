@@ -5,6 +5,7 @@ import { sign } from 'node:crypto';
 import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
 import { type ForwardRequest, NOTIFY_PATH, notifyKeysShape } from '@rockpool/protocol/push';
 import { readShortBody } from '../http/short-body.ts';
+import { isListed, MOZILLA_AND_APPLE } from '../push-services.ts';
 import type { KeyPair } from './seals.ts';
 
 export const CBOR_TYPE = 'application/cbor';
@@ -23,7 +24,7 @@ export type Message = Omit<ForwardRequest, 'v'>;
 export interface Answer {
   /** The HTTP status; 0 if there was no answer. */
   readonly status: number;
-  /** The beginning of a refusal's body, without anything as long as an endpoint's token. */
+  /** The beginning of a refusal's explanation, without anything as long as an endpoint's token. */
   readonly reason?: string;
   /** From Retry-After. */
   readonly retryAfterMs?: number;
@@ -62,7 +63,9 @@ export function ownSigner({ point, jwk }: KeyPair, contact: string, request = fe
         'content-encoding': 'aes128gcm',
         'content-type': 'application/octet-stream',
         ttl: String(LIFE_SECONDS),
-        topic: toBase64url(topic),
+        // Google takes a topic as a collapse key, and after 20 such pushes delivers only one in three minutes
+        // (firebase.google.com/docs/cloud-messaging/throttling-and-quotas).
+        ...(isListed(endpoint, MOZILLA_AND_APPLE) && { topic: toBase64url(topic) }),
         // Else a phone that sleeps gets it minutes later.
         urgency: 'high',
       }),
@@ -120,8 +123,9 @@ async function post(
   }
 }
 
-async function reasonIn({ body }: Response): Promise<string> {
-  let text = '';
+async function reasonIn({ body, headers }: Response): Promise<string> {
+  // Microsoft's service explains a refusal in this header.
+  let text = `${headers.get('x-wns-error-description') ?? ''} `;
   for await (const chunk of body ?? []) {
     text += Buffer.from(chunk.subarray(0, SERVICE_ANSWER_BYTES_MAX)).toString('latin1');
     if (text.length >= SERVICE_ANSWER_BYTES_MAX) break;
