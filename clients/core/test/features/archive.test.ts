@@ -95,6 +95,44 @@ t.test(
   },
 );
 
+t.test('an export has polls with their answers, and names stay text', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await act(a, (it) => it.renameMe('Ada', 1));
+  await act(b, (it) => it.renameMe('<i>Ben', 1));
+  const asked = { question: '<i>When?', options: ['<i>Friday', 'Saturday', 'Sunday'] };
+  const { entryId } = await a.succeeds(
+    a.rockpool.createPoll(a.pool.id, { ...asked, isMultiple: true }),
+  );
+  await world.time.pass(1_000);
+  await act(a, (it, pool) => it.vote(pool, entryId, [0]));
+  await act(b, (it, pool) => it.vote(pool, entryId, [0, 2]));
+  await act(a, (it, pool) => it.closePoll(pool, entryId));
+  const contents = await exported(a);
+  const ada = { id: userOf(a), name: 'Ada' };
+  const ben = { id: userOf(b), name: '<i>Ben' };
+  const { messages } = JSON.parse(textAt(contents, 'Harbour/messages.json'));
+  t.strictSame(messages.find(({ id }: { id: string }) => id === entryId).poll, {
+    question: '<i>When?',
+    options: [
+      { text: '<i>Friday', votes: 2, voters: [ada, ben] },
+      { text: 'Saturday', votes: 0, voters: [] },
+      { text: 'Sunday', votes: 1, voters: [ben] },
+    ],
+    isMultiple: true,
+    isClosed: true,
+    voterCount: 2,
+  });
+  const html = textAt(contents, 'Harbour/messages.html');
+  t.match(html, /closed poll · several answers.*&#60;i&#62;When\?/);
+  t.same(html.replace(/<\/?bdi>/g, '').match(/(?<=<li>).*?(?=<\/li>)/g), [
+    '&#60;i&#62;Friday (2): Ada, &#60;i&#62;Ben',
+    'Saturday (0)',
+    'Sunday (1): &#60;i&#62;Ben',
+  ]);
+  t.notMatch(html, '<i>');
+  await stopAll(a, b);
+});
+
 const NOTHING = {
   messages: 0,
   files: 0,

@@ -3,7 +3,7 @@
 
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import { changeInWords } from '../../view/change-in-words.ts';
-import type { Entry, FileEntry, PersonView } from '../../view/entries.ts';
+import type { Entry, FileEntry, PersonView, TextEntry } from '../../view/entries.ts';
 
 export interface Conversation {
   readonly pool: { readonly id: string; readonly name: string };
@@ -53,9 +53,7 @@ export async function* htmlPieces(conversation: Conversation): AsyncIterable<str
       continue;
     }
     const content =
-      entry.kind === 'text'
-        ? `<p class="text" dir="auto">${escaped(entry.text)}</p>`
-        : `<p>${fileHtml(entry, pathOf(entry))}</p>`;
+      entry.kind === 'text' ? textHtml(entry, who) : `<p>${fileHtml(entry, pathOf(entry))}</p>`;
     const header = [`<b>${who(entry.author)}</b> ${when}`, ...factsOf(entry, who)];
     yield `<article><header>${header.join(' · ')}</header>${quoteHtml(entry, who)}${content}</article>\n`;
   }
@@ -64,15 +62,28 @@ export async function* htmlPieces(conversation: Conversation): AsyncIterable<str
 
 /** As HTML. */
 function factsOf(entry: Message, who: Conversation['nameOf']): readonly string[] {
-  const { whisperTo, isPinned, importance, reactions = [] } = entry;
+  const { whisperTo, isPinned, importance, poll, reactions = [] } = entry;
   return [
     whisperTo && `whispered to ${who(whisperTo)}`,
     entry.isUnpermitted && '<strong>not permitted: only owners may write</strong>',
     entry.kind === 'text' && entry.versions && 'edited',
+    poll && (poll.isClosed ? 'closed poll' : 'poll'),
+    poll?.isMultiple && 'several answers',
     isPinned && 'pinned',
     importance?.missing === 0 && 'important',
     ...reactions.map(({ emoji, userIds }) => `${escaped(emoji)} ${userIds.length}`),
   ].filter((fact) => typeof fact === 'string');
+}
+
+function textHtml({ text, poll }: TextEntry, who: Conversation['nameOf']): string {
+  const paragraph = (words: string) => `<p class="text" dir="auto">${escaped(words)}</p>`;
+  if (poll === undefined) return paragraph(text);
+  const options = poll.options.map(({ text, voters }) => {
+    const names = voters.length === 0 ? '' : `: ${voters.map(who).join(', ')}`;
+    return `<li><bdi>${escaped(text)}</bdi> (${voters.length})${names}</li>`;
+  });
+  const edited = poll.editedText === undefined ? '' : paragraph(`Edited to: ${poll.editedText}`);
+  return `${paragraph(poll.question)}<ol>${options.join('')}</ol>${edited}`;
 }
 
 function quoteHtml(
@@ -103,7 +114,7 @@ export async function* jsonPieces({ pool, entries, pathOf }: Conversation): Asyn
   for await (const entry of entries()) {
     const { kind, author, timeMs } = entry;
     const time = new Date(timeMs).toISOString();
-    const from = { id: author.userId, name: author.name };
+    const from = named(author);
     yield separator +
       JSON.stringify({ id: entry.id, time, from, kind, ...contentOf(entry, pathOf) });
     separator = ',\n';
@@ -120,15 +131,28 @@ function contentOf(entry: Entry, pathOf: Conversation['pathOf']): object {
 
 /** JSON leaves out what is undefined. */
 function marksOf(entry: Message): object {
-  const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted } = entry;
+  const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted, poll } = entry;
   const versions = entry.kind === 'text' ? entry.versions : undefined;
   return {
     replyTo: replyTo?.entryId,
-    whisperTo: whisperTo && { id: whisperTo.userId, name: whisperTo.name },
+    whisperTo: whisperTo && named(whisperTo),
     versions: versions?.map(({ text, timeMs }) => ({ time: new Date(timeMs).toISOString(), text })),
     reactions,
     isPinned,
     isImportant: importance?.missing === 0 || undefined,
     isUnpermitted,
+    poll: poll && {
+      question: poll.question,
+      options: poll.options.map(({ text, voters }) => {
+        return { text, votes: voters.length, voters: voters.map(named) };
+      }),
+      isMultiple: poll.isMultiple,
+      isClosed: poll.isClosed,
+      voterCount: poll.voterCount,
+    },
   };
+}
+
+function named({ userId, name }: PersonView): object {
+  return { id: userId, name };
 }
