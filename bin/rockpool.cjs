@@ -67,8 +67,9 @@ function runWith(node) {
     // The command ends when this channel closes, so it does not survive this process.
     stdio: inheritedFiles().concat('ipc'),
   });
-  // After SIGHUP a node reads its settings again.
-  ['SIGINT', 'SIGTERM'].concat(process.argv[2] === 'node' ? ['SIGHUP'] : []).forEach((signal) => {
+  // After SIGHUP a node reads its settings again, and an agent stops in order.
+  const takesHangUp = process.argv[2] === 'node' || process.argv[2] === 'agent';
+  ['SIGINT', 'SIGTERM'].concat(takesHangUp ? ['SIGHUP'] : []).forEach((signal) => {
     process.on(signal, () => child.kill(signal));
   });
   child.on('error', (error) => {

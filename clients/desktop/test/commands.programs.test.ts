@@ -202,3 +202,11 @@ t.test('[CLI-12] --hide-address is saved, and warns if the server has no relay',
   t.match(shown, { hidesAddress: false, cannotConnect: undefined });
   t.equal(await a.end('SIGTERM'), 0);
 });
+
+t.test('the agent stops in order on SIGHUP, also right after SIGTERM', async (t) => {
+  for (const signals of [['SIGHUP'], ['SIGTERM', 'SIGHUP']] as const) {
+    a.start();
+    await a.event('status', ({ server }) => server === 'online');
+    t.equal(await a.end(...signals), 0, signals.join(' and '));
+  }
+});

@@ -138,6 +138,6 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   await until('a is alone', async () => (await ofA.folders.list())[0]?.state === 'alone');
   writeFileSync(join(here, 'note'), 'the last save');
   const staying = a.event('warning', ({ message }) => /Papers .* runs again/.test(`${message}`));
-  t.equal(await a.end('SIGTERM'), 0);
+  t.equal(await a.end('SIGTERM', 'SIGHUP'), 0);
   t.ok(await staying, 'the agent says what stays behind');
 });

@@ -108,7 +108,7 @@ export class AgentProcess {
   }
 
   /** Resolves to the exit code, and removes all events. */
-  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null> {
+  async end(...signals: readonly ('SIGTERM' | 'SIGHUP' | 'SIGKILL')[]): Promise<number | null> {
     const child = this.#child;
     this.#child = undefined;
     if (child === undefined) return null;
@@ -116,7 +116,7 @@ export class AgentProcess {
       if (child.exitCode !== null || child.signalCode !== null) resolve(child.exitCode);
       child.once('close', (code) => resolve(code));
     });
-    child.kill(signal);
+    for (const signal of signals) child.kill(signal);
     const code = await gone;
     this.#events.length = 0;
     return code;

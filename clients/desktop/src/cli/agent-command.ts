@@ -1,4 +1,4 @@
-// `rockpool agent`: runs this device until SIGINT or SIGTERM.
+// `rockpool agent`: runs this device until SIGINT, SIGTERM or SIGHUP.
 
 import {
   ALWAYS_ON_DECLARATIONS,
@@ -12,6 +12,7 @@ import {
 import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
 import { readArrival } from '@rockpool/client-core/window';
 import { toCleanLine } from '@rockpool/protocol';
+import { askSelfToStop } from '@rockpool/system/stopping';
 import { chooseMode } from '../agent/always-on-settings.ts';
 import type { AgentInvite } from '../agent/join-by-invite.ts';
 import { joinsUnasked } from '../agent/joins-unasked.ts';
@@ -84,7 +85,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     options: OPTIONS,
     notes: [
       'Without a keyring, ROCKPOOL_PASSPHRASE_FILE can name a file with the passphrase that protects the keys.',
-      'Exit codes: 0 stopped by SIGINT or SIGTERM, 1 failed, 2 used wrongly.',
+      'Exit codes: 0 stopped by SIGINT, SIGTERM or SIGHUP, 1 failed, 2 used wrongly.',
     ].join('\n'),
     async run(context) {
       const { env, terminal, stopped, options } = context;
@@ -95,6 +96,8 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       const invite = readInvite(context.positionals, options);
       const stop = new AbortController();
       void stopped.then(() => stop.abort());
+      // A closed terminal sends SIGHUP, and systemd sends it right after SIGTERM when it ends a login session.
+      context.onHangUp?.(askSelfToStop);
       try {
         const named = invite?.origin ?? options.server ?? env['ROCKPOOL_SERVER'];
         const hasAccount = async (directory: string) =>
