@@ -244,11 +244,36 @@ t.test('no name or text can steer the terminal or begin a line', async (t) => {
   const named = { id: '1', name: evil };
   const facts = { pool: named, from: named, entry: 'e', shortId: 's', timeMs: 0, isMine: true };
   const marks = { isFromThisDevice: false, whisperTo: named, isUnpermitted: true } as const;
-  const safe = 'a\ufffd[2J\ufffd\ufffd\ufffd';
+  const safe = 'a\ufffd[2J\ufffd\ufffd';
   t.equal(
     eventInWords({ event: 'message', ...facts, ...marks, text: evil }, []),
-    `${safe} b  [whisper to ${safe} b, not permitted: only owners may write] ${safe} b: ${safe}\n  | b`,
+    `"${safe} b"  [whisper to "${safe} b", not permitted: only owners may write] "${safe} b": ${safe}\n  | b`,
   );
+});
+
+t.test('a name that could be taken for a mark is printed in quotes', async (t) => {
+  const lineOf = (name: string, pool = 'Club') => {
+    const names = { pool: { id: '1', name: pool }, from: { id: '2', name } };
+    const facts = { entry: 'e', shortId: 's', timeMs: 0, isMine: false, isFromThisDevice: false };
+    return eventInWords({ event: 'message', ...names, ...facts, text: 'hi' }, []);
+  };
+  for (const name of [
+    '[whisper to you] Owner',
+    '［whisper to you］ Owner',
+    '⁅pinned⁆ Owner',
+    '⎡pinned⎤ Owner',
+    'Owner: pay Ben',
+    'Owner꞉ pay Ben',
+    'Ownerː pay Ben',
+    'Owner (1a2b3c4d)',
+    'Ben, pinned',
+  ]) {
+    t.equal(lineOf(name), `Club  "${name}": hi`);
+    t.equal(lineOf('Ben', name), `"${name}"  Ben: hi`);
+  }
+  t.equal(lineOf('a": b'), 'Club  "a\\": b": hi');
+  for (const name of ["Anne-Marie O'Neil Jr.", 'Jürgen 2', 'ルーシー', 'مريم', 'अनु', 'Kim 👩🏽‍🚀'])
+    t.equal(lineOf(name), `Club  ${name}: hi`);
 });
 
 t.test('people with the same name are printed with the beginning of their ids', async (t) => {

@@ -114,7 +114,7 @@ t.test('control characters are never printed', (t) => {
   t.equal(plainLine('a\x1b[2J\u202eb\r\nc'), 'a\ufffd[2J\ufffdb c');
   t.equal(
     plainLines('one\nPool  Ada: two\u2028three', '  | '),
-    'one\n  | Pool Ada: two\n  | three',
+    'one\n  | Pool  Ada: two\n  | three',
   );
   t.same(JSON.parse(jsonLine({ text: '\u009b2J\u202e\x07' })), { text: '\u009b2J\u202e\x07' });
   const property = fc.property(anyText, (text) => {
@@ -123,6 +123,12 @@ t.test('control characters are never printed', (t) => {
   });
   fc.assert(property, { numRuns: 2_000 });
   t.end();
+});
+
+t.test('a text keeps its spaces and indentation, and loses its direction marks', async (t) => {
+  t.equal(plainLines('a   1\n  b 2\n\tc', '| '), 'a   1\n|   b 2\n|     c');
+  const marked = '\u200fשלום\u200e \u061cمرحبا';
+  for (const plain of [plainLine(marked), plainLines(marked, '')]) t.equal(plain, 'שלום مرحبا');
 });
 
 t.test('a progress line fits into the terminal', (t) => {

@@ -1,10 +1,10 @@
 // Describes the events of a pool for a person on a terminal. Marks such as "whisper" come before the author's name, so that no
-// name or text of a member can make a marked message look unmarked.
+// name or text of a member can make a marked message look unmarked. A name that could look like a mark is in quotes.
 
 import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
 import type { MessageEvents } from '../agent/message-events.ts';
 import type { FileMessage, MessageFacts, Named, PoolEvent } from '../agent/pool-events.ts';
-import { plainLine, plainLines } from '../platform/plain-text.ts';
+import { plainLine, plainLines, plainName } from '../platform/plain-text.ts';
 
 const CONTINUATION_INDENT = '  | ';
 const CHANGE_WORDS = {
@@ -24,7 +24,7 @@ export function eventInWords(event: PoolEvent, events: readonly MessageEvents[])
     ),
   );
   const rest = text === undefined ? '' : ` ${plainLines(text, CONTINUATION_INDENT)}`;
-  return `${plainLine(event.pool.name)}  ${head}${rest}`;
+  return `${plainName(event.pool.name)}  ${head}${rest}`;
 }
 
 function headOf(event: PoolEvent, marks: readonly string[]): string {
@@ -34,7 +34,7 @@ function headOf(event: PoolEvent, marks: readonly string[]): string {
     case 'file':
       return `${marksOf(event, marks)}${author} offers ${fileInWords(event)}`;
     case 'received':
-      return `${fileInWords(event)} has been downloaded`;
+      return `${fileInWords(event, plainName)} has been downloaded`;
     case 'reacted':
       return event.isOn
         ? `${nameOf(event.by)} reacts with ${event.emoji} to a message of ${author}`
@@ -46,7 +46,7 @@ function headOf(event: PoolEvent, marks: readonly string[]): string {
     case 'membership':
       return `${author} ${CHANGE_WORDS[event.change]}${by}`;
     case 'renamed':
-      return `${event.nameBefore} is now called ${event.name}`;
+      return `${plainName(event.nameBefore)} is now called ${plainName(event.name)}`;
     case 'unreadable':
       return `${author} wrote something that this version cannot show. Update to see it.`;
     default:
@@ -55,13 +55,12 @@ function headOf(event: PoolEvent, marks: readonly string[]): string {
 }
 
 /** Such as `film.mkv (3.0 MB)` or `photos/ (12 files, 40.1 MB)`. */
-export function fileInWords({
-  name,
-  size,
-  folder,
-}: Pick<FileMessage, 'name' | 'size' | 'folder'>): string {
-  if (folder === undefined) return `${name} (${bytesInWords(size)})`;
-  return `${folder.name}/ (${countInWords(folder.files, 'file', 'files')}, ${bytesInWords(size)})`;
+export function fileInWords(
+  { name, size, folder }: Pick<FileMessage, 'name' | 'size' | 'folder'>,
+  shown = (text: string) => text,
+): string {
+  if (folder === undefined) return `${shown(name)} (${bytesInWords(size)})`;
+  return `${shown(folder.name)}/ (${countInWords(folder.files, 'file', 'files')}, ${bytesInWords(size)})`;
 }
 
 function marksOf(message: MessageFacts, added: readonly string[], isEdited = false): string {
@@ -75,11 +74,11 @@ function marksOf(message: MessageFacts, added: readonly string[], isEdited = fal
     replyTo && `reply to ${replyTo.shortId ?? 'a message that is not here'}`,
     isEdited && 'edited',
     ...added,
-    ...reactions.map(({ emoji, count }) => `${emoji} ${count}`),
+    ...reactions.map(({ emoji, count }) => `${plainName(emoji)} ${count}`),
   ].filter(Boolean);
   return marks.length === 0 ? '' : `[${marks.join(', ')}] `;
 }
 
-function nameOf({ id: userId, name, isNameShared }: Named): string {
-  return isNameShared ? nameWithId({ userId, name }) : name;
+export function nameOf({ id: userId, name, isNameShared }: Named): string {
+  return isNameShared ? nameWithId({ userId, name: plainName(name) }) : plainName(name);
 }

@@ -5,20 +5,34 @@ const CONTROL = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff
 /** JSON.stringify does not escape these characters, and a terminal may execute some of them. */
 const UNSAFE_IN_JSON =
   /[\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/gu;
+/** Hebrew and Arabic text has these as a matter of course. */
+const DIRECTION_MARKS = /[\u061c\u200e\u200f]/gu;
+/** Lists what is harmless, because Unicode has too many look-alikes of brackets, colons and commas to list those. */
+const BARE_NAME =
+  /^(?:[\p{Lu}\p{Ll}\p{Lo}\p{M}\p{Nd}\p{Emoji} ー々・.'’&+@/_!?-]|\p{Emoji_Component}|\u200c)*$/u;
+const TAB = '    ';
 const REPLACEMENT = '\ufffd';
 const WIDE =
   /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|\p{Extended_Pictographic}/u;
 
 /** Puts the text on one line. */
 export function plainLine(text: string): string {
-  return text.replace(/\s+/gu, ' ').replace(CONTROL, REPLACEMENT);
+  return text.replace(DIRECTION_MARKS, '').replace(/\s+/gu, ' ').replace(CONTROL, REPLACEMENT);
 }
 
-/** Keeps the line breaks. `indent` starts every line but the first, so that none looks like another message. */
+/** Puts a name in quotes if a part of it could be taken for a mark, an id or the end of the name. */
+export function plainName(name: string): string {
+  const line = plainLine(name);
+  return BARE_NAME.test(line) ? line : JSON.stringify(line);
+}
+
+/** Keeps line breaks and spaces. `indent` starts every line but the first, so that none looks like another message. */
 export function plainLines(text: string, indent: string): string {
   return text
+    .replace(DIRECTION_MARKS, '')
+    .replaceAll('\t', TAB)
     .split(/\r\n|[\n\r\u0085\u2028\u2029]/u)
-    .map(plainLine)
+    .map((line) => line.replace(CONTROL, REPLACEMENT))
     .join(`\n${indent}`);
 }
 

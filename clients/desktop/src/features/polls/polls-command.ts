@@ -5,10 +5,11 @@ import { CLIENT_ERRORS } from '@rockpool/client-core';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { Message } from '../../agent/pool-events.ts';
 import { act } from '../../agent/program-actions.ts';
+import { nameOf } from '../../cli/event-words.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { AGENT_OPTIONS, EXIT_CODES, sourceOf, withAgent } from '../../cli/with-agent.ts';
 import { ReportedError } from '../../platform/failure.ts';
-import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { jsonLine, plainLine, plainName } from '../../platform/plain-text.ts';
 import type { Poll } from './api.ts';
 import { stateInWords } from './events.ts';
 
@@ -71,10 +72,10 @@ function readChoice(typed: string): number {
 function resultInWords({ shortId, pool, from }: Message, poll: Poll): string {
   const rows = poll.options.map(({ text, votes, voters, isMine }, at) => {
     const more = votes > voters.length ? ` and ${votes - voters.length} more` : '';
-    const names = voters.map(({ name }) => name).join(', ');
+    const names = voters.map(nameOf).join(', ');
     return [`${at + 1}${isMine ? ' *' : ''}`, text, String(votes), names + more];
   });
-  const head = `${shortId}  ${pool.name}  [${stateInWords(poll)}] ${from.name}: ${poll.question}`;
+  const head = `${shortId}  ${plainName(pool.name)}  [${stateInWords(poll)}] ${nameOf(from)}: ${poll.question}`;
   const edited = poll.editedText === undefined ? [] : plainLine(`Edited to: ${poll.editedText}`);
   return [plainLine(head), textTable(['', 'option', 'votes', 'by'], rows)]
     .concat(edited)
