@@ -164,6 +164,18 @@ t.test('a service that could not run is not installed', async (t) => {
   }
 });
 
+t.test('a path with a line break is refused before anything is written', async (t) => {
+  const { run, calls, directory } = machineIn(t);
+  for (const paths of [
+    { command: '/opt/a\nUser=root/rockpool.cjs' },
+    { node: '/opt/a\rb/node' },
+    { userSettings: join(directory, 'a\nb') },
+  ]) {
+    t.match(await run('install agent', {}, paths), { code: 1, text: /has a line break/ });
+  }
+  t.same([readdirSync(directory), calls], [[], []]);
+});
+
 t.test('systemd accepts the units, also with unusual paths', async (t) => {
   for (const command of ['/usr/lib/rockpool.cjs', '/opt/My 100% "$HOME"/rockpool.cjs']) {
     // systemd checks that the program exists.

@@ -91,6 +91,11 @@ function install(
   if (command.includes(COPIES_OF_NPX)) {
     return `npx keeps ${command} only for a while. Install Rockpool with "npm install --global" first.`;
   }
+  // A line break would begin a new directive of the unit.
+  const broken = [node, command, settingsFile].find((path) => /\p{Cc}/u.test(path));
+  if (broken !== undefined) {
+    return `A service cannot use ${JSON.stringify(broken)}, because it has a line break or another control character. Use a path without one.`;
+  }
   const hidden = [node, command].find((path) => HIDDEN_FROM_NODE.test(path));
   if (kind !== 'agent' && hidden !== undefined) {
     return `A service of the system cannot use ${hidden}. Install it for all users, for example in /usr/local or /opt.`;
