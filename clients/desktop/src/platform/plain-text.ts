@@ -8,8 +8,8 @@ const UNSAFE_IN_JSON =
 /** Hebrew and Arabic text has these as a matter of course. */
 const DIRECTION_MARKS = /[\u061c\u200e\u200f]/gu;
 /** Lists what is harmless, because Unicode has too many look-alikes of brackets, colons and commas to list those. */
-const BARE_NAME =
-  /^(?:[\p{Lu}\p{Ll}\p{Lo}\p{M}\p{Nd}\p{Emoji} ー々・.'’&+@/_!?-]|\p{Emoji_Component}|\u200c)*$/u;
+const NEEDS_QUOTES =
+  /[^\p{Lu}\p{Ll}\p{Lo}\p{M}\p{Nd}\p{Emoji}\p{Emoji_Component}\p{Join_Control} ー々・.'’&+@/_!?-]/u;
 const TAB = '    ';
 const REPLACEMENT = '\ufffd';
 const WIDE =
@@ -23,7 +23,7 @@ export function plainLine(text: string): string {
 /** Puts a name in quotes if a part of it could be taken for a mark, an id or the end of the name. */
 export function plainName(name: string): string {
   const line = plainLine(name);
-  return BARE_NAME.test(line) ? line : JSON.stringify(line);
+  return NEEDS_QUOTES.test(line) ? JSON.stringify(line) : line;
 }
 
 /** Keeps line breaks and spaces. `indent` starts every line but the first, so that none looks like another message. */
