@@ -17,7 +17,9 @@ export {
   type Terminal,
   UsageError,
 } from './command.ts';
+export { type Consent, confirm } from './confirm.ts';
 export { type CommandInput, command } from './declare-command.ts';
+export { InputLines } from './input-lines.ts';
 export { COMMAND_PATH, INSTALLATION, IS_CLONE, VERSION } from './installation.ts';
 export { installationCommands } from './installation-commands.ts';
 export { mailboxVerdict } from './mailbox-verdict.ts';

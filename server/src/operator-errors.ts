@@ -68,6 +68,10 @@ export const OPERATOR_ERRORS = {
   ),
   CLI_BACKUP_KEY: entry('The secret key of an encrypted backup is missing or wrong.'),
   CLI_RECOVER_UNCONFIRMED: entry('The recovery, which can lose data, was not confirmed.'),
+  CLI_CANNOT_ASK: entry(
+    'The command has a question, but no terminal to ask it.',
+    'To answer yes, run it again with --yes.',
+  ),
   CLI_NO_TERMINAL: entry(
     'The secret was not printed, because the output is not a terminal.',
     'Add --print to print it anyway.',

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, request, type Server } from 'node:h
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { Readable } from 'node:stream';
 import type { CommandContext } from '@rockpool/cli';
 import t from 'tap';
 import WebSocket, { WebSocketServer } from 'ws';
@@ -280,22 +280,32 @@ t.test('--fresh clears only what a launcher made', async (t) => {
   }
 });
 
-t.test('--fresh asks at a terminal before it deletes pools, and only there', async (t) => {
+t.test('--fresh asks before it deletes pools, and without a terminal it needs --yes', async (t) => {
   const dir = t.testdir({ empty: {}, used: { 'node-1': {} } });
   const used = join(dir, 'used');
-  const ask = async (dataDir: string, typed: string | null, isTTY = true) => {
-    const output = new PassThrough();
-    const input = Object.assign(new PassThrough(), { isTTY });
-    input.end(typed);
-    const agreed = await confirmFresh(dataDir, input, output);
-    return { agreed, asked: String(output.read() ?? '') };
+  const terminalOf = (typed?: string) => {
+    const lines: string[] = [];
+    const print = (line: string) => void lines.push(line);
+    const terminal = {
+      ...{ out: print, error: print, interactive: false, columns: () => 80 },
+      ...(typed !== undefined && { askSecret: async () => '' }),
+      input: Readable.from([Buffer.from(typed ?? 'yes\n')]),
+    };
+    return { lines, context: { terminal, stopped: new Promise<void>(() => {}) } };
+  };
+  const ask = async (dataDir: string, typed?: string, yes = false) => {
+    const { lines, context } = terminalOf(typed);
+    return { agreed: await confirmFresh(context, dataDir, yes), asked: lines.join('\n') };
   };
   t.match(await ask(used, 'yes\n'), { agreed: true, asked: /deletes all accounts and pools/ });
-  for (const no of ['no\n', '\n', null]) t.match(await ask(used, no), { agreed: false });
-  t.same(await ask(used, null, false), { agreed: true, asked: '' });
+  for (const no of ['no\n', '\n', '']) t.match(await ask(used, no), { agreed: false });
+  t.same(await ask(used, undefined, true), { agreed: true, asked: '' });
   for (const place of ['empty', 'none']) {
-    t.same(await ask(join(dir, place), null), { agreed: true, asked: '' });
+    t.same(await ask(join(dir, place)), { agreed: true, asked: '' });
   }
+  const { lines, context } = terminalOf();
+  t.equal(await upCommand.run({ ...context, args: ['--fresh', '--data', used], env: {} }), 1);
+  t.match(lines[0], /deletes all accounts and pools.*--yes.*CLI_CANNOT_ASK/);
 });
 
 t.test('a full log file of a node is rotated, and one old file is kept', async (t) => {

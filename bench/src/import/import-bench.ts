@@ -109,7 +109,7 @@ async function byCommand(): Promise<Sample> {
     async () => pids,
     backedUp,
     async () => {
-      const command = await start('import-chat', exportPath(), '--to', 'Choir');
+      const command = await start('import-chat', exportPath(), '--to', 'Choir', '--yes');
       pids.push(command.pid);
       await command.finished(WAIT_MAX_MS);
     },

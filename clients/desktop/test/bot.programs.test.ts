@@ -88,7 +88,7 @@ t.test('a link that is of no use any more stops no agent', async (t) => {
   late.start(link, '--name', 'Other');
   t.match(await late.event('inviteUnused'), { message: /another name/ });
   await late.event('status', ({ server }) => server === 'online');
-  t.match(await late.run(['pools', 'leave', 'Book club']), { code: 0 });
+  t.match(await late.run(['pools', 'leave', 'Book club', '--yes']), { code: 0 });
   t.equal(await late.end('SIGTERM'), 0);
   late.start(link);
   t.match(await late.event('inviteUnused'), { message: /invite/ });

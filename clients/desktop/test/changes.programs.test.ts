@@ -108,18 +108,16 @@ t.test('leaving warns of what would be lost, and stops no script', async (t) => 
   await ada.rockpool.setRole(id, members.find(({ isMe }) => !isMe)?.userId ?? '', 'owner');
   await ada.rockpool.sendText(id, 'the unsent words');
   await agent.event('message', ({ text }) => text === 'the unsent words');
-  const { promise: stopped, resolve: pressCtrlC } = Promise.withResolvers<void>();
-  const onError = (line: string) => void (line.includes('Ctrl-C to stay') && pressCtrlC());
   const leave = ['pools', 'leave', 'choir'];
-  const stayed = await runHere(agent.data, leave, { isTyped: true, stopped, onError });
-  t.match(stayed, { code: 130, errors: /^1 message of yours is with nobody else/ });
+  const stayed = await runHere(agent.data, leave, { isTyped: true, input: [Buffer.from('\n')] });
+  t.match(stayed, { code: 1, errors: /^1 message of yours is with nobody else/ });
   t.match(await run('pools'), /Choir/);
   const isOnDisk = () =>
     globSync(join(agent.data, '**/*.{log,ldb}')).some(
       (path) => existsSync(path) && readFileSync(path).includes('unsent words'),
     );
   t.ok(isOnDisk());
-  t.match(await run(...leave), /will be lost\.\nYou have left Choir/);
+  t.match(await run(...leave, '--yes'), /will be lost\.\nYou have left Choir/);
   await until(() => !isOnDisk());
 });
 

@@ -92,7 +92,7 @@ t.test('a folder is saved once more, shown, and found in the history', async (t)
 });
 
 t.test('one path is saved out of a folder, and the rest is not downloaded', async (t) => {
-  t.match(await files(b, 'delete', 'trip'), { code: 0 });
+  t.match(await files(b, 'delete', 'trip', '--yes'), { code: 0 });
   t.equal(blobBytes(b), 0);
   t.match(await files(b, 'list', 'trip'), { out: /4\.3 MB .* films\/a\.mkv\n4 B .* run\.sh/ });
   t.match(await files(b, 'save', 'trip', 'run.sh', '-'), { code: 0, out: 'echo' });
@@ -171,7 +171,7 @@ t.test('last copies are listed, saved before they go, and deleted after a questi
   await files(b, 'cache', '--ask-above', '2kB', '--pool', 'book');
   for (const [name, content] of contents) await send(write(`${name}.last`, content));
   await files(b, 'cache', '--ask-above', '1kB', '--pool', 'book');
-  await files(b, 'delete', 'three.last');
+  await files(b, 'delete', 'three.last', '--yes');
   await until(async () => (await listed(a, 'three.last'))?.devices === 0);
   t.match(await files(a, 'cache', '--limit', '2kB', '--free', 'all'), {
     out: /Freed 0 [\s\S]*1 file with 1\.0 KB is only on this device[\s\S]*Last copies take 3\.0 KB/,
@@ -189,6 +189,12 @@ t.test('last copies are listed, saved before they go, and deleted after a questi
       isTyped: true,
       input: [Buffer.from(line)],
     });
+  for (const flags of [[], ['--json']]) {
+    t.match(await files(a, 'delete', 'three.last', ...flags), {
+      code: 1,
+      errors: /last copy of three\.last.*--yes.*CANNOT_ASK/,
+    });
+  }
   t.match(await answer('\n'), { code: 0, errors: /last copy of three\.last[\s\S]*stays\.$/ });
   t.match(await listed(a, 'three.last'), { state: 'here' });
   t.match(await answer('y\n'), { code: 0, errors: /is deleted/ });
@@ -224,7 +230,7 @@ t.test('a file that is deleted while `send` waits, or after --no-wait, arrives',
   t.ok(contents[0]?.equals(fs.readFileSync(`${into}/waited.bin`)));
   t.ok(contents[1]?.equals(fs.readFileSync(`${into}/left.bin`)));
   t.match(await sending, { code: 0 });
-  await files(b, 'delete', 'log.bin');
+  await files(b, 'delete', 'log.bin', '--yes');
   const { code, out, errors } = await receive('--once');
   t.same([code, out, errors], [0, '', '']);
 });

@@ -41,7 +41,7 @@ const ZIP = Buffer.from(await writer.close());
 async function importChat(content: Uint8Array, ...args: string[]) {
   const path = join(dir, 'Choir.zip');
   await writeFile(path, content);
-  return runHere(agent.data, ['import-chat', path, '--to', 'choir', ...args]);
+  return runHere(agent.data, ['import-chat', path, '--to', 'choir', '--yes', ...args]);
 }
 
 const DATES = ['--dates', 'day-first', '--json'];
@@ -56,6 +56,15 @@ t.test('what is foreign, damaged or unclear is refused', async (t) => {
   t.match(await importChat(ZIP), { code: 2, errors: /day-first \(2025-03-02 .* month-first/ });
   t.match(await importChat(ZIP, ...DATES, '--rename', '+44=Ben'), { code: 2 });
   t.match((await importChat(ZIP, '--dates', 'month-first', '--preview')).out, /from 2025-02-03/);
+});
+
+t.test('without a terminal, an import needs --yes', async (t) => {
+  const path = join(dir, 'Unasked.zip');
+  await writeFile(path, ZIP);
+  t.match(await runHere(agent.data, ['import-chat', path, '--to', 'choir', ...DATES]), {
+    code: 1,
+    events: [{ event: 'chatPreview' }, { code: 'CANNOT_ASK', message: /Import it into Choir/ }],
+  });
 });
 
 t.test('another member gets the chat with its photo, once', async (t) => {

@@ -43,13 +43,14 @@ t.test("leaving names the files that only the person's devices have", async (t) 
   await untilCache('bytes', 9_000);
   await deleteFile(ada);
   await untilCache('onlyMineFiles', 1);
-  const { promise: stopped, resolve: pressCtrlC } = Promise.withResolvers<void>();
-  const onError = (line: string) => void (line.includes('Ctrl-C to stay') && pressCtrlC());
-  const options = { isTyped: true, stopped, onError };
-  t.match(await runHere(agent.data, ['pools', 'leave', 'rowing'], options), {
-    code: 130,
-    errors: /^1 file with 9\.0 KB may exist only on your devices, and will be erased\./,
+  const leave = ['pools', 'leave', 'rowing'];
+  t.match(await runHere(agent.data, leave, { isTyped: true, input: [Buffer.from('n\n')] }), {
+    code: 1,
+    errors: /^1 file with 9\.0 KB may exist only on your devices, and will be erased\..*DECLINED/s,
   });
+  t.match((await runHere(agent.data, [...leave, '--json'])).events, [
+    { event: 'failed', code: 'CANNOT_ASK', message: /Leave Rowing\?$/, remedy: /--yes/ },
+  ]);
 });
 
 t.test('signing out asks before it deletes the only copy of a file', async (t) => {
@@ -62,6 +63,12 @@ t.test('signing out asks before it deletes the only copy of a file', async (t) =
       isTyped: true,
       input: [Buffer.from(typed)],
     });
+  for (const flags of [[], ['--json']]) {
+    t.match(await runHere(agent.data, ['agent', '--sign-out', ...flags], { env: agent.env }), {
+      code: 1,
+      errors: /only on this device\. Sign out.*--yes.*CANNOT_ASK/,
+    });
+  }
   const question = /^1 file with 9\.0 KB may exist only on this device\. Sign out.* \[y\/N\]/;
   const declined = await answer('\n');
   t.match(declined, { code: 1, errors: question });

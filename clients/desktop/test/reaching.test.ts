@@ -1,6 +1,6 @@
 // What commands and the agent say about paths through members, the quota and reports, with a simulated network.
 
-import type { Terminal } from '@rockpool/cli';
+import { InputLines, type Terminal } from '@rockpool/cli';
 import type { ClientView, Rockpool } from '@rockpool/client-core';
 import {
   deviceOf,
@@ -11,7 +11,6 @@ import {
 import t, { type Test } from 'tap';
 import { startControlServer } from '../src/agent/control-server.ts';
 import type { Notice } from '../src/agent/running-features.ts';
-import { InputLines } from '../src/cli/input-lines.ts';
 import { JsonScreen } from '../src/cli/json-screen.ts';
 import { TextScreen } from '../src/cli/text-screen.ts';
 import { start as startDoctor } from '../src/features/doctor/service.ts';

@@ -108,7 +108,9 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   t.teardown(() => [ofA, ofB].map((it) => it.close()));
   await t.rejects(ofB.folders.join('Papers', there), { code: 'SHARED_FOLDER_NOT_EMPTY' });
   const byScript = await folders(b, 'join', 'Papers', there, '--json');
-  t.match(byScript, { code: 0, errors: /has 1 file already/, events: [{ event: 'folder' }] });
+  t.match(byScript, { code: 1, errors: /has 1 file already/, events: [{ code: 'CANNOT_ASK' }] });
+  const agreed = await folders(b, 'join', 'Papers', there, '--json', '--yes');
+  t.match(agreed, { code: 0, events: [{ event: 'folder' }] });
   t.match(
     (await folders(b, 'wait', 'Papers')).out,
     /second copy: a connected.*\n.*\n.*\n.*\(Ada\): connected; has everything/,

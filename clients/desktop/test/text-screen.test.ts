@@ -1,9 +1,8 @@
 // What the agent prints for a person.
 
-import type { Terminal } from '@rockpool/cli';
+import { InputLines, type Terminal } from '@rockpool/cli';
 import type { ClientView } from '@rockpool/client-core';
 import t from 'tap';
-import { InputLines } from '../src/cli/input-lines.ts';
 import { TextScreen } from '../src/cli/text-screen.ts';
 
 const VIEW: ClientView = {

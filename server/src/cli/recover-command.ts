@@ -11,6 +11,7 @@ import {
   requireLevel,
 } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { askOperator } from '../ask-operator.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { groupsOf } from '../phrases.ts';
@@ -18,7 +19,6 @@ import { dataDirectory } from './data-directory.ts';
 import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
 
 const CONFIRMATION = 'what is missing is lost';
-const ANSWER_BYTES_MAX = 256;
 
 export const recoverCommand = command({
   name: 'recover',
@@ -74,7 +74,8 @@ async function recover(
     }
   }
   terminal.error(lossWarning(chosen));
-  if (!skipsQuestion && !(await isConfirmed(terminal))) {
+  const consent = { yes: skipsQuestion, words: CONFIRMATION };
+  if (!(await askOperator(terminal, 'Recover the cluster from this node?', consent))) {
     const words = 'Nothing was changed, because you did not confirm. --yes skips the question.';
     terminal.error(operatorMessage('CLI_RECOVER_UNCONFIRMED', words));
     return 1;
@@ -145,14 +146,4 @@ function comparison(all: readonly NodeFigures[]): string {
     );
   const tables = all.map(table);
   return [...tables, ...(all.length > 1 ? ['', ...advice] : [])].join('\n');
-}
-
-async function isConfirmed({ error, input }: Terminal): Promise<boolean> {
-  error(`Type "${CONFIRMATION}" to continue:`);
-  let answer = Buffer.alloc(0);
-  for await (const piece of input) {
-    answer = Buffer.concat([answer, piece]);
-    if (answer.includes('\n') || answer.length > ANSWER_BYTES_MAX) break;
-  }
-  return answer.toString().split('\n')[0]?.trim() === CONFIRMATION;
 }

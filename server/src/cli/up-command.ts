@@ -1,6 +1,7 @@
 // `rockpool up`: a complete Rockpool on this machine.
 
 import { command, type Subcommand, UsageError } from '@rockpool/cli';
+import { confirmFresh } from '../launcher/confirm-fresh.ts';
 import {
   LAUNCHER_OPTIONS,
   readLauncherOptions,
@@ -13,7 +14,7 @@ const declared = command({
   name: 'up',
   summary: 'runs a complete Rockpool on this machine',
   forms: [
-    '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--no-mailbox] [--fresh] [--demo]',
+    '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--no-mailbox] [--fresh [--yes]] [--demo]',
   ],
   options: LAUNCHER_OPTIONS,
   notes:
@@ -27,6 +28,11 @@ const declared = command({
       return runMachine(context, (problems) => printProblems(context.terminal, problems));
     }
     const options = readLauncherOptions(args, env);
+    const yes = context.options.yes === true;
+    if (options.fresh && !(await confirmFresh(context, options.dataDir, yes))) {
+      context.terminal.out('Nothing was deleted, and Rockpool was not started.');
+      return 1;
+    }
     const { launch } = await import('../launcher/launch.ts');
     return launch(options, stopped);
   },

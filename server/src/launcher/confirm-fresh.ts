@@ -1,22 +1,19 @@
-// Asks for confirmation before --fresh deletes accounts and pools. Only at a terminal: scripts continue without the question.
+// Asks for confirmation before --fresh deletes accounts and pools.
 
 import { existsSync, readdirSync } from 'node:fs';
-import { createInterface } from 'node:readline/promises';
+import type { CommandContext } from '@rockpool/cli';
+import { askOperator } from '../ask-operator.ts';
 import { isNodeDirectory } from '../node-directory.ts';
 
-/** True if there is nothing to lose, if the input is no terminal, or if the answer is yes. */
+/** True if there is nothing to lose, or if the operator agrees. */
 export async function confirmFresh(
+  { terminal, stopped }: Pick<CommandContext, 'terminal' | 'stopped'>,
   dataDir: string,
-  input: NodeJS.ReadableStream & { readonly isTTY?: boolean },
-  output: NodeJS.WritableStream,
+  yes: boolean,
 ): Promise<boolean> {
-  const holdsNodes = existsSync(dataDir) && readdirSync(dataDir).some(isNodeDirectory);
-  if (!holdsNodes || input.isTTY !== true) return true;
-  const lines = createInterface({ input, output });
-  // Ctrl-C and Ctrl-D count as no.
-  const left = new Promise<string>((resolve) => lines.once('close', () => resolve('')));
-  const question = `This deletes all accounts and pools in ${dataDir}. Continue? (yes/no) `;
-  const answer = await Promise.race([lines.question(question), left]);
-  lines.close();
-  return /^y(es)?$/i.test(answer.trim());
+  if (!existsSync(dataDir) || !readdirSync(dataDir).some(isNodeDirectory)) return true;
+  const interrupted = new AbortController();
+  void stopped.then(() => interrupted.abort());
+  const question = `This deletes all accounts and pools in ${dataDir}. Continue?`;
+  return await askOperator(terminal, question, { yes, signal: interrupted.signal });
 }

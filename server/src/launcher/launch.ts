@@ -6,7 +6,6 @@ import { INSTALLATION, IS_CLONE } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
 import { askFirstAdminInvite, ControlError } from '../control/control-client.ts';
 import { OperatorFailure } from '../operator-errors.ts';
-import { confirmFresh } from './confirm-fresh.ts';
 import { DemoProcess, whyNoDemo } from './demo-process.ts';
 import type { LauncherOptions } from './launcher-options.ts';
 import { type LocalCluster, startLocalCluster } from './local-cluster.ts';
@@ -28,10 +27,6 @@ export async function launch(
   const demoProblem = options.demo ? await whyNoDemo() : undefined;
   if (demoProblem !== undefined) {
     process.stderr.write(`${demoProblem}\nTo use your own browser, start without --demo.\n`);
-    return 1;
-  }
-  if (options.fresh && !(await confirmFresh(options.dataDir, process.stdin, process.stdout))) {
-    process.stdout.write('Nothing was deleted, and Rockpool was not started.\n');
     return 1;
   }
   const board = new NodeBoard({

@@ -68,7 +68,8 @@ export const LAUNCHER_OPTIONS = {
     default: false,
   },
   'no-mailbox': { help: 'runs none; a new data directory remembers that', default: false },
-  fresh: { help: 'deletes the data directory first (asks at a terminal)', default: false },
+  fresh: { help: 'deletes the data directory first, after a question', default: false },
+  yes: { help: 'skips that question', default: false },
   demo: {
     help: 'opens two browser windows as two people, with virtual passkeys; without --data, it keeps nothing',
     default: false,
@@ -119,7 +120,8 @@ export function refuseOptionsKeptByNpm(env: Environment): void {
   if (env['npm_lifecycle_event'] !== 'start' || env['npm_package_name'] !== 'rockpool') return;
   for (const name of Object.keys(LAUNCHER_OPTIONS)) {
     const value = env[`npm_config_${name.replaceAll('-', '_')}`];
-    if (value === undefined) continue;
+    // npm has a setting `yes` of its own, which people keep in their environment.
+    if (value === undefined || name === 'yes') continue;
     // An empty value is how npm writes --no-NAME.
     const option = value === '' ? `--no-${name}` : `--${name}`;
     throw new UsageError(

@@ -35,6 +35,10 @@ t.test(
     });
     await rm(three!, { recursive: true });
 
+    t.match(await run('recover', '--data', one!), {
+      code: 1,
+      errors: /Recover the cluster from this node\?.*--yes.*CLI_CANNOT_ASK/,
+    });
     const refused = await runTyping('yes\n', 'recover', '--data', one!);
     t.match(refused, { code: 1, errors: /is LOST.*CLI_RECOVER_UNCONFIRMED/s });
     t.match(await runTyping(WORDS, 'recover', '--data', one!), { code: 0, out: /new cluster/ });

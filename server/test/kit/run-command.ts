@@ -7,7 +7,7 @@ export function run(...args: string[]) {
   return runTyping('', ...args);
 }
 
-/** `typed` is the input for questions. */
+/** `typed` is the input for questions. Without it, nobody can be asked. */
 export function runTyping(typed: string, ...args: string[]) {
   return runWith({ typed }, ...args);
 }
@@ -28,6 +28,7 @@ export async function runWith(
     error: (text: string) => void errors.push(text),
     draw: (text: string) => void drawn.push(text),
     interactive: true,
+    ...(typed !== '' && { askSecret: async () => '' }),
     columns: () => 80,
     input: (async function* () {
       yield Buffer.from(typed);

@@ -5,6 +5,7 @@ import {
   type AlwaysOnChoice,
   type CommandContext,
   command,
+  InputLines,
   readAlwaysOn,
   type Subcommand,
   UsageError,
@@ -26,9 +27,8 @@ import { failureOf } from '../platform/failure.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import { accountDirectory, chooseServer, originOf, saveServer } from '../platform/settings.ts';
 import { textLog } from '../platform/text-log.ts';
-import { askPerson, canAsk } from './ask-person.ts';
+import { askPerson } from './ask-person.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
-import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
 import { passphrasesOf } from './passphrases.ts';
 import { TextScreen } from './text-screen.ts';
@@ -60,6 +60,7 @@ const OPTIONS = {
   'sign-out': {
     help: 'remove this device from your account, and delete its keys, messages and files',
   },
+  yes: { help: 'sign out without asking, even if files may exist only on this device' },
   verbose: {
     help: 'print warnings and steps to standard error, beside the errors; no line has messages, files or keys',
   },
@@ -77,7 +78,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--json] [--verbose]',
       'LINK [--name] [--data]',
       '--always-on [--for-everybody] [--disk-limit]',
-      '--sign-out [--server] [--data]',
+      '--sign-out [--yes] [--server] [--data]',
     ],
     terms: {
       LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool',
@@ -117,7 +118,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           invite,
           stop,
         };
-        if (options['sign-out'] === true) await endDevice(context, start);
+        if (options['sign-out'] === true) await endDevice(context, start, options.yes === true);
         else await run(context, start, await loadForAgent(features));
         return EXIT.done;
       } catch (error) {
@@ -221,13 +222,13 @@ async function run(
   if (isSigningOut) await deleteDeviceData(dataDirectory);
 }
 
-async function endDevice(context: CommandContext, start: AgentStart): Promise<void> {
+async function endDevice(context: CommandContext, start: AgentStart, yes: boolean): Promise<void> {
   const { dataDirectory, json, stop } = start;
   const check = async ({ onlyHereFiles = 0, onlyHereBytes = 0 }: StorageUse) => {
-    if (onlyHereFiles === 0 || json || !canAsk(context.terminal)) return;
+    if (onlyHereFiles === 0) return;
     const files = `${countInWords(onlyHereFiles, 'file', 'files')} with ${bytesInWords(onlyHereBytes)}`;
     const question = `${files} may exist only on this device. Sign out, and delete everything here?`;
-    if (!(await askPerson(context.terminal, question, stop.signal)))
+    if (!(await askPerson(context.terminal, question, { yes, signal: stop.signal })))
       throw new AgentError('SIGN_OUT_DECLINED');
   };
   const isKnownToServers = await withPlatform(context, start, context.terminal.error, (platform) =>

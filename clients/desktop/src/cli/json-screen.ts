@@ -1,6 +1,6 @@
 // The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
 
-import type { CommandContext } from '@rockpool/cli';
+import type { CommandContext, InputLines } from '@rockpool/cli';
 import type { AlwaysOnNews, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
 import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
@@ -12,7 +12,6 @@ import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
 import { versionText } from '../agent/version-warning.ts';
 import { jsonLine } from '../platform/plain-text.ts';
-import type { InputLines } from './input-lines.ts';
 
 export class JsonScreen implements AgentScreen {
   readonly #terminal: CommandContext['terminal'];

@@ -1,6 +1,6 @@
 // The agent's output for a person on a terminal: how to link the device, then news, with the status on the last line.
 
-import type { CommandContext } from '@rockpool/cli';
+import type { CommandContext, InputLines } from '@rockpool/cli';
 import {
   type AlwaysOnNews,
   bytesInWords,
@@ -21,7 +21,6 @@ import { versionText } from '../agent/version-warning.ts';
 import { plainLine } from '../platform/plain-text.ts';
 import { codeLines, spaced } from './code-lines.ts';
 import { eventInWords } from './event-words.ts';
-import type { InputLines } from './input-lines.ts';
 import { LiveLine } from './live-line.ts';
 
 const SECOND_MS = 1000;

@@ -189,6 +189,14 @@ export const AGENT_ERRORS = {
     'An original was lost before anybody had it.',
     'Send it again, with --copy if it cannot stay as it is.',
   ),
+  CANNOT_ASK: entry(
+    'The command has a question, but no terminal to ask it.',
+    'To answer yes, run it again with --yes.',
+  ),
+  LEAVING_DECLINED: entry(
+    'You have not left the pool.',
+    'Let the agent run until another member is online, and save the files that you need.',
+  ),
   SIGN_OUT_DECLINED: entry(
     'This device is not signed out.',
     'Start the agent; `rockpool files cache --last-copies` lists the files to save.',

@@ -2,7 +2,7 @@
 
 import type { CommandContext, OptionValues } from '@rockpool/cli';
 import type { AgentProgress } from '../../agent/control-messages.ts';
-import { askPerson, canAsk } from '../../cli/ask-person.ts';
+import { askPerson } from '../../cli/ask-person.ts';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS, type AgentTask } from '../../cli/with-agent.ts';
@@ -16,6 +16,7 @@ export const FILES_OPTIONS = {
   from: { value: 'POOL', help: 'only the files of this pool; me: of My devices' },
   'no-wait': { help: 'do not wait until the download is complete' },
   remove: { help: 'the file may be deleted to make room again' },
+  yes: { help: 'do not ask before deleting a last copy' },
   into: {
     value: 'DIR',
     help: 'the directory to save in (default: the current one); with --free, last copies move there',
@@ -108,7 +109,7 @@ function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction
       files.set(file.entry, file);
     }
     for (const file of files.values()) {
-      const isDone = await change(task, action, file);
+      const isDone = await change(task, action, file, given.yes === true);
       if (!isDone) task.line.printMessage(plainLine(`${file.name} stays.`));
       else if (!waits) reportOn(task, file, RESULTS[action]);
     }
@@ -121,13 +122,13 @@ function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction
 
 /** False if the person wants to keep a last copy. */
 async function change(
-  { agent, context, signal, json }: FilesTask,
+  { agent, context, signal }: FilesTask,
   action: Change,
   file: ListedFile,
+  yes: boolean,
 ) {
   const input = { action, pool: file.pool.id, entry: file.entry };
-  const asks = action === 'delete' && !json && canAsk(context.terminal);
-  if (asks) {
+  if (action === 'delete') {
     try {
       await agent.request(FILES.changeFile, { ...input, keepsLastCopy: true });
       return true;
@@ -137,7 +138,7 @@ async function change(
     const { isOn } = await agent.request(BACKUP.backup, { pool: file.pool.id });
     const backup = isOn ? " The pool's backup may have it, but a server can lose it." : '';
     const question = `This may be the last copy of ${file.name}; \`rockpool files save ${file.shortId}\` saves it.${backup} Delete it?`;
-    if (!(await askPerson(context.terminal, plainLine(question), signal))) return false;
+    if (!(await askPerson(context.terminal, question, { yes, signal }))) return false;
   }
   await agent.request(FILES.changeFile, input);
   return true;

@@ -25,7 +25,8 @@ export const filesCommand = command({
   forms: [
     '[list [ID]] [--from]',
     'get ID… [--no-wait]',
-    'pause|delete|retract ID…',
+    'pause|retract ID…',
+    'delete ID… [--yes]',
     'keep ID… [--remove]',
     'save ID [INSIDE] [-] [--into]',
     'show ID',

@@ -14,7 +14,7 @@ import {
   importChat,
   previewOf,
 } from '@rockpool/client-core/moving-in';
-import { askPerson, canAsk } from '../../cli/ask-person.ts';
+import { askPerson } from '../../cli/ask-person.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import type { AgentTask } from '../../cli/with-agent.ts';
@@ -31,7 +31,7 @@ const OPTIONS = {
   rename: { value: 'OLD=NEW', multiple: true, help: 'show a person under another name' },
   dates: { value: 'ORDER', help: 'day-first, month-first or year-first, if the dates do not tell' },
   preview: { help: 'only show what the export has' },
-  yes: { help: 'do not ask at a terminal' },
+  yes: { help: 'import without asking' },
   ...AGENT_OPTIONS,
 } as const;
 
@@ -111,8 +111,8 @@ async function importFile(
   if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
   else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
   if (options.preview) return;
-  const question = plainLine(`Import it into ${poolName}, where all members can read it?`);
-  if (!options.yes && canAsk(terminal) && !(await askPerson(terminal, question, signal))) return;
+  const question = `Import it into ${poolName}, where all members can read it?`;
+  if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return;
   const { entryId, isEarlier = false } = await importChat(chat, {
     ...{ messages, names, onProgress },
     offer: ({ name, mediaType, size, read }) =>

@@ -3,11 +3,10 @@
 import { access, constants, mkdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import type { CommandContext, OptionValues } from '@rockpool/cli';
+import { type CommandContext, InputLines, type OptionValues } from '@rockpool/cli';
 import type { Given } from '../../agent/control-client.ts';
 import { AgentConnection } from '../../agent/control-client.ts';
 import type { Request } from '../../agent/request.ts';
-import { InputLines } from '../../cli/input-lines.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS, withExitCode } from '../../cli/with-agent.ts';

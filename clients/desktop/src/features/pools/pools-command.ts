@@ -1,6 +1,5 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
-import { setTimeout as pause } from 'node:timers/promises';
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import { INVITE_USES_MAX } from '@rockpool/protocol';
@@ -9,6 +8,7 @@ import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Named } from '../../agent/pool-events.ts';
 import type { PoolMembers, PoolSummary } from '../../agent/pool-facts.ts';
+import { askPerson } from '../../cli/ask-person.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
@@ -30,9 +30,6 @@ import { extend, PAID_ACCESS } from '../paid-access/requests.ts';
 import { connectionRow, faultInWords, leavingWarnings } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
-/** A question would stop scripts that run in a terminal, so the person gets this long to press Ctrl-C instead. */
-const LEAVE_PAUSE_MS = 10_000;
-
 export const poolsCommand = command({
   name: 'pools',
   summary:
@@ -45,7 +42,8 @@ export const poolsCommand = command({
     'mailbox POOL [on|off]',
     'backup POOL [on|off|repair]',
     'join LINK',
-    'show|leave POOL',
+    'show POOL',
+    'leave POOL [--yes]',
     'rename POOL NAME',
     'chat POOL PERSON',
     'invite POOL [--people] [--until]',
@@ -63,7 +61,7 @@ export const poolsCommand = command({
     backup:
       'shows whether the server keeps the history, which it cannot read; an owner turns that on or off, or undoes what a stolen device has taken out; POOL can be me',
     leave:
-      'ends your membership, and erases the pool from your devices; in a terminal it first waits 10 seconds if something would be lost',
+      'ends your membership, and erases the pool from your devices; it first asks if something would be lost',
     chat: 'prints the id of your private chat with a member, for --to; if the chat is new, they learn of it with your first message',
     invite: 'prints a link with which one person can join, or N people',
     extend: 'changes the --until of an invite, or of the one with which a person came',
@@ -86,6 +84,7 @@ export const poolsCommand = command({
     'keep-invites': {
       help: 'keep the open invites, with which the person could come back; those of owners always end',
     },
+    yes: { help: 'leave without asking, even if something would be lost' },
     ...AGENT_OPTIONS,
   },
   notes: EXIT_CODES,
@@ -157,6 +156,7 @@ interface PoolOptions extends AgentOptions {
   readonly 'no-keep'?: boolean | undefined;
   readonly 'on-server'?: boolean | undefined;
   readonly 'keep-invites'?: boolean | undefined;
+  readonly yes?: boolean | undefined;
 }
 
 interface Use {
@@ -363,7 +363,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       facts,
       uses.find((it) => it.pool.id === pool.id),
     );
-    if (options.json !== true) await warnOfLeaving(use, warnings);
+    if (warnings.length > 0) await agreeToLeave(use, pool, warnings, options);
     await use.agent.request(POOLS.endMembership, { pool: pool.id, user: me?.id ?? '' });
     const text = `You have left ${pool.name}. What you wrote stays with the others.`;
     report(
@@ -377,15 +377,16 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   member: roleAction('member', 'can invite and remove nobody any more'),
 };
 
-async function warnOfLeaving(
+async function agreeToLeave(
   { terminal, signal }: Use,
+  { name }: Named,
   warnings: readonly string[],
+  { yes, json }: PoolOptions,
 ): Promise<void> {
-  for (const warning of warnings) terminal.error(warning);
-  if (warnings.length === 0 || terminal.askSecret === undefined) return;
-  terminal.error(`Leaving in ${LEAVE_PAUSE_MS / 1000} seconds (Ctrl-C to stay)`);
-  // After Ctrl-C the connection is closed, so the next request ends the command.
-  await pause(LEAVE_PAUSE_MS, undefined, { signal }).catch(() => {});
+  if (yes && !json) for (const warning of warnings) terminal.error(warning);
+  const question = `${warnings.join(' ')} Leave ${name}?`;
+  if (!(await askPerson(terminal, question, { yes, signal })))
+    throw new AgentError('LEAVING_DECLINED');
 }
 
 async function setKept(

@@ -8,7 +8,7 @@ import { countInWords } from '@rockpool/client-core';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
-import { InputLines } from '../../cli/input-lines.ts';
+import { askPerson } from '../../cli/ask-person.ts';
 import {
   AGENT_OPTIONS,
   type AgentTask,
@@ -180,10 +180,7 @@ export const foldersCommand = command({
   },
 });
 
-/**
- * Asks before sharing files that exist already. Without a terminal it only warns: nobody can answer, and scripts expect the join
- * to succeed.
- */
+/** Asks before sharing files that exist already. */
 async function agreeToExisting(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
@@ -195,12 +192,9 @@ async function agreeToExisting(
   const offered = all.filter(({ state }) => state === 'offered');
   const { pool } = choose(offered, folder);
   const files = `${count === EXISTING_FILES_MAX ? 'at least ' : ''}${countInWords(count, 'file', 'files')}`;
-  const warning = `${path} has ${files} already. Joining shares all of it with everybody in ${pool.name}.`;
-  terminal.error(plainLine(warning));
-  if (terminal.askSecret === undefined) return;
-  terminal.error('Go on? [y/n]');
-  const answer = await new InputLines(terminal.input).next(signal);
-  if (!/^y(es)?$/i.test(answer ?? '')) throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
+  const question = `${path} has ${files} already. Share all of it with everybody in ${pool.name}?`;
+  if (!(await askPerson(terminal, question, { signal })))
+    throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
 }
 
 /** Warns if another device offers a folder of this name. People run `share` on each computer and expect one common folder. */
