@@ -1,10 +1,11 @@
-// `rockpool agent`: runs this device until SIGINT or SIGTERM.
+// `rockpool agent`: runs this device until SIGINT, SIGTERM or SIGHUP.
 
 import {
   ALWAYS_ON_DECLARATIONS,
   type AlwaysOnChoice,
   type CommandContext,
   command,
+  InputLines,
   readAlwaysOn,
   type Subcommand,
   UsageError,
@@ -12,6 +13,7 @@ import {
 import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
 import { readArrival } from '@rockpool/client-core/window';
 import { toCleanLine } from '@rockpool/protocol';
+import { askSelfToStop } from '@rockpool/system/stopping';
 import { chooseMode } from '../agent/always-on-settings.ts';
 import type { AgentInvite } from '../agent/join-by-invite.ts';
 import { joinsUnasked } from '../agent/joins-unasked.ts';
@@ -25,9 +27,8 @@ import { failureOf } from '../platform/failure.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import { accountDirectory, chooseServer, originOf, saveServer } from '../platform/settings.ts';
 import { textLog } from '../platform/text-log.ts';
-import { askPerson, canAsk } from './ask-person.ts';
+import { askPerson } from './ask-person.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
-import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
 import { passphrasesOf } from './passphrases.ts';
 import { TextScreen } from './text-screen.ts';
@@ -59,6 +60,7 @@ const OPTIONS = {
   'sign-out': {
     help: 'remove this device from your account, and delete its keys, messages and files',
   },
+  yes: { help: 'sign out without asking, even if files may exist only on this device' },
   verbose: {
     help: 'print warnings and steps to standard error, beside the errors; no line has messages, files or keys',
   },
@@ -76,7 +78,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--json] [--verbose]',
       'LINK [--name] [--data]',
       '--always-on [--for-everybody] [--disk-limit]',
-      '--sign-out [--server] [--data]',
+      '--sign-out [--yes] [--server] [--data]',
     ],
     terms: {
       LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool',
@@ -84,7 +86,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     options: OPTIONS,
     notes: [
       'Without a keyring, ROCKPOOL_PASSPHRASE_FILE can name a file with the passphrase that protects the keys.',
-      'Exit codes: 0 stopped by SIGINT or SIGTERM, 1 failed, 2 used wrongly.',
+      'Exit codes: 0 stopped by SIGINT, SIGTERM or SIGHUP, 1 failed, 2 used wrongly.',
     ].join('\n'),
     async run(context) {
       const { env, terminal, stopped, options } = context;
@@ -95,6 +97,8 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       const invite = readInvite(context.positionals, options);
       const stop = new AbortController();
       void stopped.then(() => stop.abort());
+      // A closed terminal sends SIGHUP, and systemd sends it right after SIGTERM when it ends a login session.
+      context.onHangUp?.(askSelfToStop);
       try {
         const named = invite?.origin ?? options.server ?? env['ROCKPOOL_SERVER'];
         const hasAccount = async (directory: string) =>
@@ -114,7 +118,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           invite,
           stop,
         };
-        if (options['sign-out'] === true) await endDevice(context, start);
+        if (options['sign-out'] === true) await endDevice(context, start, options.yes === true);
         else await run(context, start, await loadForAgent(features));
         return EXIT.done;
       } catch (error) {
@@ -218,13 +222,13 @@ async function run(
   if (isSigningOut) await deleteDeviceData(dataDirectory);
 }
 
-async function endDevice(context: CommandContext, start: AgentStart): Promise<void> {
+async function endDevice(context: CommandContext, start: AgentStart, yes: boolean): Promise<void> {
   const { dataDirectory, json, stop } = start;
   const check = async ({ onlyHereFiles = 0, onlyHereBytes = 0 }: StorageUse) => {
-    if (onlyHereFiles === 0 || json || !canAsk(context.terminal)) return;
+    if (onlyHereFiles === 0) return;
     const files = `${countInWords(onlyHereFiles, 'file', 'files')} with ${bytesInWords(onlyHereBytes)}`;
     const question = `${files} may exist only on this device. Sign out, and delete everything here?`;
-    if (!(await askPerson(context.terminal, question, stop.signal)))
+    if (!(await askPerson(context.terminal, question, { yes, signal: stop.signal })))
       throw new AgentError('SIGN_OUT_DECLINED');
   };
   const isKnownToServers = await withPlatform(context, start, context.terminal.error, (platform) =>
