@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
@@ -30,7 +30,7 @@ interface Scene {
 }
 
 journey(
-  'the app joins by an invite, sends in place, saves, exports and signs out in its window',
+  'the app joins by an invite, sends, saves, exports and signs out in its window',
   tags({ tier: 'ci', features: ['limits'] }),
   async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
@@ -164,19 +164,17 @@ function unlock({ test, desk, open, check }: Scene): Promise<Person> {
 }
 
 async function useFiles({ test, ada, desk, desktop, check }: Scene, window: Person) {
-  const largestBlob = async () => {
-    const blobs = join(desk.agent.data, 'blobs');
-    const sizes = (await readdir(blobs)).map(async (name) => (await stat(join(blobs, name))).size);
-    return Math.max(0, ...(await Promise.all(sizes)));
-  };
-  await test.step('a large file is sent without a copy', async () => {
+  await test.step('a large file stays when its original is moved', async () => {
     const path = join(desk.directory, 'charts.bin');
     await writeFile(path, randomBytes(LARGE_BYTES));
     await window.attach(path);
-    assert.equal(await digest(await ada.save('charts.bin', SAVE_TIMEOUT_MS)), await digest(path));
-    assert.ok((await largestBlob()) < LARGE_BYTES);
+    await ada.page.getByText('charts.bin', { exact: true }).first().waitFor();
+    await rename(path, `${path}.moved`);
+    const sent = await digest(`${path}.moved`);
+    for (const person of [ada, window])
+      assert.equal(await digest(await person.save('charts.bin', SAVE_TIMEOUT_MS)), sent);
   });
-  await test.step('a large folder is sent without a copy too', async () => {
+  await test.step('so does a large folder', async () => {
     const path = join(desk.directory, 'Surveys');
     await mkdir(join(path, 'north'), { recursive: true });
     await writeFile(join(path, 'north', 'depths.bin'), randomBytes(LARGE_BYTES));
@@ -187,12 +185,13 @@ async function useFiles({ test, ada, desk, desktop, check }: Scene, window: Pers
     await window.press('Send');
     await ada.page.getByText('Surveys', { exact: true }).first().waitFor();
     const saved = join(desk.directory, 'saved');
-    await mkdir(saved);
+    const moved = join(desk.directory, 'moved');
+    for (const directory of [saved, moved]) await mkdir(directory);
+    await rename(path, join(moved, 'Surveys'));
     const done = await desk.agent.run(['files', 'save', 'Surveys', '--into', saved]);
     assert.equal(done.code, 0, done.errors);
     const depths = (root: string) => digest(join(root, 'Surveys', 'north', 'depths.bin'));
-    assert.equal(await depths(saved), await depths(desk.directory));
-    assert.ok((await largestBlob()) < LARGE_BYTES);
+    assert.equal(await depths(saved), await depths(moved));
   });
   await test.step('a saved file is shown in its folder', async () => {
     await ada.drop('tides.bin', '', Buffer.from('high at six'));
