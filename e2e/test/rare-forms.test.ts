@@ -316,9 +316,9 @@ for (const [commit, forms] of rare.rareSamples()) {
       const a = await openAlone(sending);
       const [left] = await a.world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('ended'));
       t.has(left, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
-      const before = textsOf(a);
+      const before = textsOf(a.pool);
       await a.succeeds(a.rockpool.sendText(a.pool.id, 'once', { sendId: rare.SEND_ID }));
-      t.same(textsOf(a), before.includes('once') ? before : [...before, 'once']);
+      t.same(textsOf(a.pool), before.includes('once') ? before : [...before, 'once']);
       await a.stop();
     });
   }

@@ -66,6 +66,11 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   };
 }
 
+/** The key of a slice of a recording, below that of its whole content. */
+export function sliceKey(contentKey: string, index: number): string {
+  return `${contentKey}/${digits(index)}`;
+}
+
 /** The position at the end of the key of a record or a mark. */
 export function positionIn(key: string): readonly [logKey: string, seq: number] {
   const [device, incarnation, seq] = key.split('/').slice(-3);
@@ -164,7 +169,6 @@ export const rowKeys = {
   /** Prefixes that are followed by pool, user and key of a file that is not offered yet. */
   outgoing: 'outgoing/',
   outgoingContent: 'outgoingContent/',
-  outgoingSlice: (contentKey: string, index: number) => `${contentKey}/${digits(index)}`,
   /** Prefix that is followed by the id of a batch that a guest has of this shared folder. */
   folderBatches: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}/`,
   /** Prefix that is followed by the stream of a parcel in the backup. The row has the head of that parcel. */

@@ -4,7 +4,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import { concatBytes, toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
-import { rowKeys } from '../../base/store/row-keys.ts';
+import { rowKeys, sliceKey } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
@@ -41,7 +41,7 @@ export function outgoingFiles(engine: FeatureContext) {
     async keepOutgoingSlice(poolId: Id, key: string, index: number, slice: Bytes) {
       const row = rowOf(rowKeys.outgoingContent, poolId, key);
       if (row === undefined) return failed('CHAIN_UNKNOWN');
-      await store.write([[rowKeys.outgoingSlice(row, index), slice]]);
+      await store.write([[sliceKey(row, index), slice]]);
       return succeeded();
     },
     async listOutgoing() {
