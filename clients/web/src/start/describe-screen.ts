@@ -2,6 +2,7 @@
 // certain. What lies above a picture or a poll appears with the engine, and moves nothing.
 
 import { type Entry, isUnread, type PoolView, type TextEntry } from '@rockpool/client-core';
+import { zoneKey } from '../platform/language/formatter.ts';
 import { language } from '../platform/language/language.ts';
 import { earlyLabels } from '../shell/composer/texts.ts';
 import { changeInWords } from '../shell/conversation/change-in-words.ts';
@@ -53,6 +54,7 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
   return {
     userId: pool.members.find(({ isMe }) => isMe)?.userId ?? '',
     language: language().tag,
+    zone: zoneKey(),
     date: new Date().toDateString(),
     name: poolName(pool),
     hue: pool.hue,
