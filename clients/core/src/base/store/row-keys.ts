@@ -66,6 +66,11 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   };
 }
 
+/** The key of a slice of a recording, below that of its whole content. */
+export function sliceKey(contentKey: string, index: number): string {
+  return `${contentKey}/${digits(index)}`;
+}
+
 /** The position at the end of the key of a record or a mark. */
 export function positionIn(key: string): readonly [logKey: string, seq: number] {
   const [device, incarnation, seq] = key.split('/').slice(-3);
@@ -159,6 +164,8 @@ export const rowKeys = {
   /** It exists while files come only on request, because too many must stay. */
   fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
+  /** Prefix that is followed by the `sendId` of a message that is stored. */
+  sent: 'sent/',
   /** Prefixes that are followed by pool, user and key of a file that is not offered yet. */
   outgoing: 'outgoing/',
   outgoingContent: 'outgoingContent/',

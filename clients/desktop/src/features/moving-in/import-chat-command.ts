@@ -15,7 +15,7 @@ import {
   previewOf,
   titleOf,
 } from '@rockpool/client-core/moving-in';
-import { askPerson, canAsk } from '../../cli/ask-person.ts';
+import { askPerson } from '../../cli/ask-person.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import type { AgentTask } from '../../cli/with-agent.ts';
@@ -33,7 +33,7 @@ const OPTIONS = {
   title: { value: 'TEXT', help: 'show the chat under another title' },
   dates: { value: 'ORDER', help: 'day-first, month-first or year-first, if the dates do not tell' },
   preview: { help: 'only show what the export has' },
-  yes: { help: 'do not ask at a terminal' },
+  yes: { help: 'import without asking' },
   ...AGENT_OPTIONS,
 } as const;
 
@@ -116,8 +116,8 @@ async function importFile(
   if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
   else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
   if (options.preview) return;
-  const question = plainLine(`Import it into ${poolName}, where all members can read it?`);
-  if (!options.yes && canAsk(terminal) && !(await askPerson(terminal, question, signal))) return;
+  const question = `Import it into ${poolName}, where all members can read it?`;
+  if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return;
   const { entryId, isEarlier = false } = await importChat(chat, {
     ...{ messages, names, title: options.title, onProgress },
     offer: ({ name, mediaType, size, read }) =>
