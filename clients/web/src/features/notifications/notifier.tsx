@@ -285,11 +285,15 @@ function usePush(isOn: boolean): void {
     if (!runsEngine || (isOn && !isOnline)) return;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isCurrent = true;
+    let isChecked = false;
     const change = async (retryMs: number) => {
       if (!isCurrent) return;
       if (!isOn) return unsubscribe(rockpool, (await notifyingWorker())?.pushManager);
       const worker = await navigator.serviceWorker.ready;
-      const state = await subscribe(rockpool, worker.pushManager).catch((): PushState => 'failed');
+      const state = await subscribe(rockpool, worker.pushManager, isChecked).catch(
+        (): PushState => 'failed',
+      );
+      isChecked ||= state === 'on';
       const clock = await rockpool.clockAheadMs();
       if (clock.ok) await changeState((it) => it && { ...it, clockAheadMs: clock.value });
       setSetting('push', state);

@@ -10,15 +10,23 @@ type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
 
 const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
 
-/** Rejects if the browser cannot reach its push service, or has none. */
-export async function subscribe(rockpool: Engine, manager: Manager): Promise<PushState> {
+/** Rejects if the browser cannot reach its push service, or has none. `isChecked`: the nodes were asked about this subscription. */
+export async function subscribe(
+  rockpool: Engine,
+  manager: Manager,
+  isChecked = false,
+): Promise<PushState> {
   const answer = await rockpool.pushKey();
   // Keep the existing subscription, which may still work.
   if (!answer.ok) return 'failed';
   if (answer.value === undefined) return unsubscribe(rockpool, manager).then(() => 'unoffered');
   const applicationServerKey = new Uint8Array(answer.value);
   const before = await manager.getSubscription();
-  if (before && !(await stillWorks(rockpool, before, applicationServerKey)))
+  const hasOtherKey = !equalBytes(
+    bytesOf(before?.options.applicationServerKey),
+    applicationServerKey,
+  );
+  if (before && (hasOtherKey || (!isChecked && (await hasEnded(rockpool, before)))))
     await before.unsubscribe();
   const subscription = await manager.subscribe({ userVisibleOnly: true, applicationServerKey });
   const told = await rockpool.setPushSubscription({
@@ -31,10 +39,9 @@ export async function subscribe(rockpool: Engine, manager: Manager): Promise<Pus
 }
 
 /** A browser may keep a subscription that its push service has ended, and would hand it out again. */
-async function stillWorks(rockpool: Engine, subscription: PushSubscription, key: Uint8Array) {
-  if (!equalBytes(bytesOf(subscription.options.applicationServerKey), key)) return false;
-  const hasEnded = await rockpool.hasPushEnded(subscription.endpoint);
-  return !(hasEnded.ok && hasEnded.value);
+async function hasEnded(rockpool: Engine, { endpoint }: PushSubscription): Promise<boolean> {
+  const answer = await rockpool.hasPushEnded(endpoint);
+  return answer.ok && answer.value;
 }
 
 export async function unsubscribe(rockpool: Engine, manager: Manager | undefined): Promise<void> {
