@@ -256,3 +256,32 @@ t.test('[FOLD-23] the sharer of an older folder is asked once, and it goes on', 
   await a.ask({ action: 'set', folder: 'Club', isBackedUp: true });
   await shows(pool, a, 'upToDate');
 });
+
+t.test("[FOLD-17] only its computer's report makes a folder safe to lose", async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  await turnOnBackup(pool, a);
+  const device = a.client.view.me?.deviceId ?? '';
+  const onlyOnA = async () => {
+    await pool.pass(5_000);
+    await pool.only(phone);
+    await pool.pass(5_000);
+    const { rockpool, pool: view } = phone.client;
+    const names = await pool.during(rockpool.foldersOnlyOn(view.id, device));
+    await pool.only(a);
+    return names.ok && names.value;
+  };
+  await pool.only();
+  pool.mailbox.fileBytesMax = 300_000;
+  await pool.only(a);
+  a.write('film', randomBytes(400_000));
+  await a.share();
+  await shows(pool, a, 'notBackedUp');
+  t.strictSame(await onlyOnA(), ['Club'], 'it has never fitted');
+  a.remove('film');
+  await save(pool, a, 'small');
+  await shows(pool, a, 'upToDate');
+  t.strictSame(await onlyOnA(), []);
+  await save(pool, a, randomBytes(400_000));
+  await shows(pool, a, 'notBackedUp');
+  t.strictSame(await onlyOnA(), ['Club'], 'it fits no more');
+});

@@ -88,6 +88,11 @@ export class StreamIndex {
     if (byName?.get(of)?.size === 0) byName.delete(of);
   }
 
+  /** Whether some streams are sealed with a key that this device lacks. */
+  get hasLocked(): boolean {
+    return this.#locked.size > 0;
+  }
+
   logKeys(): readonly string[] {
     return [...this.#logs.keys()];
   }

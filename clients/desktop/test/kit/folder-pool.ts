@@ -276,11 +276,13 @@ export class FolderPool {
     return { pool, ...(named as Record<Name, Member>) };
   }
 
-  /** The first one makes the pool. */
-  async add(name: string, hasMailbox = true): Promise<Member> {
+  /** The first one makes the pool. It must be on for a later one, unless it has made the `invite` before. */
+  async add(name: string, hasMailbox = true, invite?: string): Promise<Member> {
     const [member, [owner]] = [new Member(this, name, !name.startsWith('phone')), this.#members];
     this.#members.push(member);
-    await member.start(owner ? await owner.client.inviteFragment() : this.world.adminFragment);
+    await member.start(
+      invite ?? (await owner?.client.inviteFragment()) ?? this.world.adminFragment,
+    );
     const { client } = member;
     await client.succeeds(client.rockpool.createAccount());
     if (!owner) await client.succeeds(client.rockpool.createPool('Harbour'));

@@ -15,14 +15,17 @@ export const definitionShape = map(
 );
 
 export const FOLDERS_KINDS = {
-  /** The device keeps a copy of the folder, with this random number and since this time. Without `copy`, it has left. */
+  /**
+   * The device keeps a copy of the folder, with this random number and since this time. Without `copy`, it has left. `backedUp` says
+   * that the backup has all of that copy.
+   */
   folder: {
     ...BOOKKEEPING,
     // It may be the record by which a person shares the folder.
     afterRemoval: 'asked',
     body: map(
       { v, definition: definitionShape },
-      { copy: map({ number: uint(), ms: uint(), writes: on }) },
+      { copy: map({ number: uint(), ms: uint(), writes: on }), backedUp: on },
     ),
     isState: true,
   },

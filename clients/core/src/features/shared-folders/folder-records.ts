@@ -21,6 +21,8 @@ export interface FolderCopy {
 export interface Computer extends FolderCopy {
   /** The newest id (hex). */
   readonly device: string;
+  /** It has reported that the backup has all of its copy, since the folder was last put there. */
+  readonly isAllBackedUp: boolean;
 }
 
 export interface RecordedFolder {
@@ -34,6 +36,7 @@ interface Told {
   readonly device: string;
   readonly definition: FolderDefinition;
   readonly copy: FolderCopy | undefined;
+  readonly isAllBackedUp: boolean;
   readonly timeMs: number;
 }
 
@@ -80,10 +83,13 @@ export class FolderRecords {
       if (device === undefined || ignored.isBlocked(authors.userOf(device) ?? '')) continue;
       newest.set(`${told.id} ${device}`, { ...told, device });
     }
-    for (const { id, definition, device, copy } of newest.values()) {
+    for (const { id, definition, device, copy, ...told } of newest.values()) {
       if (copy === undefined) continue;
       const writes = isWriter(definition, authors.userOf(device) ?? '') ? copy.writes : 0;
-      const computers = [...(folders.get(id)?.computers ?? []), { ...copy, writes, device }];
+      const sinceMs = this.#backedUp.of(id)?.timeMs ?? Infinity;
+      const isAllBackedUp = told.isAllBackedUp && told.timeMs >= sinceMs;
+      const computer = { ...copy, writes, device, isAllBackedUp };
+      const computers = [...(folders.get(id)?.computers ?? []), computer];
       folders.set(id, { definition, computers });
     }
     for (const { id, definition, user } of this.#backedUp.all()) {
@@ -97,18 +103,25 @@ export class FolderRecords {
     return this.folders().get(folder)?.computers ?? [];
   }
 
-  /** The names of the folders that only this device (hex) keeps, and no backup. */
+  /** The names of the folders that only this device (hex) keeps, unless it has reported that the backup has all of them. */
   async onlyOn(device: string): Promise<readonly string[]> {
     await this.#room.allEntries();
     const newest = this.#room.members.newestId(device);
-    return [...this.folders()].flatMap(([id, { definition, computers }]) =>
-      !this.isBackedUp(id) && computers.every((it) => it.device === newest) ? definition.name : [],
-    );
+    return [...this.folders()].flatMap(([id, { definition, computers }]) => {
+      const [only, other] = computers;
+      const isSafe = this.isBackedUp(id) && only?.isAllBackedUp;
+      return only?.device === newest && other === undefined && !isSafe ? definition.name : [];
+    });
   }
 
   /** Says that this device keeps the folder or, without `copy`, that it has left it. */
-  async tell(definition: FolderDefinition, copy?: FolderCopy): Promise<void> {
-    await this.#room.writeSecond('folder', { v: 1, definition, ...(copy && { copy }) });
+  async tell(
+    definition: FolderDefinition,
+    copy?: FolderCopy,
+    isAllBackedUp = false,
+  ): Promise<void> {
+    const body = { v: 1, definition, ...(copy && { copy }) } as const;
+    await this.#room.writeSecond('folder', { ...body, ...(isAllBackedUp && { backedUp: 1 }) });
   }
 
   /** Whether the newest word of a writer lets always-on devices keep the folder. */
@@ -172,7 +185,8 @@ export class FolderRecords {
       toHex(folderIdOf(this.#room.ref[1], definition)),
       deviceOf(record.logKey),
     ];
-    return [`${id} ${device}`, { id, device, definition, copy, timeMs: record.header.ms }];
+    const [isAllBackedUp, timeMs] = [body.backedUp === 1, record.header.ms];
+    return [`${id} ${device}`, { id, device, definition, copy, isAllBackedUp, timeMs }];
   }
 
   #readKept(record: HeldRecord): readonly [string, Kept] | undefined {

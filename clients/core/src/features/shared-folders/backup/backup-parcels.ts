@@ -2,6 +2,7 @@
 
 import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpool/protocol';
 import type { BackupInPool } from '../../../mailbox/backup/in-pool.ts';
+import { KEY_WAIT_MS } from '../../../mailbox/backup/limits.ts';
 import { boxesOf } from '../../../mailbox/pool-boxes.ts';
 import { NotNow, Task } from '../../../mailbox/task.ts';
 import type { Room } from '../../../pool/room.ts';
@@ -127,6 +128,37 @@ export class BackupParcels implements RecordReader {
     return [...new Map(found.map((it) => [it.key, it])).values()].sort(
       (a, b) => a.timeMs - b.timeMs,
     );
+  }
+
+  /**
+   * [FOLD-24] The accounts with a listed parcel whose record is in a log that has yet to come. Only that record tells the folder. A
+   * stream without a record proves nothing by itself, because its upload may have been interrupted.
+   */
+  awaitedAccounts(): readonly Bytes[] {
+    const [{ logs, members, host }, { parts, visit }] = [this.#room, this.#backup];
+    const short = new Set(parts.fetcher.shortLogs().map(deviceOf));
+    if (short.size === 0 && !parts.index.hasLocked) return [];
+    // A log that is here may still lack its end, as one that came in a welcome does.
+    const open = new Set(
+      parts.index
+        .logKeys()
+        .filter((it) => logs.isSecond(it))
+        .map(deviceOf),
+    );
+    const nowMs = host.session.nowMs();
+    // The log of a removed device may never come, so the wait for it has an end.
+    const mayCome = (device: string) =>
+      members.deviceInUse(device, nowMs) !== undefined ||
+      nowMs < parts.keys.rules.lastLateJoinMs + KEY_WAIT_MS;
+    const isAwaited = (device: string) =>
+      (short.has(device) || (parts.index.hasLocked && !open.has(device))) && mayCome(device);
+    const named = new Set([...this.#known.values()].map(({ key }) => key));
+    const unnamed = [...visit.files.box.streams.values()].filter(({ id }) => !named.has(id));
+    return unnamed.flatMap(({ account, name }) => {
+      const prefix = toHex(name.subarray(0, DEVICE_BYTES));
+      const devices = [...(members.all().get(toHex(account))?.devices.keys() ?? [])];
+      return devices.some((it) => it.startsWith(prefix) && isAwaited(it)) ? [account] : [];
+    });
   }
 
   isOwn({ device }: BackupParcel): boolean {

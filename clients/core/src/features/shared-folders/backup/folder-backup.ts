@@ -11,7 +11,7 @@ import type { BackupHost, Copy } from './copy.ts';
 import { StoredFolder } from './stored-folder.ts';
 
 export interface FolderBackupState {
-  /** Whether the copy has all changes of the backup. `missing`: the backup has lost some, and their computer is still in the pool. */
+  /** Whether the copy has all changes of the backup. `missing`: some are lost there or cannot be read yet, and may still come. */
   readonly reading: 'done' | 'coming' | 'missing';
   /** The changed paths and the content that the copy has, and the backup lacks. */
   readonly files: number;
@@ -58,7 +58,7 @@ export class FolderBackup {
     const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
     const mayCome = (it: BackupParcel) =>
       !stored.isLost(it) || senders.has(room.members.newestId(it.device));
-    return stored.unread().some(mayCome) ? 'missing' : 'done';
+    return stored.unread().some(mayCome) || stored.awaitsLog ? 'missing' : 'done';
   }
 
   /** Undefined unless the backup keeps the folder. */

@@ -49,10 +49,16 @@ export class StoredFolder {
 
   /** Those of writers, the oldest first. */
   all(): readonly BackupParcel[] {
-    const { id, definition } = this.#copy;
-    const isByWriter = ({ account }: BackupParcel) =>
-      definition.writers?.some((it) => equalBytes(it, account)) ?? true;
-    return this.#parcels.all(id).filter(isByWriter);
+    return this.#parcels.all(this.#copy.id).filter(({ account }) => this.#isWriter(account));
+  }
+
+  /** Whether the log of a writer is awaited, which may name further parcels. */
+  get awaitsLog(): boolean {
+    return this.#parcels.awaitedAccounts().some((it) => this.#isWriter(it));
+  }
+
+  #isWriter(account: Bytes): boolean {
+    return this.#copy.definition.writers?.some((it) => equalBytes(it, account)) ?? true;
   }
 
   manifestOf({ key }: BackupParcel): Manifest | undefined {

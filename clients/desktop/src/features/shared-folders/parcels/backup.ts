@@ -14,6 +14,8 @@ export class ComputerBackup extends FolderBackup {
   readonly #turn: UploadTurn;
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [string, object] | undefined;
+  /** The last report of this run. One that does not count, as after a word from a clock that is ahead, must not be repeated. */
+  #reported: string | undefined;
 
   /** `isRunning`: the folder works, and knows its disk. */
   constructor(host: ParcelsHost, isRunning: () => boolean) {
@@ -79,6 +81,22 @@ export class ComputerBackup extends FolderBackup {
   override hurry(): void {
     this.endPause();
     super.hurry();
+  }
+
+  /** [FOLD-17] Tells the pool whether the backup has all of this copy. All members store each report, so a small save makes none. */
+  async report(): Promise<void> {
+    const { folder, mail, topic, computers } = this.#host;
+    const [state, own] = [this.state(), computers().find(({ device }) => device === topic.self)];
+    if (state === undefined) this.#reported = undefined;
+    if (state === undefined || !own?.writes) return;
+    const isAll = !folder.isBusy && state.reading === 'done' && this.lacked()?.size === 0;
+    const isStuck = state.files > 0 && state.trouble !== undefined;
+    const isBehind = isStuck || state.bytes >= IN_BACKUP.resumedBytes;
+    const { number, ms, writes, isAllBackedUp } = own;
+    const report = `${number} ${!isAllBackedUp}`;
+    if (!(isAllBackedUp ? isBehind : isAll) || this.#reported === report) return;
+    await mail.records.tell(folder.settings.definition, { number, ms, writes }, !isAllBackedUp);
+    this.#reported = report;
   }
 
   /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */

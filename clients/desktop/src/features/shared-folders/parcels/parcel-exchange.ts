@@ -73,6 +73,7 @@ export class ParcelExchange {
     try {
       while (this.#isDue && this.#mayWork && this.#restsUntilMs !== Infinity) {
         this.#isDue = false;
+        await this.backup.report();
         await this.receiver.receive();
         await this.backup.keepOutranked();
         await this.sender.send();
