@@ -175,6 +175,7 @@ export class RecordFetcher {
   }
 
   #neededFrom(logKey: string): number {
+    if (this.#room.logs.unconfirmed.seeksBranchOf(logKey)) return 0;
     return Math.min(this.#lengthOf(logKey), this.#room.logs.missingBodies.first(logKey));
   }
 

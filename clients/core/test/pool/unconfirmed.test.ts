@@ -510,3 +510,48 @@ t.test('a question does not show messages that have expired', async (t) => {
   t.same(owner.pool.unconfirmed?.[0]?.messages, []);
   await owner.stop();
 });
+
+for (const way of ['connection', 'mailbox'] as const) {
+  t.test(
+    `[REC-15] what precedes a fork counts, once a ${way} brings the named branch`,
+    async (t) => {
+      const { world, a, b, c, placeA, placeB, placeC } = await threeInAPool();
+      const visit = async (
+        place: typeof placeA,
+        run?: (client: TestClient) => Promise<unknown>,
+      ) => {
+        const client = await reopen(place);
+        await run?.(client);
+        await settle(client);
+        const seen = [shown(client), client.pool.marked?.map(({ id }) => id) ?? []];
+        await client.stop();
+        return seen;
+      };
+      await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+      const id = await say(c, 'before the backup');
+      await act(c, (it, pool) => it.markEntry(pool, id, 'pin', true));
+      const backup = placeC.copy();
+      await a.stop();
+      await say(c, 'one branch');
+      await act(c, (it, pool) => it.react(pool, id, '👍', true));
+      await stopAll(b, c);
+      const [owner, restored] = [await reopen(placeA), await reopen(backup)];
+      await settle(owner);
+      await say(restored, 'the named branch');
+      await act(restored, (it, pool) => it.react(pool, id, '🎉', true));
+      await restored.stop();
+      await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+      if (way === 'mailbox') {
+        world.cluster.mailbox.state = 'up';
+        await owner.stop();
+        await visit(placeA, (it) => act(it, (engine, pool) => engine.setMailbox(pool, true)));
+        for (const place of [placeB, placeA, placeB, placeA]) await visit(place);
+      }
+      const expected = [['before the backup', 'one branch ?'], [id]];
+      t.same(await visit(placeB), expected);
+      await owner.stop();
+      world.cluster.mailbox.state = 'down';
+      t.same(await visit(placeB), expected, 'also after a restart');
+    },
+  );
+}

@@ -25,6 +25,8 @@ export interface LogKeys {
   arrival(logKey: string, seq: number): string;
   /** Key of the row with the time at which this device hid the records after the end of this log. */
   hidden(logKey: string): string;
+  /** Key of the row that says how many records of this log are also in the branch that its end names. */
+  fork(logKey: string): string;
   /** Followed by a log's key, this names the row that says which of its signatures are unverified. */
   readonly vouched: string;
   /** Followed by a log's key, this names the row that says how much of that log is in the index. */
@@ -53,6 +55,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     ownLog: named('log'),
     names: named('names'),
     hidden: (logKey) => `hidden/${toHex(pool)}/${logKey}`,
+    fork: (logKey) => `hidden/${toHex(pool)}/${logKey}/fork`,
     vouched: `vouched/${toHex(pool)}/`,
     arrivals,
     arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,

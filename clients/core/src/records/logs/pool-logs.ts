@@ -106,6 +106,7 @@ export class PoolLogs {
     this.#host = host;
     this.ends = new LogEnds(host);
     this.unconfirmed = new UnconfirmedRecords({
+      ...host,
       ends: this.ends,
       logs: () => this.logs(),
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
@@ -568,6 +569,7 @@ export class PoolLogs {
       await this.expired.withoutOrphans(ofSecond),
       from,
     );
+    if (await this.unconfirmed.followBranches(wires)) this.#applyEnds();
     // Notes may have come before their messages.
     await this.expired.deleteNotesOn([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];

@@ -1,13 +1,14 @@
 // [REC-15] The records that this device accepted before it learned that their log ends earlier. They stay, but are not
 // passed on, until a ruling keeps or disowns them.
 
-import { equalBytes } from '@rockpool/protocol';
+import { equalBytes, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
+import { Forks, type ForksHost } from './forks.ts';
 import type { End, LogEnds } from './log-ends.ts';
 
-export interface UnconfirmedRecordsHost {
+export interface UnconfirmedRecordsHost extends ForksHost {
   readonly ends: LogEnds;
   logs(): Iterable<DeviceLog>;
   /** Reads from the store, without any effect. */
@@ -21,7 +22,7 @@ export interface UnconfirmedRecordsHost {
 interface Tail {
   readonly from: number;
   readonly isDisowned: boolean;
-  /** The log held here differs from the one that the end names, so its author has signed two. All of it is unconfirmed. */
+  /** The log held here differs from the one that the end names, so its author has signed two. No ruling keeps its tail. */
   readonly isForked: boolean;
   readonly hasContent: boolean;
 }
@@ -32,9 +33,23 @@ export class UnconfirmedRecords {
   readonly #tails = new Map<string, Tail>();
   /** By log: the end against which the log was last checked. */
   readonly #checked = new Map<string, string>();
+  readonly #forks: Forks;
 
   constructor(host: UnconfirmedRecordsHost) {
     this.#host = host;
+    this.#forks = new Forks(host);
+  }
+
+  /** Whether the branch that the end of this log names is needed, from its first record on. */
+  seeksBranchOf(logKey: string): boolean {
+    return this.#forks.isSought(logKey);
+  }
+
+  /** Reads received records. Resolves with whether they confirm the beginning of a forked log, so that `update` is due. */
+  async followBranches(wires: readonly WireRecord[]): Promise<boolean> {
+    const found = await this.#forks.follow(wires);
+    for (const logKey of found) this.#checked.delete(logKey);
+    return found.length > 0;
   }
 
   /** The seq of the first unconfirmed record of a log; infinite if it has none. */
@@ -64,6 +79,7 @@ export class UnconfirmedRecords {
       const standing = end === undefined ? '' : `${end.count} ${isDisowned}`;
       if (standing === (this.#checked.get(log.key) ?? '')) continue;
       const before = this.#tails.get(log.key);
+      this.#forks.forget(log.key);
       const tail = end && (await this.#readTail(log, end, isDisowned));
       if (tail === undefined) this.#tails.delete(log.key);
       else this.#tails.set(log.key, tail);
@@ -102,7 +118,7 @@ export class UnconfirmedRecords {
     // of the log is still its own.
     const isRemoved = this.#host.ends.removalEndOf(key) !== undefined;
     const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
-    const from = isForked ? 0 : end.count;
+    const from = isForked ? await this.#forks.sharedCount(key, end) : end.count;
     if (from === length) return undefined;
     // Set before the records are read again, so that their authors no longer count as owners.
     this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });

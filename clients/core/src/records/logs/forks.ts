@@ -1,0 +1,101 @@
+// [REC-15] Finds where a removed device's log, as it is held here, leaves the branch that its end names. The records before that
+// place are in both branches. The other branch is never stored, so the place is.
+
+import {
+  bytes,
+  decodeAnyRecord,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  map,
+  NO_RECORD,
+  oneOf,
+  recordLink,
+  uint,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { logKeys } from '../../base/store/row-keys.ts';
+import { type HeldRecord, logKeyOf } from './device-log.ts';
+import type { End } from './log-ends.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+
+/** The first `count` records, up to the one with the id `id`, lead to the record with the id `end`. */
+const rowShape = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32) });
+const ROW_BYTES_MAX = 256;
+
+export interface ForksHost extends Pick<PoolLogHost, 'platform' | 'writer' | 'pool'> {
+  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+}
+
+interface Search {
+  readonly end: End;
+  /** The records that both branches have, and how far the other branch has come. */
+  branch?: { readonly shared: End; readonly reached: End };
+}
+
+export class Forks {
+  readonly #host: ForksHost;
+  /** By log. */
+  readonly #searches = new Map<string, Search>();
+
+  constructor(host: ForksHost) {
+    this.#host = host;
+  }
+
+  /** Whether the other branch of this log is needed, from its first record on. */
+  isSought(logKey: string): boolean {
+    return this.#searches.has(logKey);
+  }
+
+  forget(logKey: string): void {
+    this.#searches.delete(logKey);
+  }
+
+  /** How many records of a forked log are known to lead to its end. Until that is known, it is 0 and the other branch is sought. */
+  async sharedCount(logKey: string, end: End): Promise<number> {
+    const row = await this.#host.platform.store.get(this.#keyOf(logKey));
+    const known = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    if (known?.ok && equalBytes(known.value.end, end.id) && (await this.#has(logKey, known.value)))
+      return known.value.count;
+    this.#searches.set(logKey, { end });
+    return 0;
+  }
+
+  /** Follows the other branches through these records. Their hashes prove them. Returns the logs whose forks it has found. */
+  async follow(wires: readonly WireRecord[]): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (const { record } of this.#searches.size > 0 ? wires : []) {
+      const signed = decodeAnyRecord(record);
+      if (!signed.ok) continue;
+      const { device, incarnation, seq, previous } = signed.value.header;
+      const logKey = logKeyOf(device, incarnation);
+      const search = this.#searches.get(logKey);
+      if (search === undefined) continue;
+      const before = { count: seq, id: previous };
+      const reached = { count: seq + 1, id: recordLink(signed.value.headerBytes) };
+      const { branch, end } = search;
+      const goesOn = branch !== undefined && equalBytes(branch.reached.id, previous);
+      if (!goesOn && ((await this.#has(logKey, reached)) || !(await this.#has(logKey, before))))
+        continue;
+      const shared = goesOn ? branch.shared : before;
+      search.branch = { shared, reached };
+      if (!equalBytes(reached.id, end.id)) continue;
+      await this.#host.writer.put(
+        this.#keyOf(logKey),
+        encodeCbor({ v: 1, ...shared, end: end.id }),
+      );
+      found.push(logKey);
+    }
+    return found;
+  }
+
+  async #has(logKey: string, { count, id }: End): Promise<boolean> {
+    const [last] =
+      count === 0 ? [{ id: NO_RECORD }] : await this.#host.read(logKey, count - 1, count);
+    return last !== undefined && equalBytes(last.id, id);
+  }
+
+  #keyOf(logKey: string): string {
+    return logKeys(this.#host.pool, 'first').fork(logKey);
+  }
+}
