@@ -88,6 +88,7 @@ export {
   safePaths,
 } from './blocks/folders/safe-paths.ts';
 export { FOLDER_ENTRIES_MAX } from './blocks/limits.ts';
+export { prepareRestoredStore } from './engine/after-restore.ts';
 export type { ActionInput } from './engine/feature.ts';
 export type { NewPasskey } from './features/account/api.ts';
 export type { AdminAnswer } from './features/admin/api.ts';

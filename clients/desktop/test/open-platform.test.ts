@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { chmod, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createRockpool } from '@rockpool/client-core';
-import { FRAME_BYTES_MAX } from '@rockpool/protocol';
+import { encodeCbor, FRAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type DesktopPlatformOptions, openDesktopPlatform } from '../src/index.ts';
@@ -52,6 +52,37 @@ t.test('a write after close() is refused, and not reported as a disk failure', a
   const again = await openDesktopPlatform(options(path));
   t.same(await again.platform.store.list(''), [['a', Uint8Array.of(1)]]);
   await again.close();
+});
+
+t.test('[CLI-47] a store that was copied back forgets its logs, and no other does', async (t) => {
+  const [path, backup, log] = [await fresh(), await fresh(), `log/${'0'.repeat(64)}`];
+  const id = new Uint8Array(32);
+  const account = encodeCbor({ v: 1, realm: id, user: [0, id], device: id, keys: 'k', expiry: 1 });
+  /** Resolves to whether the log was still known. */
+  const run = async (at: string, meanwhile?: () => Promise<unknown>) => {
+    const { platform, close } = await openDesktopPlatform(options(at));
+    const isKnown = (await platform.store.get(log)) !== undefined;
+    await platform.store.write([
+      ['account', account],
+      [log, id],
+    ]);
+    await meanwhile?.();
+    await close();
+    return isKnown;
+  };
+  const copy = (from: string, to: string) => cp(from, to, { recursive: true });
+  await run(path);
+  t.ok(await run(path, () => copy(path, backup)), 'an ordinary start');
+  await rename(path, `${path}-moved`);
+  t.ok(await run(`${path}-moved`), 'moved on its disk');
+  await copy(backup, path);
+  t.notOk(await run(path), 'restored to an empty place');
+  t.ok(await run(path, () => rm(backup, { recursive: true }).then(() => copy(path, backup))));
+  // Only the marks are copied over it, because LevelDB refuses a mixture of its files.
+  const isMark = (from: string) => /(store|state-\d+)$/.test(from);
+  await cp(join(backup, 'store'), join(path, 'store'), { recursive: true, filter: isMark });
+  t.notOk(await run(path), 'restored over the store');
+  t.ok(await run(path), 'only once');
 });
 
 t.test('an existing directory becomes private', async (t) => {

@@ -13,6 +13,7 @@ import {
 import type { NameTag } from '../pool/members/people.ts';
 import { ownProgram } from '../pool/members/programs.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import { logIdOf } from '../records/logs/device-log.ts';
 
 export interface OwnNamesHost {
   readonly platform: Platform;
@@ -102,10 +103,13 @@ export class OwnNames {
 
   async #shareProgram(room: PoolRoom): Promise<void> {
     const program = ownProgram(this.#host.platform);
-    if (room.programs.isNamedAs(room.deviceId, program)) return;
+    const [, incarnation] = logIdOf(room.logs.ownKeys[1] ?? '');
+    const isAnew = room.programs.isNamedElsewhere(room.deviceId, incarnation);
+    if (!isAnew && room.programs.isNamedAs(room.deviceId, program)) return;
+    const body = isAnew ? ({ ...program, anew: 1 } as const) : program;
     const writing =
       this.#programWrites.get(room) ??
-      room.writeSecond('program', program).finally(() => this.#programWrites.delete(room));
+      room.writeSecond('program', body).finally(() => this.#programWrites.delete(room));
     this.#programWrites.set(room, writing);
     await writing;
   }

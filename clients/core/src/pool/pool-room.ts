@@ -222,6 +222,8 @@ export class PoolRoom {
         deviceChanged(device);
         this.changed();
       },
+      onWithdrawn: (device, beforeMs) =>
+        void this.host.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
     });
   }
 

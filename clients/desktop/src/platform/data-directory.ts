@@ -2,7 +2,8 @@
 //
 //   master-key   the encrypted master key, or the name of its entry in the keyring
 //   last-batch   the number of the newest batch in the store, to detect that the newest data was lost
-//   store/       LevelDB: the engine's rows, and this device's keys, encrypted with the master key
+//   store/       LevelDB: the engine's rows, and this device's keys, encrypted with the master key; state-NUMBER
+//                shows whether it was copied back
 //   blobs/       the contents of files, one file each, with a hex name from the engine; NAME.original says where
 //                a file or folder is that is read in place
 

@@ -1,8 +1,9 @@
 // Opens everything that the engine needs from a desktop computer, with one data directory.
 
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { LogPort } from '@rockpool/client-core';
-import { createDeviceKeys, type Platform } from '@rockpool/client-core';
+import { createDeviceKeys, type Platform, prepareRestoredStore } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
@@ -14,6 +15,7 @@ import { noPasskeys } from './adapters/passkeys.ts';
 import { nativePeers } from './adapters/peer-connections.ts';
 import { nodeSockets } from './adapters/sockets.ts';
 import { openDeviceStore, ROW_KIND } from './adapters/store.ts';
+import { advanceMark, isCopiedBack } from './adapters/store-mark.ts';
 import { tlsPort } from './adapters/tls-port.ts';
 import type { AgentError } from './agent-errors.ts';
 import { openDataDirectory } from './data-directory.ts';
@@ -51,6 +53,8 @@ export async function openDesktopPlatform(
     const keys = sealedKeyStore(keyRows, masterKey);
     // Decrypt every key now: a damaged key should fail the start, not a later signature.
     for (const [name] of await keyRows.list('')) await keys.get(name);
+    if (isCopiedBack(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));
+    advanceMark(directory.store);
     const blobs = fileBlobs(directory.blobs);
     const peers = nativePeers();
     const port = options.directPort ?? 0;
@@ -82,7 +86,11 @@ export async function openDesktopPlatform(
       async close() {
         peers.close();
         await blobs.close();
-        await store.close();
+        try {
+          if (existsSync(directory.store)) advanceMark(directory.store);
+        } finally {
+          await store.close();
+        }
       },
     };
   } catch (error) {

@@ -34,11 +34,14 @@ export const PROFILES_KINDS = {
     body: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }),
     isState: true,
   },
-  /** What the device that writes it runs. Readers ignore the abilities that they do not know. */
+  /**
+   * What the device that writes it runs. Readers ignore the abilities that they do not know. With `anew`, the device has begun a new
+   * log, and withdraws the copies of files that it has confirmed before.
+   */
   program: {
     ...BOOKKEEPING,
     standingRank: 6,
-    body: map({ v, version: word, abilities: array(word, ABILITIES_MAX) }),
+    body: map({ v, version: word, abilities: array(word, ABILITIES_MAX) }, { anew: oneOf(1) }),
     isState: true,
   },
   /**

@@ -72,6 +72,18 @@ export class KnownCopies {
     return true;
   }
 
+  /** Forgets the copies that a device (hex) has confirmed before this time. Returns their files. */
+  withdraw(device: string, beforeMs: number): readonly string[] {
+    const stale = [...this.#confirmedMs].filter(
+      ([, it]) => (it.get(device) ?? Infinity) < beforeMs,
+    );
+    for (const [id, copies] of stale) {
+      copies.delete(device);
+      this.save(id);
+    }
+    return stale.map(([id]) => id);
+  }
+
   save(id: string): void {
     const known = [...(this.#confirmedMs.get(id) ?? [])];
     const copies = known.map(([device, ms]) => [fromHex(device) ?? new Uint8Array(32), ms]);

@@ -178,6 +178,18 @@ export class Swarm {
     for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
   }
 
+  /** [CLI-47] The copies that a device (hex) has confirmed before this time count again only once it confirms them anew. */
+  async withdrawCopies(device: string, beforeMs: number): Promise<void> {
+    await this.load();
+    for (const id of this.#stopped ? [] : this.#copies.withdraw(device, beforeMs)) {
+      const fileState = this.#registry.get(id);
+      if (fileState === undefined) continue;
+      fileState.completeOn.delete(device);
+      for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
+      this.#host.onChanged(id);
+    }
+  }
+
   /** Settles when the running offer of the file has ended; undefined if none is running. */
   runningOffer(id: string): Promise<unknown> | undefined {
     return this.#runningOffers.get(id);

@@ -1,9 +1,9 @@
 // [REC-17] Which version the devices of a pool run, and whether they join chats by themselves. Each names that in a record, so
 // it is known while the device is away.
 
-import { toHex, VERSION } from '@rockpool/protocol';
+import { type Bytes, equalBytes, toHex, VERSION } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords, NewestRule } from '../../records/readers.ts';
 import type { DeviceView } from '../../view/pool.ts';
@@ -13,6 +13,11 @@ interface Program {
   readonly abilities: readonly string[];
 }
 
+interface Named extends Program {
+  /** The log that has the record. */
+  readonly incarnation: Bytes;
+}
+
 /** The body of this device's record. */
 export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>) {
   return { v: 1, version: VERSION, abilities: joinsOnRequest ? [] : ['chats'] } as const;
@@ -20,19 +25,33 @@ export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>)
 
 /** Devices are hex throughout. */
 export interface ProgramsHost {
-  newestRecords(rule: NewestRule<Program>): NewestRecords<Program>;
+  newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value>;
   /** The device's id, followed by the one that it had before its last renewal. */
   idsOf(device: string): readonly string[];
   changed(device: string): void;
+  /** [CLI-47] The copies that the device has confirmed before this time count no more. */
+  onWithdrawn(device: string, beforeMs: number): void;
 }
 
 export class Programs {
   readonly #host: ProgramsHost;
-  readonly #named: NewestRecords<Program>;
+  readonly #named: NewestRecords<Named>;
 
   constructor(host: ProgramsHost) {
     this.#host = host;
     this.#named = host.newestRecords({ read: programIn, changed: (_, id) => host.changed(id) });
+    host.newestRecords({
+      read: withdrawalIn,
+      changed: (ms, device) => {
+        for (const id of host.idsOf(device)) host.onWithdrawn(id, ms);
+      },
+    });
+  }
+
+  /** [CLI-47] Whether the device has named its program last in another log than this one. */
+  isNamedElsewhere(device: string, incarnation: Bytes): boolean {
+    const [named] = this.#host.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
+    return named !== undefined && !equalBytes(named.incarnation, incarnation);
   }
 
   /** Whether the device's newest record names this program. */
@@ -50,7 +69,14 @@ export class Programs {
   }
 }
 
-function programIn(record: HeldRecord): readonly [device: string, Program] | undefined {
+function programIn(record: HeldRecord): readonly [device: string, Named] | undefined {
+  const { kind, device, incarnation } = record.header;
+  const body = kind === 'program' ? secondBodyOf(record) : undefined;
+  return body?.kind === 'program' ? [toHex(device), { ...body, incarnation }] : undefined;
+}
+
+function withdrawalIn(record: HeldRecord): readonly [device: string, ms: number] | undefined {
   const body = record.header.kind === 'program' ? secondBodyOf(record) : undefined;
-  return body?.kind === 'program' ? [toHex(record.header.device), body] : undefined;
+  const isAnew = body?.kind === 'program' && body.anew === 1;
+  return isAnew ? [toHex(record.header.device), shownTime(record).ms] : undefined;
 }

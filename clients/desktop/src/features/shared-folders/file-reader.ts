@@ -3,13 +3,14 @@
 import { closeSync, fstatSync, readlinkSync, type Stats } from 'node:fs';
 import { parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER } from '@rockpool/client-core/folders';
+import { birthOf } from '../../platform/birth.ts';
 import { type Hashed, hashFile } from './blocks.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { LargeFiles, type LargeResult } from './large-files.ts';
 import { COARSE_SETTLE_MS, GROWTH_BYTES_PER_MS_MAX, LARGE_FILE_BYTES } from './limits.ts';
 import { isOpenDatabase } from './locks.ts';
 import { Problem } from './problem.ts';
-import { birthOf, hasExecuteBit, stampOf } from './tree.ts';
+import { hasExecuteBit, stampOf } from './tree.ts';
 
 export class FileReader {
   readonly large: LargeFiles;

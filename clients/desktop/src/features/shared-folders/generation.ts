@@ -6,6 +6,7 @@ import { hostname } from 'node:os';
 import { HASH_BYTES } from '@rockpool/client-core/folders';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { renameSync } from '@rockpool/system/files';
+import { birthOf } from '../../platform/birth.ts';
 import { sha256 } from './blocks.ts';
 import { type Continuity, continuityOf, type Mark } from './folder-index/continuity.ts';
 import { drawWriter } from './folder-settings.ts';
@@ -13,7 +14,7 @@ import { DAY_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
 import { markShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
-import { birthOf, type Tree } from './tree.ts';
+import type { Tree } from './tree.ts';
 
 const ROW = 'generation';
 const MARK_NAME = /^state-(\d{1,10})-(\d{1,15})$/;

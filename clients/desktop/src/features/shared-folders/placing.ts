@@ -21,13 +21,14 @@ import {
   originOf,
 } from '@rockpool/client-core/folders';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
+import { birthOf } from '../../platform/birth.ts';
 import { type BinnedFile, binPathOf } from './bin.ts';
 import { withExecuteBits } from './download.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { FREE_BYTES_MIN } from './limits.ts';
 import { isInUse } from './locks.ts';
 import { Problem, reasonOf } from './problem.ts';
-import { birthOf, hasExecuteBit, identityOf, stampOf } from './tree.ts';
+import { hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
 /** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
 function checked(parts: FolderParts, path: string): Stats | undefined {

@@ -19,7 +19,6 @@ import {
 import { ancestorsOf, childOf, isLitter, parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { syncDirectory } from '@rockpool/storage';
-import { HAS_FIXED_BIRTH_TIMES } from '@rockpool/system/abilities';
 import { hide } from '@rockpool/system/hide';
 import { isPossiblePath } from '@rockpool/system/paths';
 import ignore from 'ignore';
@@ -42,16 +41,6 @@ export function identityOf(stat: Stats): string {
 /** Changes whenever the content may have changed. */
 export function stampOf(stat: Stats): string {
   return stat.isDirectory() ? 'folder' : `${identityOf(stat)}:${stat.ctimeMs}`;
-}
-
-/**
- * Identifies a file or folder: the value survives a rename, but differs for a copy. For files on Linux only the birth time is
- * used, because no program can set it and FAT has no stable inodes.
- */
-export function birthOf(stat: Stats | undefined): string {
-  if (stat === undefined) return '';
-  const isTimeEnough = HAS_FIXED_BIRTH_TIMES && stat.isFile() && stat.birthtimeMs > 0;
-  return `${isTimeEnough ? '' : stat.ino}:${stat.birthtimeMs}`;
 }
 
 export function hasExecuteBit(stat: Stats): boolean {

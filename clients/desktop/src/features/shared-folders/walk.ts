@@ -3,11 +3,12 @@
 import { readdirSync } from 'node:fs';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER_FILE_BYTES_MAX, FOLDER_OWN_NAME, isFolderPath } from '@rockpool/protocol/live';
+import { birthOf } from '../../platform/birth.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { pace } from './pace.ts';
 import { respell } from './placing.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
-import { birthOf, stampOf } from './tree.ts';
+import { stampOf } from './tree.ts';
 import type { Watcher } from './watcher.ts';
 
 export class Walk {

@@ -1,0 +1,29 @@
+// [CLI-47] Prepares a store that was copied back from a backup, before an engine opens it.
+
+import { toHex } from '@rockpool/protocol';
+import type { StorePort } from '../base/ports.ts';
+import { rowKeys } from '../base/store/row-keys.ts';
+import { loadAccount } from '../identity/account.ts';
+import { RECORD_LOGS_PER_DEVICE_MAX } from '../records/limits.ts';
+
+/** A disk on which every start looks like a restore must not use up the logs that others accept. From here on, CLI-3 alone applies. */
+const LOGS_MAX = RECORD_LOGS_PER_DEVICE_MAX / 4;
+
+/**
+ * Forgets which logs this device writes, because others may hold more of them, and which copies others have confirmed, because they
+ * may have deleted those since. No record and no file goes, so a store that was only moved loses nothing.
+ */
+export async function prepareRestoredStore(store: StorePort): Promise<void> {
+  const account = await loadAccount(store);
+  if (account === undefined) return;
+  const keys = (await store.list(rowKeys.fileCopies(''))).map(([key]) => key);
+  for (const [logs, records] of rowKeys.ownLogsAndRecords) {
+    for (const [key] of await store.list(logs)) {
+      const prefix = `${records}${key.slice(logs.length)}/${toHex(account.device)}/`;
+      const rows = await (store.lastOfEach?.(prefix) ?? store.list(prefix));
+      const incarnations = new Set(rows.map(([row]) => row.slice(0, row.lastIndexOf('/'))));
+      if (incarnations.size < LOGS_MAX) keys.push(key);
+    }
+  }
+  await store.write(keys.map((key) => [key, undefined]));
+}

@@ -1,0 +1,43 @@
+// [CLI-47] Recognises a store that was copied back, by the file `state-NUMBER` among its own. That file contains its own birth,
+// which no copy has. Its name changes at each start and stop, so a backup that is copied over the store brings a second one.
+
+import { readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { renameSync } from '@rockpool/system/files';
+import { birthOf } from '../birth.ts';
+import { isDiskFull } from '../disk-full.ts';
+
+const MARK_NAME = /^state-(\d{1,15})$/;
+
+/** False for a store without a mark, as releases up to 0.5.0 have left it. */
+export function isCopiedBack(store: string): boolean {
+  const [path, another] = marksIn(store).map((number) => pathOf(store, number));
+  if (path === undefined || another !== undefined) return another !== undefined;
+  // A full disk has room for a mark without content.
+  return ![birthOf(statSync(path)), ''].includes(readFileSync(path, 'utf8'));
+}
+
+/** Accepts the store as it is. The rename is atomic, so a crash never looks like a restore. */
+export function advanceMark(store: string): void {
+  const numbers = marksIn(store);
+  const [first, ...others] = numbers.map((number) => pathOf(store, number));
+  const path = pathOf(store, Math.max(0, ...numbers) + 1);
+  try {
+    for (const other of others) unlinkSync(other);
+    if (first === undefined) writeFileSync(path, '');
+    else renameSync(first, path);
+    const birth = birthOf(statSync(path));
+    if (readFileSync(path, 'utf8') !== birth) writeFileSync(path, birth);
+  } catch (error) {
+    // The agent must start on a full disk, so that its person can free space.
+    if (!isDiskFull(error)) throw error;
+  }
+}
+
+function pathOf(store: string, number: number): string {
+  return join(store, `state-${number}`);
+}
+
+function marksIn(store: string): readonly number[] {
+  return readdirSync(store).flatMap((name) => MARK_NAME.exec(name)?.slice(1).map(Number) ?? []);
+}
