@@ -153,11 +153,13 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
     if (folder.parts.ledger.counts.unshared > 0) {
       throw new AgentError('SHARED_FOLDER_ONLY_HERE', 'this device only reads');
     }
-    if (others.length === 0) backupOf(folders, folder)?.endPause();
     const isConfirmed =
       others.some((it) => it.isAnswered && it.progress?.files === 0) ||
       isAllInBackup(folders, folder);
-    return isConfirmed && hasSecondCopy(folders, folder);
+    if (isConfirmed && hasSecondCopy(folders, folder)) return true;
+    // Ending the pause may begin a turn, during which the answer would deny the copy.
+    if (others.length === 0) backupOf(folders, folder)?.endPause();
+    return false;
   });
 }
 
