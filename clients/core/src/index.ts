@@ -71,6 +71,7 @@ export {
 export type { KeyStore } from './base/webcrypto/device-keys.ts';
 export { createDeviceKeys } from './base/webcrypto/device-keys.ts';
 export { createWebCrypto } from './base/webcrypto/web-crypto.ts';
+export { unwrappedEntries } from './base/wrapped-zip.ts';
 export type { FileSettings } from './blocks/files/file-settings.ts';
 export { isAutoDownloaded } from './blocks/files/file-settings.ts';
 export type { FileSource, StreamSource } from './blocks/files/file-source.ts';
@@ -161,6 +162,7 @@ export type { Report } from './features/moderation/api.ts';
 export type { BrowserSubscription } from './features/notifications/api.ts';
 export type { FirstSync } from './features/own-devices/api.ts';
 export type { Importance } from './features/pins/api.ts';
+export type { NewPoll } from './features/polls/api.ts';
 export type { InviteView } from './features/pools/api.ts';
 export type { ProgramTopic, ProgramTopicHost } from './features/program-topics/api.ts';
 export type { Reaction } from './features/reactions/api.ts';
@@ -175,7 +177,7 @@ export type {
   GuestRow,
 } from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
-export { possibleSecrets } from './identity/link-secrets.ts';
+export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';
 export { isNewerStore } from './identity/store-version.ts';
 export { Sender } from './net/sender.ts';
 export { type DeliveryMark, deliveryMark } from './pool/delivery/delivery-mark.ts';
