@@ -63,18 +63,22 @@ t.test('[CLI-47] its copies are withdrawn, also where it never connects', async 
   await alone.stop();
 });
 
-t.test('[CLI-47] a store that seems restored at every start is heard', { timeout: 120_000 }, async (t) => {
-  const { a, b, placeA } = await twoInAPool();
-  await a.stop();
-  const texts = Array.from({ length: RECORD_LOGS_PER_DEVICE_MAX + 1 }, (_, at) => `start ${at}`);
-  for (const text of texts) {
-    await prepareRestoredStore(placeA.store);
-    const client = await reopen(placeA);
-    await say(client, text);
-    await client.stop();
-  }
-  const last = await reopen(placeA);
-  await settle(last);
-  t.same([b.texts, last.texts], [texts, texts]);
-  await stopAll(last, b);
-});
+t.test(
+  '[CLI-47] a store that seems restored at every start is heard',
+  { timeout: 120_000 },
+  async (t) => {
+    const { a, b, placeA } = await twoInAPool();
+    await a.stop();
+    const texts = Array.from({ length: RECORD_LOGS_PER_DEVICE_MAX + 1 }, (_, at) => `start ${at}`);
+    for (const text of texts) {
+      await prepareRestoredStore(placeA.store);
+      const client = await reopen(placeA);
+      await say(client, text);
+      await client.stop();
+    }
+    const last = await reopen(placeA);
+    await settle(last);
+    t.same([b.texts, last.texts], [texts, texts]);
+    await stopAll(last, b);
+  },
+);

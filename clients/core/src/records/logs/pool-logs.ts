@@ -427,9 +427,8 @@ export class PoolLogs {
   async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
     if (id === undefined) return;
-    for (const log of [this.#first, this.#second]) {
+    for (const log of [this.#first, this.#second])
       await log.restoreBodies(id, (found) => this.#bodies.isMissing(found));
-    }
   }
 
   /** Ends all logs of this device, because its keys are being replaced. */
