@@ -223,6 +223,8 @@ export class PoolRoom {
         deviceChanged(device);
         this.changed();
       },
+      onWithdrawn: (device, beforeMs) =>
+        void this.host.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
     });
   }
 
