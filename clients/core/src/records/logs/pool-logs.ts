@@ -108,6 +108,7 @@ export class PoolLogs {
     this.#host = host;
     this.ends = new LogEnds(host);
     this.unconfirmed = new UnconfirmedRecords({
+      ...host,
       ends: this.ends,
       logs: () => this.logs(),
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
@@ -426,9 +427,8 @@ export class PoolLogs {
   async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
     if (id === undefined) return;
-    for (const log of [this.#first, this.#second]) {
+    for (const log of [this.#first, this.#second])
       await log.restoreBodies(id, (found) => this.#bodies.isMissing(found));
-    }
   }
 
   /** Ends all logs of this device, because its keys are being replaced. */
@@ -573,6 +573,7 @@ export class PoolLogs {
       await this.expired.withoutOrphans(ofSecond),
       from,
     );
+    if (await this.unconfirmed.followBranches(wires)) this.#applyEnds();
     // Notes may have come before their messages.
     await this.expired.deleteNotesOn([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
