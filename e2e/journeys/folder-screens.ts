@@ -348,7 +348,7 @@ async function backUp(scene: Scene): Promise<void> {
   });
   await test.step('Ada is told which folders only this computer has', async () => {
     await ada.openSetting('If this device is lost');
-    await says(ada, 'no backup has these shared folders');
+    await says(ada, 'No other computer has these shared folders');
     await check('only-copies');
     await closeDialog(ada);
   });

@@ -1,13 +1,14 @@
 // [CLI-47] Prepares a store that was copied back from a backup, before an engine opens it.
 
-import { toHex } from '@rockpool/protocol';
+import { fromHex, toHex } from '@rockpool/protocol';
 import type { StorePort } from '../base/ports.ts';
-import { rowKeys } from '../base/store/row-keys.ts';
+import { logKeys, rowKeys } from '../base/store/row-keys.ts';
 import { loadAccount } from '../identity/account.ts';
 import { RECORD_LOGS_PER_DEVICE_MAX } from '../records/limits.ts';
 
 /** A disk on which every start looks like a restore must not use up the logs that others accept. From here on, CLI-3 alone applies. */
 const LOGS_MAX = RECORD_LOGS_PER_DEVICE_MAX / 4;
+const NO_POOL = new Uint8Array(0);
 
 /**
  * Forgets which logs this device writes, because others may hold more of them, and which copies others have confirmed, because they
@@ -17,9 +18,11 @@ export async function prepareRestoredStore(store: StorePort): Promise<void> {
   const account = await loadAccount(store);
   if (account === undefined) return;
   const keys = (await store.list(rowKeys.fileCopies(''))).map(([key]) => key);
-  for (const [logs, records] of rowKeys.ownLogsAndRecords) {
-    for (const [key] of await store.list(logs)) {
-      const prefix = `${records}${key.slice(logs.length)}/${toHex(account.device)}/`;
+  for (const which of ['first', 'second'] as const) {
+    const ofAllPools = logKeys(NO_POOL, which).ownLog;
+    for (const [key] of await store.list(ofAllPools)) {
+      const { records } = logKeys(fromHex(key.slice(ofAllPools.length)) ?? NO_POOL, which);
+      const prefix = `${records}${toHex(account.device)}/`;
       const rows = await (store.lastOfEach?.(prefix) ?? store.list(prefix));
       const incarnations = new Set(rows.map(([row]) => row.slice(0, row.lastIndexOf('/'))));
       if (incarnations.size < LOGS_MAX) keys.push(key);

@@ -105,11 +105,6 @@ export const SUMMARY_ROWS = 'asleep/';
 
 export const rowKeys = {
   summaries: SUMMARY_ROWS,
-  /** For both kinds of logs: the prefixes of `ownLog` and `records`, which are followed by a pool's id. */
-  ownLogsAndRecords: [
-    ['log/', 'record/'],
-    ['log2/', 'record2/'],
-  ],
   storeVersion: 'storeVersion',
   account: 'account',
   /** An account with only a paper key, from the signing of its first links until this device has taken it. */
