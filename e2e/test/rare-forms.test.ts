@@ -318,7 +318,10 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.has(left, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
       const before = textsOf(a.pool);
       await a.succeeds(a.rockpool.sendText(a.pool.id, 'once', { sendId: rare.SEND_ID }));
-      t.same(textsOf(a.pool), textsOf(a.view.ownPool).includes('once') ? before : [...before, 'once']);
+      t.same(
+        textsOf(a.pool),
+        textsOf(a.view.ownPool).includes('once') ? before : [...before, 'once'],
+      );
       await a.stop();
     });
   }

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { setImmediate as tick } from 'node:timers/promises';
 import type { PoolView } from '@rockpool/client-core';
 import t from 'tap';
+import { chatTraits } from '../src/features/chats/traits.ts';
 import { sendRecording } from '../src/features/files/voice/send-recording.ts';
 import { audiencesOf, forwardTo } from '../src/features/forwarding/send-forward.ts';
 import { audienceQuestion } from '../src/shell/composer/choose-audience.ts';
@@ -12,6 +13,7 @@ import { earlyTarget, earlyTexts } from '../src/shell/composer/early-texts.ts';
 import type { Outbox } from '../src/shell/composer/outbox.ts';
 import { passOnEarlyTexts } from '../src/shell/composer/use-early-texts.ts';
 import { sendLeftRecording } from '../src/shell/composer/use-sending.ts';
+import { setTraitSources } from '../src/shell/traits.ts';
 import { members, newDraft, newOutbox, pool, pressSend, submitForm } from './send-kit.ts';
 
 interface Page {
@@ -67,7 +69,7 @@ const WAYS: Record<string, Way> = {
     },
   },
   'poll or event': {
-    send: fromForm({ poll: { question: 'When?', options: ['a', 'b'] } }),
+    send: fromForm({ newPoll: { question: 'When?', options: ['a', 'b'] } }),
     isPublic: true,
   },
   'place or call to a call': { send: fromForm({}), isPublic: true },
@@ -166,7 +168,8 @@ t.test('what was sent before its pool was there waits as a draft after a whisper
 
 t.test('what was typed while a chat opened goes into that chat', async (t) => {
   const { page, draftOf } = open({ send() {} }, 'plain');
-  const chat = { ...pool, chat: { partner: members[1] } } as PoolView;
+  setTraitSources({ poolTraits: [chatTraits], messageTraits: [] });
+  const chat = { ...pool, chat: { partner: members[1] } } as unknown as PoolView;
   earlyTexts.set([{ userId: 'me', target: 'ann', text: 'Hello' }]);
   passOnEarlyTexts('me', [{ ...pool, id: 'shared' }, chat], {
     ...page(),
@@ -178,7 +181,7 @@ t.test('what was typed while a chat opened goes into that chat', async (t) => {
 t.test('no other code sends a message, or names its audience by itself', async (t) => {
   const cwd = new URL('../src/', import.meta.url);
   const sends =
-    /(rockpool|engine)\s*\.(sendText|offerFile|createPoll|forward)\(|whisperTo: undefined/;
+    /(rockpool|engine)\s*\.(sendText|offerFile|createPoll|sendPoll|forward)\(|whisperTo: undefined/;
   const found = globSync('**/*.ts{,x}', { cwd }).filter((path) =>
     sends.test(readFileSync(new URL(path, cwd), 'utf8')),
   );

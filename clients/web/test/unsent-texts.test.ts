@@ -35,7 +35,7 @@ const WAYS: Record<string, [send: (outbox: Outbox, facts: Facts) => unknown, who
     { text: 'hi', whisperTo: { userId: String } },
   ],
   poll: [
-    (outbox, to) => outbox.sendText(toAll(to), { text: '', poll }),
+    (outbox, to) => outbox.sendText(toAll(to), { text: '', newPoll: poll }),
     { poll: { question: 'When?' } },
   ],
   'whispered forward': [

@@ -303,7 +303,7 @@ await session([ann], async (a) => {
   const file = new File(['tide'], 'unsent.txt', { type: 'text/plain' });
   const unsent = { poolId: a.pool.id, key: kept.newKey(sentMs), sentMs, file };
   await second.time.settled(kept.keep([unsent]));
-  await act(a, (it) => it.sendText(a.view.ownPool.id, 'once', { sendId: rare.SEND_ID }));
+  await a.succeeds(a.rockpool.sendText(a.view.ownPool?.id ?? '', 'once', { sendId: rare.SEND_ID }));
 });
 later.sending = await ann.keep();
 

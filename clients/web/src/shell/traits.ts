@@ -6,6 +6,8 @@ import type { FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
 export interface PoolTraits {
   /** It is for two people: nobody is invited or whispered to, and these words replace those about a group. */
   readonly pair?: { summary(pool: PoolView): string; empty(pool: PoolView): string };
+  /** The other person of that pair. */
+  readonly partnerId?: Id;
   /** It carries only texts and files for now. */
   readonly isLimited?: boolean;
   /** The pools whose addresses and drafts now belong to this one. */

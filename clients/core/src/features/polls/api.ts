@@ -88,10 +88,13 @@ export const polls = {
     /** Resolves with the id of the new entry. */
     createPoll: forPrograms(
       [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
+      inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
+    ),
+    /** Like `createPoll`, for a client that repeats what it may not have sent. */
+    sendPoll:
       inPool<
         (poolId: Id, poll: NewPoll, options?: PollOptions) => Acted<{ readonly entryId: Id }>
       >(),
-    ),
     /** Replaces this person's vote. `choices` are indexes of options, from 0. An empty list withdraws the vote. */
     vote: forPrograms(
       ['entry', array(uint(), GIVEN_MAX)],

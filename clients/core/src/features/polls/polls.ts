@@ -29,7 +29,8 @@ export function start(): PartOf<typeof polls> {
         mark: (message) => mark(room, message),
       },
       actions: {
-        createPoll: (poll, options) => createPoll(room, poll, options),
+        createPoll: (poll) => createPoll(room, poll),
+        sendPoll: (poll, options) => createPoll(room, poll, options),
         vote: (entryId, choices) => vote(room, entryId, choices),
         closePoll: (entryId) => closePoll(room, entryId),
       },

@@ -13,7 +13,12 @@ const PAIR: NonNullable<PoolTraits['pair']> = {
 };
 
 export const chatTraits: PoolTraitsOf = ({ chat, chatRequests }) => ({
-  ...(chat && { pair: PAIR, isLimited: chat.state !== 'open', replaces: chat.replaces }),
+  ...(chat && {
+    pair: PAIR,
+    partnerId: chat.partner.userId,
+    isLimited: chat.state !== 'open',
+    replaces: chat.replaces,
+  }),
   ...(chatRequests && {
     listedApart: chatRequests
       .flatMap(({ invite, messages }) => [invite, ...messages])

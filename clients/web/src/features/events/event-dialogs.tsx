@@ -43,7 +43,7 @@ export function PlanDialog(
   const send = (event: FormEvent) => {
     event.preventDefault();
     const poll = pollOfPlan(plan, answersInWords());
-    sendPoll({ text: plan.title, poll }, () => {
+    sendPoll({ text: plan.title, newPoll: poll }, () => {
       clear();
       onClose();
     });

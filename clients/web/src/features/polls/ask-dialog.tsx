@@ -35,7 +35,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
   const ask = (event: FormEvent) => {
     event.preventDefault();
     const poll = { question: question.trim(), options, isMultiple };
-    send({ text: poll.question, poll }, () => {
+    send({ text: poll.question, newPoll: poll }, () => {
       clear();
       onClose();
     });

@@ -129,7 +129,7 @@ export function isLasting({ kind, error }: Outgoing): boolean {
 
 type Engine = Pick<
   Rockpool,
-  'sendText' | 'createPoll' | 'forward' | 'editText' | 'offerFile' | 'retract' | 'view'
+  'sendText' | 'sendPoll' | 'forward' | 'editText' | 'offerFile' | 'retract' | 'view'
 >;
 
 let lastId = 0;
@@ -320,9 +320,9 @@ export class SendQueue {
     return { ...sent, item };
   }
 
-  async #write({ poolId, options, text, poll, forward, edits }: OutgoingText) {
+  async #write({ poolId, options, text, newPoll, forward, edits }: OutgoingText) {
     const engine = this.#rockpool;
-    if (poll) return engine.createPoll(poolId, poll, options);
+    if (newPoll) return engine.sendPoll(poolId, newPoll, options);
     if (!(forward || edits)) return engine.sendText(poolId, text, options);
     const done = await (forward
       ? engine.forward(forward.poolId, forward.entryIds, poolId, options)

@@ -8,7 +8,7 @@ import { logged } from '../../platform/log.ts';
 /** `text` is what the list of outgoing items shows. It is sent unless one of the other fields is set. */
 export interface TextContent {
   readonly text: string;
-  readonly poll?: NewPoll;
+  readonly newPoll?: NewPoll;
   readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
   /** The entry whose text it replaces. */
   readonly edits?: Id;

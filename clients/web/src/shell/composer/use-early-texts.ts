@@ -4,6 +4,7 @@ import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useLayoutEffect } from 'react';
 import { useView } from '../../platform/services.ts';
 import { useHeld } from '../../ui/held.ts';
+import { poolTraits } from '../traits.ts';
 import { audienceWithoutQuestion } from './choose-audience.ts';
 import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
 import { takePlaceOf } from './ended-pages.ts';
@@ -28,7 +29,7 @@ export function passOnEarlyTexts(
 ): void {
   for (const early of earlyTexts.get()) {
     const { target, text, sendId } = early;
-    const pool = pools.find(({ id, chat }) => id === target || chat?.partner.userId === target);
+    const pool = pools.find((it) => it.id === target || poolTraits(it).partnerId === target);
     const isTyped = sendId === undefined && target === earlyTarget.get();
     if (pool === undefined || early.userId !== userId || isTyped) continue;
     const draft = draftOf(pool.id);
