@@ -8,13 +8,13 @@ export async function travel(reader: Person, earlier: string): Promise<void> {
   const session = await page.context().newCDPSession(page);
   // Nothing but the zone makes this line be drawn again.
   const joined = page.locator('.entry-joined', { hasText: 'You joined' }).last();
-  const before = await joined.innerText();
+  const before = (await joined.textContent()) ?? '';
   await session.send('Emulation.setTimezoneOverride', { timezoneId: 'Asia/Kathmandu' });
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   const time = page.locator('.entry', { hasText: earlier }).locator('time');
   const there = await time.evaluate((it: HTMLTimeElement) => new Date(it.dateTime).getMinutes());
   await expect(time).toContainText(`:${String(there).padStart(2, '0')}`);
-  await expect(joined).not.toHaveText(before, { useInnerText: true });
+  await expect(joined).not.toHaveText(before);
 }
 
 export async function readPastAFault(writer: Person, reader: Person, earlier: string) {
