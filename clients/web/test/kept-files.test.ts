@@ -117,16 +117,27 @@ t.test('attached files are copied before Send, and erased unless they are sent',
   await stopAll(a, b);
 });
 
-t.test('the next page gets a video as it was offered, and does not shrink it again', async (t) => {
+t.test('a file is known by its id, and not by its content or the clock', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const first = new KeptFiles(a.rockpool, 'first');
-  const file = new File(['original'], 'ridge.mov');
-  const video = { poolId: a.pool.id, key: first.newKey(1), sentMs: 1, file, isSmaller: true };
-  await world.time.settled(first.keep([video]));
-  await world.time.settled(first.settle(video, new File(['small'], 'ridge.mp4')));
-  t.match(await world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('first')), [
-    { file: { name: 'ridge.mp4', size: 5 }, isSmaller: false },
-  ]);
+  const pageOf = (id: string, engine = a.rockpool) =>
+    new SendQueue(engine, new KeptFiles(engine, id));
+  // An encoder gives other bytes each time, and a clock may be set back.
+  const other = { name: 'a', size: 1, mediaType: '', read: async () => Uint8Array.of(1) };
+  const offerFile: Rockpool['offerFile'] = (poolId, _file, options) =>
+    a.rockpool.offerFile(poolId, other, options).then(never);
+  t.capture(Date, 'now', () => world.time.nowMs() + 3_600_000);
+  pageOf('first', { ...a.rockpool, offerFile })
+    .outbox()
+    .sendFiles({ poolId: a.pool.id, whisperTo: undefined }, files('a', 'b', 'b'));
+  await a.until('the first is offered', () => a.files.length === 1);
+  await world.time.pass(1_000);
+  const next = pageOf('next');
+  await world.time.settled(next.resume(async () => {}));
+  await a.until('all are sent', () => next.items.get().length === 0);
+  t.same(
+    a.files.map(({ name }) => name),
+    ['a', 'b', 'b'],
+  );
   await stopAll(a, b);
 });
 

@@ -155,19 +155,19 @@ t.test(
   },
 );
 
-t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
-  const { host, guest, engine } = await hostAndGuest(t);
-  const content = Promise.withResolvers<Uint8Array>();
-  const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
-  const now = t.capture(Date, 'now', () => 7);
-  const offered = guest.rockpool.offerFile('a', file, { whisperTo: 'ben' });
-  now.restore();
-  await until(() => engine.calls.some(([name]) => name === 'offerFile'));
-  host.tab.close();
-  content.resolve(Uint8Array.of(1));
-  t.match(await offered, { ok: true });
-  t.same(guest.engines[0]?.calls.at(-1), ['offerFile', { whisperTo: 'ben', onceSinceMs: 7 }]);
-});
+for (const options of [{ whisperTo: 'ben', sendId: 'id' }, { once: true }]) {
+  t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
+    const { host, guest, engine } = await hostAndGuest(t);
+    const content = Promise.withResolvers<Uint8Array>();
+    const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
+    const offered = guest.rockpool.offerFile('a', file, options);
+    await until(() => engine.calls.some(([name]) => name === 'offerFile'));
+    host.tab.close();
+    content.resolve(Uint8Array.of(1));
+    t.match(await offered, { ok: true });
+    t.same(guest.engines[0]?.calls.at(-1), ['offerFile', options]);
+  });
+}
 
 t.test('a guest takes over for an action that asks for a passkey', async (t) => {
   const { host, guest, engine } = await hostAndGuest(t);

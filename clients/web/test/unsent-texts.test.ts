@@ -137,3 +137,21 @@ t.test(
     await stopAll(a, b);
   },
 );
+
+t.test('an edit that the next page repeats does not undo a later one', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const poolId = a.pool.id;
+  const { entryId: edits = '' } = await a.succeeds(a.rockpool.sendText(poolId, 'at 7'));
+  newStorage();
+  const editText: typeof a.rockpool.editText = (...args) =>
+    a.rockpool.editText(...args).then(() => new Promise(() => {}));
+  void new SendQueue({ ...a.rockpool, editText }, undefined, unsentTexts('me', 'ended'))
+    .outbox()
+    .sendText(toAll({ poolId }), { text: 'at 8', edits });
+  await b.until('the edit has arrived', () => textsOf(b)[0]?.text === 'at 8');
+  await a.succeeds(a.rockpool.editText(poolId, edits, 'at 9'));
+  await world.time.settled(pageOf(a, 'next').resume(async () => {}));
+  await world.time.pass(5_000);
+  t.equal(textsOf(b)[0]?.text, 'at 9');
+  await stopAll(a, b);
+});

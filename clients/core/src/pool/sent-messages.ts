@@ -29,7 +29,8 @@ export class SentMessages {
   }
 
   /** Resolves with the entry that this id has become. */
-  async find(sendId: string): Promise<Id | undefined> {
+  async find(sendId: string | undefined): Promise<Id | undefined> {
+    if (sendId === undefined) return undefined;
     this.#loaded ??= this.#load().catch((cause: unknown) => {
       this.#loaded = undefined;
       throw cause;
@@ -40,9 +41,10 @@ export class SentMessages {
 
   /** Runs `write` unless the message is stored. It must store the rows in the batch of the message's record. */
   async once(
-    sendId: string,
-    write: (rowsOf: (entryId: Id) => readonly Row[]) => Promise<Id | undefined>,
+    sendId: string | undefined,
+    write: (rowsOf?: (entryId: Id) => readonly Row[]) => Promise<Id | undefined>,
   ): Promise<Id | undefined> {
+    if (sendId === undefined) return write();
     const attempt = async () => (await this.find(sendId)) ?? this.#write(sendId, write);
     const writing = this.#writing.get(sendId)?.then(attempt, attempt) ?? attempt();
     this.#writing.set(sendId, writing);

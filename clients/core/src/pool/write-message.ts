@@ -53,7 +53,7 @@ export async function prepareMessage(
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   // This comes first, because the rules may have changed since the message was stored.
-  const earlier = sendId === undefined ? undefined : await room.host.sent.find(sendId);
+  const earlier = await room.host.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
@@ -91,9 +91,7 @@ export async function prepareMessage(
         for (const part of room.parts.values()) part.onSent?.(entryId, isUnpushed);
       return entryId;
     };
-    const entryId = await (sendId === undefined
-      ? writeAndTell()
-      : room.host.sent.once(sendId, writeAndTell));
+    const entryId = await room.host.sent.once(sendId, writeAndTell);
     return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
   };
   return succeeded<WriteMessage>((content, notesOf) => {

@@ -14,7 +14,7 @@ t.test('a repeat that comes while its message is written gets the same entry', a
 t.test('only the newest ids stay, and one whose batch has failed is not among them', async (t) => {
   const store = new MemoryStore();
   const send = (sent: SentMessages, id: string) =>
-    sent.once(id, (rowsOf) => store.write(rowsOf(`entry ${id}`)).then(() => `entry ${id}`));
+    sent.once(id, (rowsOf) => store.write(rowsOf?.(`entry ${id}`) ?? []).then(() => `entry ${id}`));
   const first = new SentMessages(store);
   for (let id = SEND_IDS_MAX; id > 0; id--) await send(first, `${id}`);
   const next = new SentMessages(store);

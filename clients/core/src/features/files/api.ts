@@ -150,8 +150,6 @@ export const files = {
              * new one.
              */
             readonly once?: boolean;
-            /** Like `once`, also for replies and whispers, but only offers from this time on count. */
-            readonly onceSinceMs?: number;
             /** No push is sent for it. */
             readonly isUnpushed?: boolean;
             readonly preview?: FilePreview;

@@ -31,7 +31,6 @@ type Source = FileSource | StreamSource;
 interface Offer extends SendOptions {
   readonly source: Source;
   readonly once?: boolean;
-  readonly onceSinceMs?: number;
   readonly isUnpushed?: boolean;
   readonly preview?: FilePreview;
   readonly album?: AlbumPlace;
@@ -43,9 +42,11 @@ class SourceTooLarge extends Error {}
 export async function offerFile(
   engine: Pick<FeatureContext, 'swarm' | 'platform'>,
   room: Room,
-  { source, once = false, onceSinceMs, isUnpushed = false, ...options }: Offer,
+  { source, once = false, isUnpushed = false, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
+  const earlier = await room.host.sent.find(options.sendId);
+  if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const preview = previewToSend(room, options.preview, options.album);
   if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
@@ -61,7 +62,7 @@ export async function offerFile(
     const file = await swarm.importFile({ ...source, read }, audiences);
     const isPlain = to === undefined && replyTo === undefined;
     return await writeOffer(engine, room, file, {
-      ...{ name, type, to, preview, once: once && isPlain, onceSinceMs },
+      ...{ name, type, to, preview, once: once && isPlain },
       share: () => swarm.shareFile(audiences, file),
       write: write.value,
     });
@@ -79,7 +80,6 @@ interface ReadyOffer {
   readonly to?: Id | undefined;
   readonly preview: Preview | undefined;
   readonly once: boolean;
-  readonly onceSinceMs?: number | undefined;
   /** Begins to serve the file. Resolves with true if that must be undone in case no entry is written. */
   share(): Promise<boolean>;
   readonly write: WriteMessage;
@@ -90,14 +90,12 @@ export function writeOffer(
   { swarm, platform }: Pick<FeatureContext, 'swarm' | 'platform'>,
   room: Room,
   { id, root, size }: SharedFile,
-  { name, type, to, preview, once, onceSinceMs, share, write }: ReadyOffer,
+  { name, type, to, preview, once, share, write }: ReadyOffer,
 ): Promise<ActionResult<FileOffer>> {
   const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
   return swarm.whileOffering(id, async () => {
     const isNew = await share();
-    const sinceMs = onceSinceMs ?? (once ? 0 : undefined);
-    const earlier =
-      sinceMs === undefined ? undefined : await ownOffer(room, id, { name, to, sinceMs });
+    const earlier = once ? await ownOffer(room, id, name) : undefined;
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
     let result: ActionResult<FileOffer> | undefined;
     swarm.forgetHolders(id);
@@ -119,18 +117,13 @@ export function writeOffer(
   });
 }
 
-/** The entry with which this device already offers the file under this name, to everybody or to that member. */
-async function ownOffer(
-  room: Room,
-  fileId: string,
-  { name, to, sinceMs }: Pick<ReadyOffer, 'name' | 'to'> & { readonly sinceMs: number },
-): Promise<Id | undefined> {
+/** The entry with which this device already offers the file to everybody under this name. */
+async function ownOffer(room: Room, fileId: string, name: string): Promise<Id | undefined> {
   await room.history.read;
-  if (to !== undefined) await room.privateMessages?.opened;
   return [...room.files.entriesOf(fileId)].find((id) => {
     const entry = room.entry(id);
-    if (entry?.kind !== 'file' || entry.whisperTo?.userId !== to) return false;
-    return entry.deviceId === room.deviceId && entry.name === name && entry.timeMs >= sinceMs;
+    if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
+    return entry.deviceId === room.deviceId && entry.name === name;
   });
 }
 

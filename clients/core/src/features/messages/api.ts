@@ -61,7 +61,10 @@ export const messages = {
         (poolId: Id, text: string, options?: SendOptions) => Acted<{ readonly entryId?: Id }>
       >(),
     /** Edits a text that this person wrote. Its earlier versions stay visible. Whispers cannot be edited. */
-    editText: inPool<(poolId: Id, entryId: Id, text: string) => Acted>(),
+    editText:
+      inPool<
+        (poolId: Id, entryId: Id, text: string, options?: Pick<SendOptions, 'sendId'>) => Acted
+      >(),
     /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
     retract: inPool<(poolId: Id, entryId: Id) => Acted>(),
     /**

@@ -13,6 +13,7 @@ import type { Room } from '../../pool/room.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
+import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { messages } from './api.ts';
@@ -61,7 +62,7 @@ export function start(engine: FeatureContext): PartOf<typeof messages> {
         }),
         actions: {
           sendText: (text, options) => sendText(room, text, options),
-          editText: (entryId, text) => editText(room, entryId, text),
+          editText: (entryId, text, options) => editText(room, entryId, text, options?.sendId),
           retract: (entryId) => retract(room, entryId),
         },
       };
@@ -117,15 +118,16 @@ async function sendText(
   return write.ok ? write.value({ text }) : write;
 }
 
-function editText(room: Room, entryId: Id, typed: string): Acted {
+function editText(room: Room, entryId: Id, typed: string, sendId?: string): Acted {
   return withMessage(room, entryId, async (entry, of) => {
     const text = cleanLines(typed);
     if (entry.kind !== 'text' || !entry.mine) return failed('MESSAGE_NOT_OWN');
     if (entry.isFixed) return failed('MESSAGE_FIXED');
     if (isBlank(text)) return failed('MESSAGE_EMPTY');
     if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
-    if (text !== entry.text)
-      await revising(room, entry, room.writeSecond('edit', { v: 1, of, text }));
+    const write = (rowsOf?: RecordBatch['rowsOf']) =>
+      room.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
+    if (text !== entry.text) await revising(room, entry, room.host.sent.once(sendId, write));
     return succeeded();
   });
 }

@@ -59,33 +59,21 @@ export class TabRockpool<Used extends Backend> {
   async #run(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
-      if (name === 'offerFile') return await this.#offerFile(args);
-      const { sendId } = Object(args.at(-1)) as SendOptions;
-      return await (sendId === undefined ? this.#call(name, args) : this.#send(name, args));
+      const { sendId, once } = Object(args.at(-1)) as SendOptions & { readonly once?: boolean };
+      return await (sendId || once ? this.#send(name, args) : this.#call(name, args));
     } catch (cause) {
       log.warn('An action did not reach the engine.', cause);
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
   }
 
-  /** A message with a `sendId` is stored only once, so it is repeated if the engine moves before it has answered. */
+  /** A message with a `sendId` or `once` is stored only once, so it is repeated if the engine moves before it has answered. */
   async #send(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     const backend = await this.ready();
     const sent = (await this.#call(name, args).catch(
       this.#options.failure,
     )) as ActionResult<unknown>;
     return sent.ok || backend === this.#backend ? sent : this.#send(name, args);
-  }
-
-  /** Reading a file takes long, so it begins again if the engine moves meanwhile. `onceSinceMs` prevents a second offer. */
-  async #offerFile([poolId, file, options]: readonly unknown[]): Promise<unknown> {
-    const onceSinceMs = Date.now();
-    const backend = await this.ready();
-    const offered = (await this.#call('offerFile', [poolId, file, options]).catch(
-      this.#options.failure,
-    )) as ActionResult<unknown>;
-    if (offered.ok || backend === this.#backend) return offered;
-    return this.#offerFile([poolId, file, { onceSinceMs, ...(options as object) }]);
   }
 
   /** Waits while the engine moves. */

@@ -163,20 +163,6 @@ export class KeptFiles {
     }
   }
 
-  /**
-   * Keeps a video as it will be offered. An encoder may give other bytes each time, so a page that shrank it again would not
-   * recognise its offer, and would send it twice.
-   */
-  async settle(
-    video: KeptFile & { readonly file: File },
-    smaller: File | undefined,
-  ): Promise<void> {
-    const file = smaller ?? video.file;
-    if (file.size > KEPT_FILE_BYTES_MAX) return;
-    if (smaller && !(await this.#copy(video, smaller))) await this.#dropCopies([video]);
-    await this.#note({ ...video, file, isSmaller: false });
-  }
-
   /** False if the store has refused the copy. The other copies must then not take the room that sending needs. */
   async #copy({ poolId, key }: KeptFile, file: File): Promise<boolean> {
     // A file that cannot be read fails again when it is sent, and the person is told so.

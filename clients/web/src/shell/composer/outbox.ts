@@ -61,15 +61,13 @@ export interface OutgoingFile extends OutgoingItem {
   readonly batch: Batch;
   /** It names the caption once that is stored. */
   readonly album?: AlbumPlace | undefined;
-  /** Its key among the kept files. */
+  /** Its key among the kept files, and the `sendId` of its offer. */
   readonly key?: string;
   readonly sentMs?: number;
   /** It is prepared only after this, because copying is more urgent. */
   readonly kept?: Promise<void> | undefined;
   /** It has yet to be made smaller. */
   readonly isSmaller?: boolean | undefined;
-  /** When it was sent in an earlier page, which may have ended just after its offer. */
-  readonly onceSinceMs?: number;
 }
 
 interface BatchOptions {
@@ -261,17 +259,10 @@ export class SendQueue {
   }
 
   #sendLeft(left: readonly LeftFile[]): void {
-    for (const [onceSinceMs, files] of Map.groupBy(left, ({ sentMs }) => sentMs)) {
+    for (const files of Map.groupBy(left, ({ sentMs }) => sentMs).values()) {
       const batch = { count: files.length, isSmaller: files.some((it) => it.isSmaller) };
       for (const { lost, isDraft, ...file } of files) {
-        const item = {
-          ...file,
-          id: ++lastId,
-          kind: 'file',
-          shareRead: 0,
-          batch,
-          onceSinceMs,
-        } as const;
+        const item = { ...file, id: ++lastId, kind: 'file', shareRead: 0, batch } as const;
         const error = lost ? LOST[lost] : isDraft && LEFT_RECORDING;
         if (error) this.#list({ ...item, error });
         else void this.#send(item);
@@ -326,42 +317,37 @@ export class SendQueue {
     if (!(forward || edits)) return engine.sendText(poolId, text, options);
     const done = await (forward
       ? engine.forward(forward.poolId, forward.entryIds, poolId, options)
-      : engine.editText(poolId, edits ?? '', text));
+      : engine.editText(poolId, edits ?? '', text, options));
     return done.ok ? { ...done, value: {} } : done;
   }
 
   /** Resolves with the same video if it cannot be made smaller. */
-  async #shrink({ id, key = '', sentMs = 0, ...item }: OutgoingFile, video: File): Promise<File> {
+  async #shrink(id: number, video: File): Promise<File> {
     const shrink = async () =>
       (await import('./smaller-video.ts')).smallerVideo(video, {
         isCancelled: () => this.#dropped.has(id),
         onProgress: (shareShrunk) => this.#update(id, { shareShrunk }),
       });
     const smaller = await shrink().catch(logged('A video was not made smaller.'));
-    await this.#kept?.settle({ ...item, key, sentMs, file: video }, smaller);
     const file = smaller ?? video;
     this.#update(id, { file, isSmaller: false, shareShrunk: undefined });
     return file;
   }
 
   async #sendFile(item: OutgoingFile, ready: Prepared): Promise<void> {
-    const { id, poolId, options, batch, onceSinceMs } = item;
+    const { id, poolId, batch } = item;
+    const options = { ...item.options, sendId: item.key || crypto.randomUUID() };
     const isCancelled = () => this.#dropped.has(id);
     const { file: drawn, preview } = await ready;
     if (isCancelled()) return;
     const captionId = await batch.caption;
     const album = item.album && { ...item.album, ...(captionId && { captionId }) };
     const shrinks = item.isSmaller && isShrinkableVideo(drawn);
-    const file = shrinks ? await this.#shrink({ ...item, album }, drawn) : drawn;
+    const file = shrinks ? await this.#shrink(id, drawn) : drawn;
     if (isCancelled()) return;
     const shown = { ...(preview && { preview }), ...(album && { album }) };
     const offered = await offerAttachment(file, {
-      offer: (source) =>
-        this.#rockpool.offerFile(poolId, source, {
-          ...options,
-          ...shown,
-          ...(onceSinceMs && { onceSinceMs }),
-        }),
+      offer: (source) => this.#rockpool.offerFile(poolId, source, { ...options, ...shown }),
       isCancelled,
       onRead: (bytes, size) => this.#update(id, { shareRead: bytes / size }),
     }).catch(failedUnexpectedly);
