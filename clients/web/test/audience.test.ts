@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { setImmediate as tick } from 'node:timers/promises';
 import type { PoolView } from '@rockpool/client-core';
 import t from 'tap';
+import { openChatFor } from '../src/features/chats/open-chat-for.ts';
 import { chatTraits } from '../src/features/chats/traits.ts';
 import { sendRecording } from '../src/features/files/voice/send-recording.ts';
 import { audiencesOf, forwardTo } from '../src/features/forwarding/send-forward.ts';
@@ -176,6 +177,31 @@ t.test('what was typed while a chat opened goes into that chat', async (t) => {
     draftOf: (id) => (id === chat.id ? draftOf() : newDraft()()),
   });
   t.equal(draftOf().text, 'Hello');
+});
+
+t.test('a forward that is made a whisper leaves the draft for everybody where it is', async (t) => {
+  const way = WAYS['forward']!;
+  const { after, page, draftOf } = open(way, 'after');
+  draftOf().write('for all');
+  await after(() => way.send(page()));
+  question().whisperBack?.();
+  t.match(draftOf(), { whisperTo: 'ann', text: /^$/ });
+  t.equal(draftOf().to(undefined).text, 'for all');
+});
+
+t.test('a text whose chat never opened gets its chat, or goes as a whisper', async (t) => {
+  const early = { userId: 'me', target: 'ann', sharedId: 'pool', text: 'Hello', sendId: 'id' };
+  const error = { code: 'STORE_FULL', message: '', remedy: '' } as const;
+  for (const [started, audiences, waiting] of [
+    [{ ok: true, value: { poolId: 'chat' } }, [], [early]],
+    [{ ok: false, error }, ['ann'], []],
+  ] as const) {
+    const { after, page } = open({ send() {} }, 'plain');
+    const startChat = t.captureFn(async (..._ids: string[]) => started);
+    earlyTexts.set([early]);
+    t.same(await after(() => openChatFor(early, { startChat }, page().outbox)), audiences);
+    t.same([startChat.args(), earlyTexts.get()], [[['pool', 'ann']], waiting]);
+  }
 });
 
 t.test('no other code sends a message, or names its audience by itself', async (t) => {

@@ -5,6 +5,9 @@ import { stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
 import { KeptFiles } from '../src/shell/composer/kept-files.ts';
 import { SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
+import { newStorage } from './send-kit.ts';
+
+t.beforeEach(newStorage);
 
 const never = () => new Promise<never>(() => {});
 const files = (...names: string[]) => names.map((name) => new File([name], name));
@@ -114,6 +117,46 @@ t.test('attached files are copied before Send, and erased unless they are sent',
   t.match(next.items.get(), [{ file: { name: 'changed.png' }, album: { count: 1 } }]);
   t.same(unfinishedAlbums.get(), [], 'a lost photo does not hold back the mark of its album');
   t.equal(await rows(), 1);
+  await stopAll(a, b);
+});
+
+t.test('a file is sent although its page ends before the engine has heard of Send', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const engine = { ...a.rockpool };
+  const first = new SendQueue(engine, new KeptFiles(engine, 'first')).outbox();
+  const [poolId, whisperTo, attached] = [a.pool.id, b.view.me?.userId, files('a', 'b')];
+  first.setAttached(poolId, attached);
+  await world.time.pass(1_000);
+  engine.keepOutgoing = never;
+  first.sendFiles({ poolId, whisperTo }, [...attached, ...files('late')]);
+  // The second page ends just as soon.
+  void new KeptFiles(engine, 'second').leftBy('first');
+  await world.time.pass(1_000);
+  const next = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'next'));
+  // An open tab resumes at each note of another one.
+  await world.time.settled(Promise.all([1, 2].map(() => next.resume(async () => {}))));
+  await world.time.pass(5_000);
+  t.same(
+    a.files.map((it) => [it.name, it.whisperTo?.userId]),
+    ['a', 'b'].map((name) => [name, whisperTo]),
+  );
+  t.match(next.items.get(), { length: 1, 0: { file: { name: 'late' }, error: Object } });
+  t.equal((await placeA.store.list('outgoing')).length, 1);
+  await stopAll(a, b);
+});
+
+t.test('a file that is moved after Send goes as it was', async (t) => {
+  t.capture(console, 'warn');
+  const { world, a, b } = await twoInAPool();
+  const queue = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'first'));
+  const file = new File(['content'], 'moved');
+  queue.outbox().setAttached(a.pool.id, [file]);
+  await world.time.pass(1_000);
+  queue.outbox().sendFiles({ poolId: a.pool.id, whisperTo: undefined }, [file]);
+  file.slice = () => Object.assign(new Blob(), { arrayBuffer: () => Promise.reject(new Error()) });
+  await a.until('it is done', () => queue.items.get().every(({ error }) => error));
+  t.same(queue.items.get(), []);
+  t.match(a.files, { length: 1, 0: { name: 'moved', size: 7 } });
   await stopAll(a, b);
 });
 

@@ -19,8 +19,9 @@ import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog, openPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { EarlyField } from '../../shell/composer/early-field.tsx';
-import { earlyTarget } from '../../shell/composer/early-texts.ts';
+import { type EarlyText, earlyTarget, earlyTexts } from '../../shell/composer/early-texts.ts';
 import { earlyLabels } from '../../shell/composer/texts.ts';
+import { useSender } from '../../shell/composer/use-outbox.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import type {
   DialogProps,
@@ -43,6 +44,7 @@ import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
+import { openChatFor } from './open-chat-for.ts';
 import { PoolRequest, PoolRequests } from './pool-request.tsx';
 import { RequestRow } from './request-row.tsx';
 import { chatTraits } from './traits.ts';
@@ -71,7 +73,7 @@ export const chats: Feature = {
       isChatInvite && { railLine: ofRail('chatInvite', { name: shownName(author) }) },
   ],
   memberButtons: [ChatButton],
-  pageParts: [Opening, FollowMessage, notBorrowed(FollowRequest)],
+  pageParts: [Opening, FinishOpening, FollowMessage, notBorrowed(FollowRequest)],
   railRows: [Requests, PoolRequests],
   poolBars: [
     ({ pool: { id, wasChatUntil: third } }) =>
@@ -113,13 +115,19 @@ export const chats: Feature = {
 
 /** The chat that is being opened. */
 const opening = new Held<
-  { readonly name: string; readonly partnerId?: Id; readonly error?: ActionError } | undefined
+  | {
+      readonly name: string;
+      readonly partnerId?: Id;
+      readonly sharedId?: Id;
+      readonly error?: ActionError;
+    }
+  | undefined
 >(undefined);
 opening.subscribe(() => earlyTarget.set(opening.get()?.partnerId));
 
 async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Promise<void> {
   const name = shownName(person);
-  opening.set({ name, partnerId: person.userId });
+  opening.set({ name, partnerId: person.userId, sharedId: poolId });
   const started = await rockpool.startChat(poolId, person.userId).catch(failedUnexpectedly);
   const isAwaited = opening.get() !== undefined;
   // Closing the dialog gives the focus back to the shared pool, so that must happen before the chat opens.
@@ -152,12 +160,34 @@ function Opening() {
         )}
         {chat.partnerId && (
           <div>
-            <EarlyField userId={userId} target={chat.partnerId} labels={earlyLabels()} />
+            <EarlyField
+              userId={userId}
+              target={chat.partnerId}
+              sharedId={chat.sharedId}
+              labels={earlyLabels()}
+            />
           </div>
         )}
       </Dialog>
     )
   );
+}
+
+/** A text was sent to a chat that never opened, because the page ended or had no network. */
+function FinishOpening() {
+  const { rockpool } = useServices();
+  const { me, server } = useView();
+  const { outbox } = useSender();
+  const isIdle = useHeld(opening) === undefined && server.status === 'online';
+  const waiting = useHeld(earlyTexts).find(
+    (it) => it.userId === me?.userId && it.sharedId && it.sendId,
+  );
+  const due = isIdle ? waiting : undefined;
+  const finish = useEffectEvent((early: EarlyText) => openChatFor(early, rockpool, outbox));
+  useEffect(() => {
+    if (due) void finish(due);
+  }, [due]);
+  return null;
 }
 
 /** A notification may name another pool than the one that shows its whisper. */

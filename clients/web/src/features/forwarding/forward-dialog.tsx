@@ -5,7 +5,7 @@ import { type FormEvent, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { useView } from '../../platform/services.ts';
 import { t as ofComposer } from '../../shell/composer/texts.ts';
-import { useSender } from '../../shell/composer/use-outbox.ts';
+import { type Sender, useSender } from '../../shell/composer/use-outbox.ts';
 import { partsOf } from '../../shell/message/albums.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
 import { inListOrder } from '../../shell/rail/list-order.ts';
@@ -57,7 +57,11 @@ export function ForwardDialog(props: {
     const onReached = (id: Id) => setReached((before) => [...before, id]);
     if (!(await run(() => forwardTo(audiences, content, sender.outbox, onReached))).ok) return;
     props.onClose();
-    props.onDone(t('done', { pools: listInWords(to.map(poolName)) }));
+    const readers = to.map((pool) => {
+      const partner = partnerIn(pool, sender);
+      return partner ? shownName(partner) : poolName(pool);
+    });
+    props.onDone(t('done', { pools: listInWords(readers) }));
   }
 
   const [only] = messages.length === 1 ? messages : [];
@@ -144,12 +148,17 @@ function Targets(props: {
   );
 }
 
+function partnerIn(pool: PoolView, { draftOf }: Sender) {
+  const { whisperTo } = draftOf(pool.id);
+  return pool.members.find(({ userId }) => userId === whisperTo);
+}
+
 /** While the person whispers in a pool, a forward to it is a whisper too. */
 function WhisperLine({ pool }: { readonly pool: PoolView }) {
-  const { whisperTo } = useSender().draftOf(pool.id);
-  const member = pool.members.find(({ userId }) => userId === whisperTo);
+  const sender = useSender();
+  const member = partnerIn(pool, sender);
   return (
-    whisperTo && (
+    sender.draftOf(pool.id).whisperTo && (
       <small className="forward-whisper">
         {member
           ? rich(ofComposer, 'whisper.to', { name: shownName(member) })

@@ -24,6 +24,7 @@ export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
   | {
       readonly kind: 'unanswered';
       readonly author: MemberView;
+      readonly way: Way;
       sendToAll(): void;
       /** Sends nothing, so that the person sees the new audience first. */
       readonly whisperBack: (() => void) | undefined;
@@ -90,13 +91,15 @@ export function withAudience(sending: Sending, send: (to: Audience) => void, onC
     return audienceQuestion.set({ kind: 'refused', pool, cancel, stopWhispering });
   }
   const { author } = whisper;
+  // What the field holds belongs only to a message of the field.
+  const whisperBack = () =>
+    way === 'field' ? draft.to(undefined).whisper(author.userId) : draft.to(author.userId).open();
   audienceQuestion.set({
-    ...{ kind: 'unanswered', pool, author, cancel },
+    ...{ kind: 'unanswered', pool, author, way, cancel },
     sendToAll: answer(() => {
       settleWhisper(whisper);
       send(audienceOf(sending));
     }),
-    whisperBack:
-      way === 'public' ? undefined : changeDraft(() => draft.to(undefined).whisper(author.userId)),
+    whisperBack: way === 'public' ? undefined : changeDraft(whisperBack),
   });
 }

@@ -26,7 +26,7 @@ interface NoteProps {
 /** The button that is pressed goes away, so the field takes the focus. */
 export function thenWrite(change: () => void): void {
   flushSync(change);
-  focusFirstOf(MESSAGE_FIELD, '.composer-closed button');
+  focusFirstOf(MESSAGE_FIELD, '.composer-closed button', '.composer fieldset button:last-child');
 }
 
 function Note(props: {

@@ -58,6 +58,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
       {outgoing.length > 0 && (
         <OutgoingList
           items={outgoing}
+          members={pool.members}
           outbox={outbox}
           onSendNow={(item) => sendLeftRecording(item, { pool, draft, outbox })}
         />

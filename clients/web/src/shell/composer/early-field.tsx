@@ -13,13 +13,14 @@ export interface EarlyLabels {
 }
 
 export function EarlyField(props: Omit<EarlyText, 'text'> & { readonly labels: EarlyLabels }) {
-  const { userId, target, labels } = props;
+  const { labels, ...place } = props;
+  const { userId, target } = place;
   const own = useHeld(earlyTexts).filter((it) => it.userId === userId && it.target === target);
   const typed = own.find(({ sendId }) => sendId === undefined);
   const text = typed?.text ?? '';
   const put = (changed: Pick<EarlyText, 'text' | 'sendId'>) => {
     const others = earlyTexts.get().filter((it) => it !== typed);
-    earlyTexts.set(changed.text === '' ? others : [...others, { userId, target, ...changed }]);
+    earlyTexts.set(changed.text === '' ? others : [...others, { ...place, ...changed }]);
   };
   const send = () => text.trim() !== '' && put({ text, sendId: crypto.randomUUID() });
   const sent = own.filter((it) => it !== typed);

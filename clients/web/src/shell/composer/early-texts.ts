@@ -10,6 +10,8 @@ export interface EarlyText {
   readonly userId: Id;
   /** A pool, or the partner of a private chat. */
   readonly target: Id;
+  /** The pool from which that chat is opened. */
+  readonly sharedId?: Id | undefined;
   readonly text: string;
   /** It is set once the person has pressed Send. */
   readonly sendId?: string;

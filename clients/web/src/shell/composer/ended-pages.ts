@@ -19,3 +19,13 @@ export function takePlaceOf(pageId: string): Promise<void> {
   taken.set(pageId, held);
   return held;
 }
+
+/** Calls `takeOver` now, and whenever another tab notes something that it has yet to send. Returns the function that ends this. */
+export function watchOtherPages(takeOver: () => void): () => void {
+  const onStorage = ({ key, newValue }: StorageEvent) => {
+    if (newValue !== null && /rockpool-(unsent|early)/.test(key ?? '')) takeOver();
+  };
+  addEventListener('storage', onStorage);
+  takeOver();
+  return () => removeEventListener('storage', onStorage);
+}

@@ -7,6 +7,7 @@ import { keepsLocation } from '../location/photo-location.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
 import { type Audience, optionsOf } from './audience.ts';
 import { keepsSize } from './photo-size.ts';
+import { PageNotes } from './unsent-texts.ts';
 
 /** A copy is held in memory for a moment. Larger files are only named, as are those beyond the limit of their message. */
 const KEPT_FILE_BYTES_MAX = 32 * 1024 * 1024;
@@ -51,6 +52,12 @@ interface Note extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
   readonly keepsSize?: boolean;
 }
 
+interface Row {
+  readonly poolId: Id;
+  readonly key: string;
+  readonly note: Note;
+}
+
 export interface LeftFile extends KeptFile {
   readonly file: File;
   /** `file` is empty and has only the name, because the page ended before it had a copy. */
@@ -74,14 +81,20 @@ export class KeptFiles {
   readonly #pageId: string;
   /** The keys of the files that this page is sending. */
   readonly #open = new Set<string>();
+  /** The keys that this page has taken over from others. */
+  readonly #taken = new Set<string>();
   /** The results of `#copy`, by key. */
   readonly #copies = new Map<string, Promise<boolean>>();
   readonly #recordingKeys = new WeakMap<object, string>();
   #attached: readonly KeptFile[] = [];
+  /** The notes that the engine has yet to store. The page's storage has them at once, because a page may end right after Send. */
+  readonly #pending = new Set<Row>();
+  readonly #pendingNotes: PageNotes<Row>;
 
-  constructor(engine: FileKeeper, pageId: string) {
+  constructor(engine: FileKeeper, pageId: string, userId?: Id) {
     this.#engine = engine;
     this.#pageId = pageId;
+    this.#pendingNotes = new PageNotes(`rockpool-unsent-files/${userId}/`, pageId);
   }
 
   newKey(sentMs: number): string {
@@ -144,12 +157,16 @@ export class KeptFiles {
     caption?: Promise<Id | undefined>,
     onFile?: () => void,
   ): Promise<void> {
+    // A copy is out of date if its file has changed before Send. What happens to the file after that does not matter.
+    const areCurrent = files.map(
+      ({ file, isAttached }) => isAttached || (file instanceof File && isUnchanged(file)),
+    );
     const [captionId] = await Promise.all([caption, ...files.map((it) => this.#note(it))]);
     const inAlbum = ({ album, ...file }: KeptFile) =>
       album && captionId && this.#note({ ...file, album: { ...album, captionId } });
     await Promise.all(files.map(inAlbum));
     let bytesLeft = KEPT_MESSAGE_BYTES_MAX;
-    for (const kept of files) {
+    for (const [at, kept] of files.entries()) {
       const { key, file } = kept;
       const fits = file instanceof File && file.size <= Math.min(KEPT_FILE_BYTES_MAX, bytesLeft);
       if (fits && this.#open.has(key)) {
@@ -157,7 +174,7 @@ export class KeptFiles {
         const copy = this.#copies.get(key) ?? this.#copy(kept, file);
         this.#copies.set(key, copy);
         if (!(await copy)) return this.#dropCopies([...files, ...this.#attached]);
-        if (!kept.isAttached && !(await isUnchanged(file))) await this.#dropCopies([kept]);
+        if (!(await areCurrent[at])) await this.#dropCopies([kept]);
       }
       onFile?.();
     }
@@ -173,6 +190,13 @@ export class KeptFiles {
     return kept.ok;
   }
 
+  /** The file as it was at Send, if it has a copy. */
+  async copyOf(poolId: Id, key: string): Promise<File | undefined> {
+    const row = (await this.#list()).find((it) => it.poolId === poolId && it.key === key);
+    const left = row && (await this.#read(row));
+    return left?.lost ? undefined : left?.file;
+  }
+
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {
     this.#open.delete(key);
     this.#copies.delete(key);
@@ -181,47 +205,45 @@ export class KeptFiles {
 
   /** The other pages that have files left to send, the oldest first. They may still run. */
   async otherPages(): Promise<readonly string[]> {
-    const pages = new Set((await this.#list()).map(({ note }) => note.pageId));
+    // A note moves from the page's storage to the engine, so only this order finds it for sure.
+    const pending = this.#pendingNotes.otherPages();
+    const pages = new Set([...(await this.#list()).map(({ note }) => note.pageId), ...pending]);
     return [...pages].filter((pageId) => pageId !== this.#pageId);
   }
 
   /** Takes over what a page has left, in the order of sending. That page must have ended. */
   async leftBy(pageId: string): Promise<readonly LeftFile[]> {
+    const pending = this.#pendingNotes.of(pageId);
+    await Promise.all(pending.map((row) => this.#store(row)));
+    this.#pendingNotes.forget(pageId);
     const left: LeftFile[] = [];
-    for (const { poolId, key, note } of await this.#list()) {
-      if (note.pageId !== pageId || this.#open.has(key)) continue;
-      if (note.isAttached) {
-        this.forget({ poolId, key });
-        continue;
-      }
-      this.#open.add(key);
-      const { name, type, sentMs, index, options, album, isSmaller, isDraft } = note;
-      const read = await this.#engine.readOutgoingContent(poolId, key);
-      const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
+    // A full store may have refused the pending notes.
+    const rows = new Map([...(await this.#list()), ...pending].map((it) => [it.key, it]));
+    for (const row of rows.values()) {
+      if (row.note.pageId !== pageId || this.#taken.has(row.key)) continue;
+      this.#taken.add(row.key);
+      this.#open.add(row.key);
+      const file = row.note.isAttached ? undefined : await this.#read(row);
       // A recording has no content during its first second.
-      if (isDraft && !content) {
-        this.forget({ poolId, key });
-        continue;
-      }
-      const file = new File(content ? [content] : [], name, { type: type ?? '' });
-      if (note.isVoice) recordedVoices.add(file);
-      if (note.keepsSize) keepsSize.add(file);
-      if (note.keepsLocation) keepsLocation.add(file);
-      const lost = type === undefined ? 'folder' : 'file';
-      left.push({
-        poolId,
-        key,
-        sentMs,
-        index,
-        file,
-        options,
-        album,
-        isSmaller,
-        isDraft,
-        ...(!content && { lost }),
-      });
+      if (file === undefined || (file.isDraft && file.lost)) this.forget(row);
+      else left.push(file);
     }
     return left.sort((a, b) => a.sentMs - b.sentMs || (a.index ?? 0) - (b.index ?? 0));
+  }
+
+  async #read({ poolId, key, note }: Row): Promise<LeftFile> {
+    const { name, type, sentMs, index, options, album, isSmaller, isDraft } = note;
+    const read = await this.#engine.readOutgoingContent(poolId, key);
+    const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
+    const file = new File(content ? [content] : [], name, { type: type ?? '' });
+    if (note.isVoice) recordedVoices.add(file);
+    if (note.keepsSize) keepsSize.add(file);
+    if (note.keepsLocation) keepsLocation.add(file);
+    const lost = type === undefined ? 'folder' : 'file';
+    return {
+      ...{ poolId, key, sentMs, index, file, options, album, isSmaller, isDraft },
+      ...(!content && { lost }),
+    };
   }
 
   async #dropCopies(files: readonly KeptFile[]): Promise<void> {
@@ -244,10 +266,18 @@ export class KeptFiles {
         keepsSize: keepsSize.has(file),
       }),
     };
+    const row = { poolId, key, note };
+    if (!isAttached) this.#pendingNotes.store([...this.#pending.add(row)]);
+    await this.#store(row);
+    this.#pending.delete(row);
+    this.#pendingNotes.store([...this.#pending]);
+  }
+
+  async #store({ poolId, key, note }: Row): Promise<void> {
     await this.#engine.keepOutgoing(poolId, key, new TextEncoder().encode(JSON.stringify(note)));
   }
 
-  async #list() {
+  async #list(): Promise<readonly Row[]> {
     const listed = await this.#engine.listOutgoing();
     return (listed.ok ? listed.value : []).flatMap(({ poolId, key, note: stored }) => {
       try {

@@ -146,6 +146,7 @@ export class SendQueue {
   #lastText: Promise<unknown> | undefined;
   /** A photo is drawn while the one before it is offered. Drawing further ahead would delay those that are ready. */
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
+  #lastLeft = Promise.resolve();
   #attachedChanges = 0;
 
   constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageNotes<UnsentText>) {
@@ -249,11 +250,10 @@ export class SendQueue {
   async #resumeFiles(ended: (pageId: string) => Promise<void>): Promise<void> {
     const kept = this.#kept;
     if (kept === undefined) return;
-    let turn = Promise.resolve();
     const resumeOne = async (pageId: string) => {
       await ended(pageId);
-      turn = turn.then(async () => this.#sendLeft(await kept.leftBy(pageId)));
-      await turn;
+      this.#lastLeft = this.#lastLeft.then(async () => this.#sendLeft(await kept.leftBy(pageId)));
+      await this.#lastLeft;
     };
     await Promise.all((await kept.otherPages()).map(resumeOne));
   }
@@ -334,7 +334,7 @@ export class SendQueue {
     return file;
   }
 
-  async #sendFile(item: OutgoingFile, ready: Prepared): Promise<void> {
+  async #sendFile(item: OutgoingFile, ready: Prepared, isCopy = false): Promise<void> {
     const { id, poolId, batch } = item;
     const options = { ...item.options, sendId: item.key || crypto.randomUUID() };
     const isCancelled = () => this.#dropped.has(id);
@@ -351,6 +351,9 @@ export class SendQueue {
       isCancelled,
       onRead: (bytes, size) => this.#update(id, { shareRead: bytes / size }),
     }).catch(failedUnexpectedly);
+    const isMoved = !isCopy && offered?.ok === false && offered.error.code === 'FILE_CHANGED';
+    const copy = isMoved && item.key && (await this.#kept?.copyOf(poolId, item.key));
+    if (copy) return this.#sendFile(item, prepared(copy, batch.isSmaller), true);
     // The person has cancelled the file after its last piece was read.
     if (offered?.ok && isCancelled()) void this.#rockpool.retract(poolId, offered.value.entryId);
     if (offered === undefined || offered.ok || isCancelled()) this.#remove(id);

@@ -1,9 +1,11 @@
-import type { ActionError } from '@rockpool/client-core';
+import type { ActionError, MemberView } from '@rockpool/client-core';
 import { ERRORS, isErrorCode } from '@rockpool/protocol';
 import { Ear, X } from 'lucide-react';
 import { useRef } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
+import { rich } from '../../platform/language/rich.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import { CopyReport } from '../../ui/failure.tsx';
 import { isUnexplained } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
@@ -27,6 +29,7 @@ import './outgoing-list.css';
 export function OutgoingList(props: {
   readonly items: readonly Outgoing[];
   readonly outbox: Outbox;
+  readonly members: readonly MemberView[];
   /** Sends a recording that an ended page has left. */
   readonly onSendNow: (item: Outgoing) => void;
 }) {
@@ -111,9 +114,11 @@ function LostFiles(props: { readonly items: readonly OutgoingFile[]; readonly ou
 function OutgoingItem(props: {
   readonly item: Outgoing;
   readonly outbox: Outbox;
+  readonly members: readonly MemberView[];
   readonly onSendNow: (item: Outgoing) => void;
 }) {
   const { item, outbox, onSendNow } = props;
+  const reader = props.members.find(({ userId }) => userId === item.options?.whisperTo);
   const isLeft = item.error === LEFT_RECORDING;
   const given = item.kind === 'text' ? item.text : item.file.name;
   const name = isRecorded(item) ? ofMessages('voiceMessage') : given;
@@ -124,6 +129,7 @@ function OutgoingItem(props: {
         <p className="outgoing-name" dir="auto">
           {name}
         </p>
+        {item.error && reader && <p>{rich(t, 'whisper.to', { name: shownName(reader) })}</p>}
         {item.error !== undefined ? (
           <p role="alert">
             {t('notSent')} {fromEngine(item.error, 'message')} {fromEngine(item.error, 'remedy')}

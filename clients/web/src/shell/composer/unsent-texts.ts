@@ -42,19 +42,31 @@ export class PageNotes<Note> {
     else keepIfPossible(this.#prefix + this.#pageId, stored);
   }
 
+  otherPages(): readonly string[] {
+    const keys = keysIn(pageStorage()).filter((key) => key.startsWith(this.#prefix));
+    return keys.map((key) => key.slice(this.#prefix.length)).filter((id) => id !== this.#pageId);
+  }
+
+  of(pageId: string): readonly Note[] {
+    return JSON.parse(pageStorage().getItem(this.#prefix + pageId) ?? '[]');
+  }
+
+  forget(pageId: string): void {
+    pageStorage().removeItem(this.#prefix + pageId);
+  }
+
   /** Calls `take` with the notes of each other page once it has ended. They are removed only after that, so none is lost. */
   async takeOver(
     ended: (pageId: string) => Promise<void>,
     take: (notes: readonly Note[]) => void,
   ): Promise<void> {
-    const isOther = (key: string) => key.startsWith(this.#prefix) && !key.endsWith(this.#pageId);
-    const takeOne = async (key: string) => {
-      await ended(key.slice(this.#prefix.length));
-      take(JSON.parse(pageStorage().getItem(key) ?? '[]'));
-      pageStorage().removeItem(key);
+    const takeOne = async (pageId: string) => {
+      await ended(pageId);
+      take(this.of(pageId));
+      this.forget(pageId);
     };
-    const keys = keysIn(pageStorage()).filter(isOther);
-    await Promise.all(keys.map((key) => takeOne(key).catch(logged('Unsent texts were not read.'))));
+    const failed = logged('Unsent texts were not read.');
+    await Promise.all(this.otherPages().map((pageId) => takeOne(pageId).catch(failed)));
   }
 }
 

@@ -7,7 +7,7 @@ import { useHeld } from '../../ui/held.ts';
 import { poolTraits } from '../traits.ts';
 import { audienceWithoutQuestion } from './choose-audience.ts';
 import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
-import { takePlaceOf } from './ended-pages.ts';
+import { takePlaceOf, watchOtherPages } from './ended-pages.ts';
 import type { Sender } from './use-outbox.ts';
 
 export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void {
@@ -16,7 +16,7 @@ export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void 
   useHeld(earlyTarget);
   useEffect(() => {
     const add = (left: readonly EarlyText[]) => earlyTexts.set([...left, ...earlyTexts.get()]);
-    void storeEarlyTexts().takeOver(takePlaceOf, add);
+    return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));
   }, []);
   // This runs before the next key, which the conversation's own field gets.
   useLayoutEffect(() => passOnEarlyTexts(userId, pools, sender));

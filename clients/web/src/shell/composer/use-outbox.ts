@@ -9,7 +9,7 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { poolTraits } from '../traits.ts';
 import { withAudience } from './choose-audience.ts';
 import type { Draft } from './draft.ts';
-import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
+import { PAGE_ID, takePlaceOf, watchOtherPages } from './ended-pages.ts';
 import { KeptFiles } from './kept-files.ts';
 import { isBeingPrepared, isLasting, type Outbox, SendQueue } from './outbox.ts';
 import { type TextContent, unsentTexts } from './unsent-texts.ts';
@@ -21,9 +21,9 @@ export function useOutbox(): Outbox {
   const { rockpool, isBorrowed, askAgent } = useServices();
   const { me, pools } = useView();
   const [queue] = useState(() => {
-    // A borrowed computer stores nothing, and in a window only the agent has the contents.
-    const kept = isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID);
     const userId = me?.userId;
+    // A borrowed computer stores nothing, and in a window only the agent has the contents.
+    const kept = isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID, userId);
     const held =
       queuesOfTab.get(userId) ?? new SendQueue(rockpool, kept, unsentTexts(userId, PAGE_ID));
     queuesOfTab.set(userId, held);
@@ -31,7 +31,7 @@ export function useOutbox(): Outbox {
   });
   useEffect(() => {
     void takePlaceOf(PAGE_ID);
-    void queue.resume(takePlaceOf);
+    return watchOtherPages(() => void queue.resume(takePlaceOf));
   }, [queue]);
   const items = useHeld(queue.items);
   // The failed texts of a pool that is gone would be listed nowhere.

@@ -2,6 +2,8 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { Users, X } from 'lucide-react';
+import { useEffect } from 'react';
+import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
@@ -45,6 +47,8 @@ export function WhisperGuardNote({
 
 export function AudienceDialog() {
   const question = useHeld(audienceQuestion);
+  // Back closes the form or the pool that the question is about.
+  useEffect(() => question && places.subscribe(question.cancel), [question]);
   if (question === undefined) return null;
   if (question.kind === 'refused') {
     return (
@@ -56,13 +60,14 @@ export function AudienceDialog() {
       </Dialog>
     );
   }
-  const { author, pool, sendToAll, whisperBack, cancel } = question;
+  const { author, pool, way, sendToAll, whisperBack, cancel } = question;
+  const answer = (run: () => void) => (way === 'field' ? () => thenWrite(run) : run);
   return (
     <Dialog key={pool.id} title={t('guard.title')} onClose={cancel}>
       <p>{t('guard.question', { name: shownName(author), pool: poolName(pool) })}</p>
-      <div className="dialog-actions">
-        <Button onClick={() => thenWrite(sendToAll)}>{t('guard.toAll')}</Button>
-        <Button look="primary" onClick={whisperBack ? () => thenWrite(whisperBack) : cancel}>
+      <div className="dialog-actions audience-actions">
+        <Button onClick={answer(sendToAll)}>{t('guard.toAll')}</Button>
+        <Button look="primary" onClick={whisperBack ? answer(whisperBack) : cancel}>
           {t(whisperBack ? 'guard.instead' : 'guard.keep')}
         </Button>
       </div>

@@ -1,0 +1,18 @@
+import type { Rockpool } from '@rockpool/client-core';
+import { type EarlyText, earlyTexts } from '../../shell/composer/early-texts.ts';
+import type { Outbox } from '../../shell/composer/outbox.ts';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
+
+/** The panes send the text once its chat is there. If there can be none, it goes as a whisper, which is listed if it fails too. */
+export async function openChatFor(
+  early: EarlyText,
+  engine: Pick<Rockpool, 'startChat'>,
+  outbox: Outbox,
+): Promise<void> {
+  const { sharedId, target, text, sendId } = early;
+  if (sharedId === undefined || sendId === undefined) return;
+  const started = await engine.startChat(sharedId, target).catch(failedUnexpectedly);
+  if (started.ok || !earlyTexts.get().includes(early)) return;
+  void outbox.sendText({ poolId: sharedId, whisperTo: target }, { text }, { sendId });
+  earlyTexts.set(earlyTexts.get().filter((it) => it !== early));
+}
