@@ -1,5 +1,7 @@
 // What the random test of a pool has found, each in the fewest steps.
+import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import t, { type Test } from 'tap';
+import { isAllInBackup } from '../src/features/shared-folders/backup-facts.ts';
 import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { DAY_MS } from '../src/features/shared-folders/limits.ts';
 import { Club } from './kit/folder-club.ts';
@@ -281,3 +283,70 @@ t.test(
     t.equal(String(await phone.read('notes')), 'only here');
   },
 );
+
+/** Each record of a parcel comes right after a receipt, as it does when a computer passes on a guest's change. */
+function writesReceipts({ client: { room } }: Member): void {
+  const write = room.writeSecond.bind(room);
+  const receipt = { v: 1, of: new Uint8Array(32), copy: 1, files: 0, bytes: 0, misses: 0 } as const;
+  room.writeSecond = async (kind, ...rest) => {
+    if (kind === 'backupParcel') await write('parcelTaken', receipt);
+    return write(kind, ...rest);
+  };
+}
+
+/** The computer saves a file, and loses power at the moment at which it calls that backed up. */
+async function savesAndDies(pool: FolderPool, computer: Member, path: string): Promise<void> {
+  const isAll = () => isAllInBackup(computer.folders, computer.folder);
+  pool.mailbox.roundTripMs = 400;
+  computer.write(path, path);
+  await pool.during(computer.folder.scanNow());
+  await pool.until(
+    'it has the change',
+    () => computer.folder.parts.ledger.held(path) !== undefined,
+  );
+  await pool.until('it calls the change backed up', isAll);
+  await computer.losePower();
+  pool.mailbox.roundTripMs = 0;
+}
+
+t.test('[FOLD-25] a record that a time limit will take along backs nothing up', async (t) => {
+  const { pool, a, phone } = await backedUp(t, ['phone']);
+  await a.client.succeeds(a.client.rockpool.setRules(a.client.pool.id, { keptDays: 7 }));
+  await pool.pass(5_000);
+  await pool.only(a);
+  writesReceipts(a);
+  await savesAndDies(pool, a, 'notes');
+  pool.world.time.jump(35 * DAY_MS);
+  await pool.only(phone);
+  t.strictSame(await currentList(pool, phone), ['notes', 'plan']);
+});
+
+t.test('[FOLD-25] a record beyond a gap in the backup backs nothing up', async (t) => {
+  const { pool, a } = await backedUp(t, []);
+  await a.client.succeeds(a.client.rockpool.setRestorable(true));
+  await pool.pass(5_000);
+  const [club, { room }] = [new Club(pool, [a]), a.client];
+  const write = room.writeSecond.bind(room);
+  // More records wait than one item takes, and the newest go first.
+  room.writeSecond = async (kind, ...rest) => {
+    const others = Array.from({ length: kind === 'backupParcel' ? MAILBOX_ITEM_SPAN_MAX : 0 });
+    await Promise.all(others.map(() => write('device', { v: 1, name: 'Laptop' })));
+    return write(kind, ...rest);
+  };
+  await savesAndDies(pool, a, 'notes');
+  await club.destroy(a);
+  pool.world.time.jump(35 * DAY_MS);
+  const phone = await club.further(a, 'phone');
+  await remove(club, phone, a);
+  await pool.pass(5_000);
+  await pool.only();
+  pool.world.time.jump(2 * DAY_MS);
+  await pool.only(phone);
+  await pool.world.time.pass(120_000);
+  t.strictSame(await currentList(pool, phone), ['notes', 'plan']);
+});
+
+async function currentList(pool: FolderPool, phone: Member): Promise<readonly string[]> {
+  await pool.until('its list is current', async () => (await phone.list()).isCurrent);
+  return (await phone.list()).rows.map(({ path }) => path);
+}

@@ -1,6 +1,7 @@
 // [FOLD-24] The parcels that one pool's records name in its backup, and the state of that backup as its folders need it.
 
 import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpool/protocol';
+import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { BackupInPool } from '../../../mailbox/backup/in-pool.ts';
 import { KEY_WAIT_MS } from '../../../mailbox/backup/limits.ts';
 import { boxesOf } from '../../../mailbox/pool-boxes.ts';
@@ -169,11 +170,19 @@ export class BackupParcels implements RecordReader {
     return this.#room.isOwner || toHex(account) === this.#room.userId;
   }
 
-  /** Whether the backup has its record, without which an empty device would not find it. */
+  /**
+   * [FOLD-25] Whether the backup keeps its record, without which an empty device would not find it. The earlier records must be there
+   * too, because a removal ends a log at its first gap. A time limit deletes whole items, and spares only the layer `headers`.
+   */
   isNamed({ id }: BackupParcel): boolean {
-    const [log, seq] = recordPlace(id);
-    const ranges = this.#backup.parts.index.ofLog(log).flatMap(({ stream }) => stream.ranges);
-    return ranges.some(([from, to]) => from <= seq && seq < to);
+    const [[log, seq], { logs, rules }] = [recordPlace(id), this.#room];
+    const ranges = this.#backup.parts.index
+      .ofLog(log)
+      .filter(({ layer }) => layer === 'headers' || rules.current.keptDays === 0)
+      .flatMap(({ stream }) => stream.ranges);
+    const isListed = (range: Range) => rangesWithout(range, ranges).length === 0;
+    // Nobody could ever fill a gap that this device has too.
+    return isListed([seq, seq + 1]) && isListed([0, Math.min(seq, logs.log(log)?.length ?? 0)]);
   }
 
   /** The records are listed only now and then, and so one that came from its author would seem to be lacking for some seconds. */
