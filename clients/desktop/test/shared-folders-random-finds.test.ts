@@ -1,4 +1,5 @@
 // What the random test of a pool has found, each in the fewest steps.
+import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import t, { type Test } from 'tap';
 import { isAllInBackup } from '../src/features/shared-folders/backup-facts.ts';
@@ -343,6 +344,37 @@ t.test('[FOLD-25] a record beyond a gap in the backup backs nothing up', async (
   pool.world.time.jump(2 * DAY_MS);
   await pool.only(phone);
   await pool.world.time.pass(120_000);
+  t.strictSame(await currentList(pool, phone), ['notes', 'plan']);
+});
+
+t.test("[FOLD-24] a list is not current while a computer's chain cannot be read", async (t) => {
+  const { pool, a, phone } = await backedUp(t, ['phone']);
+  await phone.lists(['plan']);
+  // With its person's key the computer makes no key of its own, which the phone would have to verify first.
+  await a.client.succeeds(a.client.rockpool.setRestorable(true));
+  await pool.pass(5_000);
+  await pool.only(a);
+  const computer = await new Club(pool, [a]).further(a, 'computer');
+  const user = computer.client.room.userId;
+  await computer.join();
+  await computer.holds({ plan: 'first' });
+  await pool.pass(10_000);
+  await pool.only(computer);
+  computer.write('notes', 'notes');
+  await isSaved(pool, computer);
+  await pool.only();
+  pool.mailbox.restore();
+  const { cluster } = pool.world;
+  // The first page of a chain comes at the start, and lacks the link that adds the computer.
+  cluster.pageLinks = 1;
+  cluster.refuses = (frame) =>
+    frame.type === 'fetch' && toHex(frame.ref[1]) === user ? { code: 'INTERNAL' } : undefined;
+  await pool.only(phone);
+  await phone.list();
+  const isCurrent = async () => (await phone.list()).isCurrent;
+  t.notOk(await new Club(pool, []).within(10_000, isCurrent));
+  t.has(await phone.list(), { total: 1 });
+  cluster.refuses = () => undefined;
   t.strictSame(await currentList(pool, phone), ['notes', 'plan']);
 });
 

@@ -13,8 +13,10 @@ import type { Room } from '../pool/room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
 import { type Box, endOf, type Item, type Part, type PartAnswer, type Stream } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
+import { FreshChains } from './fresh-chains.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
+import { NotNow } from './task.ts';
 
 export type LogPart = Part & Source & { readonly logKey: string };
 
@@ -118,6 +120,21 @@ export class RecordFetcher {
       }
     }
     return this.#unverified.size === 0;
+  }
+
+  /** Whether the last `fetch` has left records unverified, and no node gives their chains for now. Junk alone never makes it true. */
+  async lacksChains(): Promise<boolean> {
+    const { members, ref } = this.#room;
+    const streams = [...this.#unverified].flatMap((id) => this.#box.streams.get(id) ?? []);
+    const users = streams.flatMap((it) => members.all().get(toHex(it.account)) ?? []);
+    try {
+      if (streams.length > 0)
+        await new FreshChains(this.#room).read([ref, ...users.map(({ entry }) => entry.user)]);
+      return false;
+    } catch (cause) {
+      if (cause instanceof NotNow) return true;
+      throw cause;
+    }
   }
 
   /** Undefined if there is nothing to ask for. */

@@ -59,6 +59,7 @@ export class Visit {
   readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
   /** [BKP-8] Streams that do not open here may have what this device would upload. */
   #isPatient = false;
+  #lacksChains = false;
   #hasSoughtDuplicates = false;
   #emptiedMs = -Infinity;
   #listedMs = 0;
@@ -100,7 +101,7 @@ export class Visit {
 
   /** Whether this device has all records that the backup had at the last look, as far as they will ever come. */
   get hasFetchedAll(): boolean {
-    return this.stage === 'fetched' && !this.isFetching && !this.#isPatient;
+    return this.stage === 'fetched' && !this.isFetching && !this.#isPatient && !this.#lacksChains;
   }
 
   get #mayUpload(): boolean {
@@ -255,7 +256,9 @@ export class Visit {
         await fetchNewest(this.#parts);
       }
       await fetcher.compareOwnLogs(this.#stored.has);
-      return await fetcher.fetch();
+      const isFetched = await fetcher.fetch();
+      this.#lacksChains = await fetcher.lacksChains();
+      return isFetched;
     } finally {
       if (this.isFetching) room.changed();
       this.isFetching = false;
