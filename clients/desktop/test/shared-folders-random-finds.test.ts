@@ -378,6 +378,26 @@ t.test("[FOLD-24] a list is not current while a computer's chain cannot be read"
   t.strictSame(await currentList(pool, phone), ['notes', 'plan']);
 });
 
+t.test(
+  '[FOLD-25] a computer does not wait for a guest that has handed its change over',
+  async (t) => {
+    const { pool, a, phone } = await backedUp(t, ['phone']);
+    await phone.lists(['plan']);
+    pool.mailbox.backup.state = 'down';
+    await phone.add('photo', 'photo');
+    await a.holds({ plan: 'first', photo: 'photo' });
+    await pool.pass(10_000);
+    await pool.only();
+    pool.mailbox.backup.state = 'up';
+    await pool.only(phone, a);
+    await pool.during(a.folder.scanNow());
+    const isSafe = await new Club(pool, []).within(60_000, () =>
+      isAllInBackup(a.folders, a.folder),
+    );
+    t.ok(isSafe);
+  },
+);
+
 async function currentList(pool: FolderPool, phone: Member): Promise<readonly string[]> {
   await pool.until('its list is current', async () => (await phone.list()).isCurrent);
   return (await phone.list()).rows.map(({ path }) => path);

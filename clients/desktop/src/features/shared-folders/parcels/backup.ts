@@ -146,15 +146,21 @@ class UploadTurn {
     return due.length > 0 && this.pace.isTime() ? due : [];
   }
 
-  /** A batch is left to its author while that is on, and otherwise to the computer with the lowest number. */
+  /**
+   * A batch is left to its author while that is on, and otherwise to the computer with the lowest number. A guest can upload a batch
+   * only as long as it has its parcel.
+   */
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#host;
     const uploads = (device: string) => device === topic.self || !mail.parcels.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
+    const ofGuests = mail.parcels.all(folder.settings.id).filter(({ to }) => to === undefined);
+    const offered = new Set(ofGuests.flatMap(({ batches }) => batches));
     return ids.filter((id) => {
       const author = topic.describe(folder.parts.ledger.batches.authorOf(id) ?? '').id;
-      return (uploads(author) ? author : first?.device) === topic.self;
+      const isKept = offered.has(id) || on.some(({ device }) => device === author);
+      return (isKept && uploads(author) ? author : first?.device) === topic.self;
     });
   }
 
