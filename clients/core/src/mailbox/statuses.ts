@@ -194,7 +194,7 @@ export class Statuses {
 
   /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
   async count(): Promise<void> {
-    const { logs, members, entries, peers } = this.#room;
+    const { logs, members, entries, peers, programs } = this.#room;
     const held = [...logs.logs()];
     this.#old.clear();
     for (const status of this.all.values()) this.#fillInOldLogs(status);
@@ -206,12 +206,15 @@ export class Statuses {
       for (const { key, length } of held) {
         const said = status.logs.get(this.logTag(key));
         const readable = Math.min(said?.readable ?? 0, length);
-        if (said === undefined || readable === counted.get(key)) continue;
+        // [CLI-47] A withdrawal may have come after a status that is newer than it.
+        const isCounted =
+          readable === counted.get(key) && readable <= entries.holders.lengthOn(device, key);
+        if (said === undefined || isCounted) continue;
         if (await this.#agrees(device, key, said)) lengths.push([key, readable]);
       }
       for (const [key, length] of lengths) counted.set(key, length);
       if (lengths.length === 0) continue;
-      entries.updateHolders(device, lengths);
+      if (!programs.hasWithdrawn(device, status.ms)) entries.updateHolders(device, lengths);
       peers.deliveries.onHeld(device, lengths);
     }
   }

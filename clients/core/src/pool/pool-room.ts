@@ -225,6 +225,10 @@ export class PoolRoom {
       },
       onWithdrawn: (device, beforeMs) =>
         void this.host.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
+      onNewWithdrawal: (device) => {
+        this.entries.forgetHolder(device);
+        this.peers.sync.repeatHeld(device);
+      },
     });
   }
 

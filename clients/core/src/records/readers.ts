@@ -19,8 +19,8 @@ export interface RecordReader {
 export interface NewestRule<Value> {
   /** What a record of any kind sets, if anything. Its kind must be declared with `isState`. */
   read(record: HeldRecord): readonly [name: string, value: Value] | undefined;
-  /** A value has come or gone. */
-  changed?(value: Value, name: string): void;
+  /** A value has come or gone. `isNew`: its record has just been written or received. */
+  changed?(value: Value, name: string, isNew?: boolean): void;
   /** Of two records with the same time, that with the greater id counts. Otherwise the order of the timeline decides. */
   readonly breaksTiesById?: true;
   /** The record that cites the later link of the pool's chain counts, so that a former owner cannot overrule a later change. */
@@ -62,7 +62,7 @@ export class NewestRecords<Value> implements RecordReader {
     return Array.from(this.#newest.values(), ({ value }) => value);
   }
 
-  add(record: HeldRecord): void {
+  add(record: HeldRecord, isNew = false): void {
     const read = this.#rule.read(record);
     if (read === undefined) return;
     const [name, value] = read;
@@ -76,7 +76,7 @@ export class NewestRecords<Value> implements RecordReader {
     const before = this.#newest.get(name);
     if (before !== undefined && !this.#isLater(added, before)) return;
     this.#newest.set(name, added);
-    this.#rule.changed?.(value, name);
+    this.#rule.changed?.(value, name, isNew);
   }
 
   remove({ logKey, header }: HeldRecord): void {

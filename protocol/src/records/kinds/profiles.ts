@@ -36,7 +36,7 @@ export const PROFILES_KINDS = {
   },
   /**
    * What the device that writes it runs. Readers ignore the abilities that they do not know. With `anew`, the device has begun a new
-   * log, and withdraws the copies of files that it has confirmed before.
+   * log, and withdraws the copies of files and records that it has confirmed before.
    */
   program: {
     ...BOOKKEEPING,

@@ -155,12 +155,29 @@ export class RecordHolders {
     const isSame = ([device, before]: [string, string | undefined]) =>
       this.#host.deviceInUse(device) === before;
     if ([...this.#inUse].every(isSame)) return false;
+    this.#countAnew();
+    return true;
+  }
+
+  /** [CLI-47] Forgets what a device (hex) has said. That is saved at once, because the reason for it comes only once. */
+  forget(device: string): void {
+    this.#dropVector(device);
+    this.#countAnew();
+    this.save();
+  }
+
+  #dropVector(device: string): void {
+    const pages = this.#vectors.get(device)?.keys.map((_, at) => Math.floor(at / PAGE_ENTRIES));
+    this.#unsaved.set(device, new Set([...(this.#unsaved.get(device) ?? []), ...(pages ?? [])]));
+    this.#vectors.delete(device);
+  }
+
+  #countAnew(): void {
     this.#inUse.clear();
     this.#copies.clear();
     for (const [device, { indexOf, lengths }] of this.#vectors) {
       for (const [logKey, index] of indexOf) this.#addCopy(device, logKey, lengths[index] ?? 0);
     }
-    return true;
   }
 
   /**
@@ -181,8 +198,7 @@ export class RecordHolders {
         .map((logKey, at): LogLength => [logKey, lengths[at] ?? 0])
         .filter(([logKey, length]) => isKept(logKey) || !isRepeated(later, logKey, length));
       if (left.length === keys.length) continue;
-      this.#vectors.delete(device);
-      this.#unsaved.set(device, new Set(keys.map((_, at) => Math.floor(at / PAGE_ENTRIES))));
+      this.#dropVector(device);
       for (const [logKey, length] of left) this.#update(device, logKey, length);
       this.#saveSoon();
     }
@@ -231,6 +247,7 @@ export class RecordHolders {
 
   save(): void {
     const { writer, pool } = this.#host;
+    this.#cancelSave?.();
     this.#cancelSave = undefined;
     for (const [device, pages] of this.#unsaved) {
       const { keys = [], lengths = [] } = this.#vectors.get(device) ?? {};

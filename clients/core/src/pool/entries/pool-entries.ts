@@ -449,6 +449,13 @@ export class PoolEntries {
     this.#host.privateMessages()?.onHeld();
   }
 
+  forgetHolder(device: string): void {
+    this.holders.forget(device);
+    this.marks.outdateAll();
+    this.#recountAll();
+    this.#host.changed();
+  }
+
   /** Counts the copies of the entries again if a device has renewed its keys or is not in use any more. */
   devicesChanged(): void {
     this.marks.outdateUnreached();

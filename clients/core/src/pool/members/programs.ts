@@ -31,18 +31,22 @@ export interface ProgramsHost {
   changed(device: string): void;
   /** [CLI-47] The copies that the device has confirmed before this time count no more. */
   onWithdrawn(device: string, beforeMs: number): void;
+  /** [CLI-47] The same for its records. What it has said of them has no time, so this is called only when the withdrawal arrives. */
+  onNewWithdrawal(device: string): void;
 }
 
 export class Programs {
   readonly #host: ProgramsHost;
   readonly #named: NewestRecords<Named>;
+  readonly #withdrawn: NewestRecords<number>;
 
   constructor(host: ProgramsHost) {
     this.#host = host;
     this.#named = host.newestRecords({ read: programIn, changed: (_, id) => host.changed(id) });
-    host.newestRecords({
+    this.#withdrawn = host.newestRecords({
       read: withdrawalIn,
-      changed: (ms, device) => {
+      changed: (ms, device, isNew) => {
+        if (isNew) host.onNewWithdrawal(device);
         for (const id of host.idsOf(device)) host.onWithdrawn(id, ms);
       },
     });
@@ -52,6 +56,11 @@ export class Programs {
   isNamedElsewhere(device: string, incarnation: Bytes): boolean {
     const [named] = this.#host.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
     return named !== undefined && !equalBytes(named.incarnation, incarnation);
+  }
+
+  /** [CLI-47] Whether the device has withdrawn what it said at this time. */
+  hasWithdrawn(device: string, ms: number): boolean {
+    return ms < (this.#withdrawn.of(device) ?? 0);
   }
 
   /** Whether the device's newest record names this program. */

@@ -104,6 +104,10 @@ export class PeerSync {
     return this.#heldLengths.get(key) ?? 0;
   }
 
+  heldLengths(): readonly LogLength[] {
+    return [...this.#heldLengths];
+  }
+
   /**
    * Handles a vector. An entry that repeats a length requests the records after it again; returns the keys of
    * these logs.

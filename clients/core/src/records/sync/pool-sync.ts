@@ -197,6 +197,13 @@ export class PoolSync {
     if (sync !== undefined) this.#onHeld(sync, sync.onAwaited(firsts));
   }
 
+  /** Calls `onHeld` again with all that a device (hex) has said on its present connection. */
+  repeatHeld(device: string): void {
+    for (const sync of this.#peers.values()) {
+      if (sync.peer.device === device) this.#onHeld(sync, sync.heldLengths());
+    }
+  }
+
   #onHeld(sync: PeerSync, lengths: readonly LogLength[]): void {
     this.#host.onHeld(sync.peer.device, sync.readable(lengths));
   }
