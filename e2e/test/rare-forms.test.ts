@@ -26,6 +26,7 @@ import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/
 import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
+import { isCopiedBack } from '../../clients/desktop/src/platform/adapters/store-mark.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/originals/original.ts';
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
@@ -424,6 +425,37 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const forked = later?.forked;
+  if (forked !== undefined && backedUp !== undefined) {
+    t.test(`${commit}: a fork, a withdrawal of copies and an erased shape stay`, async (t) => {
+      const ida = await openAlone(forked);
+      const text = ida.pool.entries.find((it) => it.kind === 'text');
+      t.same(text?.kind === 'text' && text.reactions?.map(({ emoji }) => emoji), ['👍']);
+      const [hal] = ida.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
+      t.ok(ida.room.programs.hasWithdrawn(hal?.deviceId ?? '', 0));
+      const shapes: number[] = [];
+      const opening = ida.rockpool.openBoard(ida.pool.id, {
+        onUpdates: (updates) => shapes.push(...updates.flatMap(({ update }) => [...update])),
+        onRead() {},
+        onViewers() {},
+        onClosed() {},
+      });
+      await ida.succeeds(opening);
+      await ida.world.time.pass(1_000);
+      t.same(shapes, [2]);
+      await ida.stop();
+    });
+
+    t.test(`${commit}: a computer's report that a folder is backed up stays`, async (t) => {
+      const eve = await openAlone(backedUp);
+      const [fay] = eve.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
+      t.ok(eve.pool.guestFolders?.some(({ name }) => name === rare.REPORTED_FOLDER.name));
+      const onlyThere = eve.rockpool.foldersOnlyOn(eve.pool.id, fay?.deviceId ?? '');
+      t.same(await eve.succeeds(onlyThere), [rare.FOLDER.name]);
+      await eve.stop();
+    });
+  }
+
   if (directory !== undefined) {
     t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
       const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });
@@ -458,6 +490,7 @@ for (const [commit, forms] of rare.rareSamples()) {
       passphrases: { ask: async () => undefined },
     });
     t.same([toHex(key)], Object.values(forms.keyring));
+    if (forked) t.ok(isCopiedBack(at('store')), 'the mark of a store shows that this is a copy');
     t.same(readLauncherFile(directory)?.nodes, rare.NODES);
     const pem = readFileSync(at(`certificate/phone-${rare.PHONE_ADDRESS}.pem`));
     const { cert } = await phoneCertificate(directory, rare.PHONE_ADDRESS, last.cluster.nowMs);

@@ -54,6 +54,8 @@ export interface RareForms {
     called?: KeptDevice;
     /** Not in 9630f90a. It has stopped between the two links of an account with only a paper key. */
     unfinished?: KeptDevice;
+    /** Not in 819604aa. It holds a removed device's other branch, the withdrawal of a restored one, and an erased shape. */
+    forked?: KeptDevice;
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };
@@ -140,3 +142,4 @@ export const fakeMachine = (directory: string) => ({
 });
 
 export const FOLDER = { name: 'Charts', nonce: new Uint8Array(16) };
+export const REPORTED_FOLDER = { ...FOLDER, name: 'Reported' };

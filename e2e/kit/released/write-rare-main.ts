@@ -4,8 +4,6 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { mock } from 'node:test';
-import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import type * as Testing from '@rockpool/client-core/testing';
 import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
@@ -14,76 +12,17 @@ import type * as Chains from '@rockpool/protocol/testing';
 import type * as Steps from '../../../clients/core/testing/conversation.ts';
 import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import type * as Restored from '../../../server/test/directory/restored-cluster.ts';
+import { keptDevice, load, session, to } from './kept-device.ts';
 import * as rare from './rare-forms.ts';
 
-const [checkout, to] = process.argv.slice(2).map((path) => resolve(path));
-assert.ok(checkout && to, 'Usage: write-rare-main.ts CHECKOUT DIRECTORY');
-const load = (path: string) => import(pathToFileURL(join(checkout, `${path}.ts`)).href);
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
 );
 const world = new TestWorld();
 const { time, cluster } = world;
 const devices = {} as rare.RareForms['devices'];
-// The engine makes keys that cannot be exported.
-const generate = crypto.subtle.generateKey.bind(crypto.subtle);
-mock.method(crypto.subtle, 'generateKey', (kind: EcKeyGenParams, _: boolean, uses: KeyUsage[]) =>
-  generate(kind, true, uses),
-);
 
-function keptCluster({ time, cluster }: Testing.TestWorld): rare.KeptDevice['cluster'] {
-  const [users = [], pools = []] = [cluster.users, cluster.pools].map((chains) =>
-    [...chains.values()]
-      .flatMap(({ links }) => links)
-      .map((link) => ({ ...link, envelope: toHex(link.envelope) })),
-  );
-  return { realm: toHex(cluster.realm), id: toHex(cluster.id), nowMs: time.nowMs(), users, pools };
-}
-
-/** A device whose `keep` returns all that it stores. */
-function keptDevice(device = world.device()) {
-  const [puts, links] = [mock.method(device.keys, 'put'), mock.method(device.blobs, 'link')];
-  const keep = async () => {
-    const linked = links.mock.calls.map((call) => call.arguments[0]);
-    const kept: rare.KeptDevice = {
-      cluster: keptCluster(device.world),
-      kind: device.kind,
-      rows: {},
-      blobs: {},
-      keys: {},
-      linked,
-    };
-    for (const [key, row] of device.store.rows) kept.rows[key] = toHex(row);
-    for (const name of await device.blobs.names()) {
-      if (!linked.includes(name))
-        kept.blobs[name] = toHex(await device.blobs.read(name, 0, Infinity));
-    }
-    for (const [name] of puts.mock.calls.map((call) => call.arguments)) {
-      const pair = await device.keys.get(name);
-      if (pair) kept.keys[name] = await crypto.subtle.exportKey('jwk', pair.privateKey);
-    }
-    return kept;
-  };
-  return Object.assign(device, { keep });
-}
-
-/** Runs these devices, and only these, for `use` and a minute before and after it. */
-async function session(
-  online: readonly Testing.TestDevice[],
-  use: (first: Testing.TestClient, last: Testing.TestClient) => Promise<unknown> = async () => {},
-) {
-  const clients = [];
-  for (const device of online) clients.push(await reopen(device));
-  const [first, last] = [clients[0], clients.at(-1)];
-  assert.ok(first && last);
-  const { time } = first.world;
-  await time.pass(60_000);
-  await use(first, last);
-  await time.pass(60_000);
-  await stopAll(...clients);
-}
-
-const [ada, ben, cem] = [keptDevice(), keptDevice(), world.device()];
+const [ada, ben, cem] = [keptDevice(world.device()), keptDevice(world.device()), world.device()];
 const owner = ada.open(world.adminFragment);
 await owner.succeeds(owner.rockpool.createAccount());
 const { poolId } = await owner.succeeds(owner.rockpool.createPool('Harbour'));
@@ -455,6 +394,13 @@ new (await ofAgent('shared-folders/parcels/owed')).Owed(folderRows).begin(1, ['b
 await folderRows.write(async () => {});
 later.guest = await eve.keep();
 
+// Fay's computer reports that the backup has all of another folder.
+await club.visit(fay, async ({ room }) => {
+  const [definition, copy] = [rare.REPORTED_FOLDER, { number: 1, ms: 1, writes: 1 } as const];
+  await room.writeSecond('folderBackup', { v: 1, definition, on: 1 });
+  await room.writeSecond('folder', { v: 1, definition, copy, backedUp: 1 });
+});
+
 // Eve has started a folder in the backup. A computer stores the same head of its parcel, under another key.
 await club.visit(eve, async (e) => {
   await e.succeeds(e.rockpool.setBackup(club.poolId, true));
@@ -480,6 +426,32 @@ await folderRows.write(async () => {});
 const { AccessEnds } = await ofAgent('paid-access/access-ends');
 await (await AccessEnds.load(eve.store)).set({ pool: 'pool', invite: 'invite', untilMs: 7 });
 later.backedUp = await eve.keep();
+
+// Ida has one branch of a restored device, and Hal removes that device with the other. Then Hal's desktop app is restored, too.
+const fourth = new TestWorld();
+const [hal, ida, jon] = [fourth.device(), keptDevice(fourth.device()), fourth.device()];
+const host = hal.open(fourth.adminFragment);
+await host.succeeds(host.rockpool.createAccount());
+await host.succeeds(host.rockpool.createPool('Inlet'));
+const [member, forking] = [await joinPool(host, ida), await joinPool(host, jon)];
+await fourth.time.pass(5_000);
+const [jonId, beforeFork] = [userOf(forking), await say(forking, 'before the fork')];
+await act(forking, (it, pool) => it.react(pool, beforeFork, '👍', true));
+await stopAll(host, member, forking);
+const unforked = jon.store.copy();
+await session([jon, ida], (j) => act(j, (it, pool) => it.react(pool, beforeFork, '👎', true)));
+jon.store = unforked;
+await session([jon, hal], (j) => act(j, (it, pool) => it.react(pool, beforeFork, '🎉', true)));
+await session([hal], (h) => act(h, (it, pool) => it.endMembership(pool, jonId)));
+await (await load('clients/core/src/index')).prepareRestoredStore(hal.store);
+// Hal also erases one of two shapes.
+await session([hal, ida], async (h) => {
+  const erased = await h.room.writeSecond('board', { v: 1, update: Uint8Array.of(1) });
+  await h.room.writeSecond('board', { v: 1, update: Uint8Array.of(2) });
+  await fourth.time.pass(5_000);
+  await h.room.retract(erased);
+});
+later.forked = await ida.keep();
 
 // Gil's page ends between the two links of an account with only a paper key.
 const gil = keptDevice(new TestWorld().device());
@@ -554,6 +526,9 @@ for (const [line, env] of Object.entries({
   const context = { args: line.split(' '), env, terminal: { out() {}, error: assert.fail } };
   await serviceCommand(() => rare.fakeMachine(directory)).run(context);
 }
+
+fs.mkdirSync('store');
+(await load('clients/desktop/src/platform/adapters/store-mark')).advanceMark('store');
 
 fs.mkdirSync('sent');
 fs.writeFileSync('sent/Grüße', rare.ORIGINAL);
