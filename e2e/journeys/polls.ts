@@ -4,6 +4,7 @@ import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { closeTabAfterSend } from '../kit/messages/closed-tab.ts';
 import { sendAPlace } from '../kit/messages/events.ts';
 import { readPastAFault, startWithoutSpace, travel } from '../kit/messages/reading-on.ts';
 import { keepShot } from '../kit/options.ts';
@@ -80,6 +81,7 @@ journey(
       await hasFocus(net);
     });
     await test.step('a phone sends its place', () => sendAPlace(ben, ada));
+    await test.step('what a closed tab has sent arrives', () => closeTabAfterSend(ada, ben));
     await test.step('people here join by one code, and read what was said', async () => {
       await ada.press('New pool');
       await ada.press('Chat with people here');

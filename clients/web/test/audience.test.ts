@@ -182,10 +182,12 @@ t.test('what was typed while a chat opened goes into that chat', async (t) => {
 t.test('a forward that is made a whisper leaves the draft for everybody where it is', async (t) => {
   const way = WAYS['forward']!;
   const { after, page, draftOf } = open(way, 'after');
+  const edit = { entryId: 'first', text: 'at 8', original: 'at 7' };
   draftOf().write('for all');
+  draftOf().setEdit(edit);
   await after(() => way.send(page()));
   question().whisperBack?.();
-  t.match(draftOf(), { whisperTo: 'ann', text: /^$/ });
+  t.match(draftOf(), { whisperTo: 'ann', text: /^$/, edit });
   t.equal(draftOf().to(undefined).text, 'for all');
 });
 

@@ -103,6 +103,7 @@ const NAMES = new Map([
   ['王明', 'Tenor'],
   ['Eva', 'Eva Berg'],
   ['Secret', ''],
+  ['Jürgen Müller', 'Jo'],
 ]);
 
 async function imported(chat: Awaited<ReturnType<typeof exportOf>>, title?: string) {
@@ -121,11 +122,28 @@ async function imported(chat: Awaited<ReturnType<typeof exportOf>>, title?: stri
   return { offered, messages: messages.map((it) => JSON.parse(it)) };
 }
 
+t.test('a contact card with a replaced name or number is left out', async (t) => {
+  const cards = {
+    'Ada.vcf': 'FN;ENCODING=QUOTED-PRINTABLE:=41=64=61',
+    '2 contacts.VCF': 'FN:Plumber\nFN:Benny\nTEL;waid=447700900123:07700 900123',
+    'Plumber.vcf': 'FN:Plumber\nTEL:+44 7700 900999',
+  };
+  const text = Object.keys(cards).map((it) => `14/03/2025, 10:00 - Cox: ${it} (file attached)\n`);
+  const files = Object.entries(cards).map(([name, card]) => packed(name, card));
+  const { offered, messages } = await imported(await exportOf(text.join(''), 'chat.txt', ...files));
+  t.same(
+    messages.map(({ file, lacksFile }) => file ?? `lacks ${lacksFile}`),
+    ['lacks Alto.vcf', 'lacks 2 contacts.VCF', 'Plumber.vcf'],
+  );
+  t.notMatch(Buffer.from(offered[0]?.bytes ?? []).toString(), /900123|=41/);
+});
+
 t.test('a name or number is replaced in mentions, notices and texts', async (t) => {
   for (const [line, text] of [
     ['Cox: welcome @447700900123', 'welcome @Ben'],
     [`Cox: @\u2068${NUMBER}\u2069 @\u2068~Ada\u2069`, '@\u2068Ben\u2069 @\u2068~Alto\u2069'],
     ['Cox: call 07700 900123 10 times, or 0044 (0)7700-900123', 'call Ben 10 times, or Ben'],
+    ['Cox: JÜRGEN MÜLLER, jürgen müller, Jürgen Müllers, secret', 'Jo, Jo, Jos, secret'],
     ['Cox: (555) 010-0199, @15550100199', 'Cy, @Cy'],
     ['Cox: 4477009001234 and 17700900123', '4477009001234 and 17700900123'],
     [
@@ -148,7 +166,7 @@ t.test('a name or number is replaced in mentions, notices and texts', async (t) 
 t.test(
   'a name or number is replaced in the title, the folder and the names of files',
   async (t) => {
-    const names = [`${NUMBER}.vcf`, 'Ben.vcf', 'CV_Ada.pdf'];
+    const names = [`${NUMBER}.doc`, 'Ben.doc', 'CV_Ada.pdf'];
     const text = names.map((it) => `14/03/2025, 10:00 - Cox: ${it} (file attached)\n`).join('');
     const chat = await exportOf(
       text,
@@ -160,7 +178,7 @@ t.test(
       offered.map(({ name }) => name),
       ['Chat with Ben [1].tar', 'Chat with Ben.jsonl'],
     );
-    const wanted = ['Ben (2).vcf', 'Ben.vcf', 'CV_Alto.pdf'];
+    const wanted = ['Ben (2).doc', 'Ben.doc', 'CV_Alto.pdf'];
     t.same(
       messages.map(({ file }) => file),
       wanted,

@@ -3,13 +3,14 @@
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/invites.ts';
-import { signInvite } from '../../src/features/pools/create.ts';
+import { createPool, signInvite } from '../../src/features/pools/create.ts';
 import type {
   PlatformWithTopics,
   ProgramTopic,
   ProgramTopicHost,
 } from '../../src/features/program-topics/api.ts';
 import { createRockpool, deliveryMark, type Id } from '../../src/index.ts';
+import { chatSalt, SALT_RANDOM_BYTES } from '../../src/pool/members/chat-chain.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import {
   chatOf,
@@ -498,4 +499,15 @@ t.test('a second device knows the chat, and whispers keep the order of sending',
   await Promise.all([send('first'), send('second')].map((it) => a.succeeds(it)));
   t.same(a.texts, ['first', 'second']);
   await stopAll(a, b, c, laptop);
+});
+
+t.test('a chat whose page ended before it had named the partner is not listed', async (t) => {
+  const { world, a, b, c } = await named();
+  await b.succeeds(createPool(b.engine, '', chatSalt(new Uint8Array(SALT_RANDOM_BYTES))));
+  await world.time.pass(5_000);
+  t.equal(b.view.pools.length, 1);
+  await open(b, userOf(c));
+  await write(b, 'Hello');
+  t.same([b.view.pools.length, textsIn(chatOf(b))], [2, ['Hello']]);
+  await stopAll(a, b, c);
 });

@@ -2,8 +2,11 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
+import { chatIn } from '../../pool/members/chat-chain.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
 import type { ChatView } from './api.ts';
 import { type Thread, threadsIn } from './by-whisper/threads.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
@@ -76,6 +79,14 @@ export class ChatList {
   isUnanswered({ whisper, poolId }: Invite): boolean {
     const isMember = this.#engine.pools.get(poolId)?.isMember;
     return !whisper.mine && !isMember && whisper.timeMs > (this.pool(poolId)?.leftMs ?? 0);
+  }
+
+  /** A page may end between making the pool of a chat and naming the partner. Nobody needs that pool. */
+  isUnfinished({ id, members, entries }: PoolView): boolean {
+    const pool = members.length === 1 ? this.pool(id) : undefined;
+    if (pool === undefined || pool.partner !== undefined || entries.some(isTextOrFile))
+      return false;
+    return chatIn(this.#engine.chains.pool(pool.room.ref)?.links ?? [])?.people.length === 1;
   }
 
   /** A pool is known as a chat only once it has opened, so this opens those that may be one with this person. */

@@ -8,6 +8,7 @@ import type { Room } from '../../pool/room.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
 import { acceptRequest, addMember, askToJoin, hasAdded } from './additions.ts';
 import { type chats, failed } from './api.ts';
 import { Resender } from './by-whisper/resender.ts';
@@ -52,7 +53,9 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
       const all = list.chats(threads, invites);
       followUp.onChanged(all, invites);
       resender.onChanged(all);
-      return shown.show(pools, {
+      const isUnfinished = (pool: PoolView) => list.isUnfinished(pool);
+      const listed = pools.some(isUnfinished) ? pools.filter((it) => !isUnfinished(it)) : pools;
+      return shown.show(listed, {
         threads,
         invites: invites.filter((it) => !followUp.isLeftToPerson(it)),
         additions: invites.filter((it) => hasAdded(engine, it)),

@@ -1,6 +1,7 @@
 // Offers an export in a pool as ordinary files: folders with the attachments, and last the history, which names them.
 
 import { utf8 } from '@rockpool/protocol';
+import { decodeText } from '@rockpool/protocol/decode-text';
 import { truncate } from '../../base/text/clean-text.ts';
 import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
@@ -11,7 +12,11 @@ import type { PoolView } from '../../view/pool.ts';
 import type { ArchivedFile } from '../archive/api.ts';
 import type { FileOffer } from '../files/api.ts';
 import { historyFile, type ImportedMessage } from './history-file.ts';
-import { IMPORTED_FOLDER_BYTES_MAX, IMPORTED_HISTORY_BYTES_MAX } from './limits.ts';
+import {
+  IMPORTED_FOLDER_BYTES_MAX,
+  IMPORTED_HISTORY_BYTES_MAX,
+  IMPORTED_TEXT_BYTES_MAX,
+} from './limits.ts';
 import { SLICE_BYTES } from './lines.ts';
 import { type ChatExport, ExportReader, ImportRefused, sizeOf } from './read-export.ts';
 import { renamer } from './renaming.ts';
@@ -41,9 +46,10 @@ interface ImportTask {
 type Folder = (readonly [name: string, file: ArchivedFile])[];
 
 /** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
-export async function importChat(chat: ChatExport, task: ImportTask): Promise<FileOffer> {
-  const folders = inFolders(chat, task);
+export async function importChat(whole: ChatExport, task: ImportTask): Promise<FileOffer> {
   const rename = renamer(task.names, new Set(task.messages.flatMap(({ author }) => author ?? [])));
+  const chat = await withoutReplacedContacts(whole, rename);
+  const folders = inFolders(chat, task);
   const title = truncate(rename(task.title?.trim() || chat.title), TITLE_BYTES_MAX);
   const paths = renamedFiles([...chat.media.keys()], rename);
   const messages = asStored(task.messages, folders, paths, rename);
@@ -117,7 +123,23 @@ function inFolders({ media }: ChatExport, task: ImportTask): readonly Folder[] {
 
 type Rename = ReturnType<typeof renamer>;
 
-/** The new names of files such as "Ada.vcf", by the old ones. */
+/** A contact card has a name in several spellings and encodings, and perhaps a photo, so renaming could not hide the person. */
+async function withoutReplacedContacts(chat: ChatExport, rename: Rename): Promise<ChatExport> {
+  const [media, reader] = [new Map(chat.media), new ExportReader()];
+  try {
+    for (const [name, file] of chat.media) {
+      if (!/\.vcf$/i.test(name)) continue;
+      const bytes = await reader.read(file, 0, IMPORTED_TEXT_BYTES_MAX);
+      const text = `${name}\n${decodeText(bytes) ?? ''}`;
+      if (rename(text) !== text) media.delete(name);
+    }
+    return { ...chat, media };
+  } finally {
+    await reader.close();
+  }
+}
+
+/** The new names of files such as "CV_Ada.pdf", by the old ones. */
 function renamedFiles(names: readonly string[], rename: Rename): ReadonlyMap<string, string> {
   const taken = new Set(names);
   const paths = new Map<string, string>();
@@ -141,13 +163,15 @@ function asStored(
 ) {
   const places = new Map(folders.flatMap((it, at) => it.map(([name]) => [name, at] as const)));
   return messages.map((message): ImportedMessage => {
-    const { file, lacksFile } = message;
+    const { file: named, ...rest } = message;
+    const isLeftOut = named !== undefined && !places.has(named);
+    const [file, lacksFile] = isLeftOut ? [undefined, named] : [named, message.lacksFile];
     const [author, text] = [message.author && rename(message.author), rename(message.text)];
     // Most messages stay as they are, and copies of all would take much memory.
     if (!file && !lacksFile && author === message.author && text === message.text) return message;
     const folder = file === undefined ? undefined : places.get(file);
     return {
-      ...message,
+      ...rest,
       text,
       ...(author !== undefined && { author }),
       ...(file !== undefined && { file: paths.get(file) ?? file }),

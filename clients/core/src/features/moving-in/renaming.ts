@@ -35,7 +35,11 @@ export function renamer(
   const longer = [...people, ...changed.map(([, to]) => to)].filter((it) =>
     changed.some(([name]) => it.includes(name)),
   );
-  const all = [...longer.map((it) => [it, it] as const), ...changed];
+  const all = [
+    ...changed.flatMap(otherForms),
+    ...longer.map((it) => [it, it] as const),
+    ...changed,
+  ];
   const byKey = new Map(all.map(([name, to]) => [keyOf(name), to]));
   const spellings = new Set(all.flatMap(([name]) => [name, name.normalize()]));
   const written = [...spellings].sort(longestFirst).map(namePattern).join('|');
@@ -52,6 +56,16 @@ export function renamer(
       .reduce((text, { pattern, to }) => text.replace(pattern, () => to), run);
   };
   return (text) => byKey.get(text) ?? withNames(text).replace(DIGITS, withNumbers);
+}
+
+/** A single word such as "Mark" is an ordinary one in these forms, but a full name is not. */
+function otherForms([name, to]: readonly [string, string]): readonly (readonly [string, string])[] {
+  if (!/\p{L}\s+\p{L}/u.test(name)) return [];
+  return [
+    [name.toLowerCase(), to],
+    [name.toUpperCase(), to],
+    [`${name}s`, `${to}s`],
+  ];
 }
 
 /** A name such as "." or "A" is also a part of ordinary sentences, so only its mentions are replaced. */

@@ -145,7 +145,7 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
       </div>
       <div className="dialog-actions">
         {/* A second tap on Cancel must not close the form with the typed names. */}
-        <Button disabled={!busy} onClick={cancel}>
+        <Button aria-disabled={!busy} onClick={cancel}>
           {t('cancel')}
         </Button>
         <Button

@@ -60,6 +60,13 @@ function audienceOf({ pool, draft, way }: Sending): Audience {
   return { poolId: pool.id, whisperTo: draft.whisperTo, replyTo };
 }
 
+/** Changes the audience for what is sent apart from the field. All drafts stay as they are, and so does an unfinished edit. */
+function switchTo(draft: Draft, whisperTo: Id | undefined): void {
+  const { edit, open, setEdit } = draft.to(whisperTo);
+  open();
+  setEdit(edit);
+}
+
 /** Undefined if the person must be asked. */
 export function audienceWithoutQuestion(sending: Sending): Audience | undefined {
   const { pool, draft, way } = sending;
@@ -87,13 +94,13 @@ export function withAudience(sending: Sending, send: (to: Audience) => void, onC
     });
   audienceQuestion.get()?.cancel();
   if (whisper === undefined) {
-    const stopWhispering = changeDraft(draft.to(undefined).open);
+    const stopWhispering = changeDraft(() => switchTo(draft, undefined));
     return audienceQuestion.set({ kind: 'refused', pool, cancel, stopWhispering });
   }
   const { author } = whisper;
   // What the field holds belongs only to a message of the field.
   const whisperBack = () =>
-    way === 'field' ? draft.to(undefined).whisper(author.userId) : draft.to(author.userId).open();
+    way === 'field' ? draft.to(undefined).whisper(author.userId) : switchTo(draft, author.userId);
   audienceQuestion.set({
     ...{ kind: 'unanswered', pool, author, way, cancel },
     sendToAll: answer(() => {

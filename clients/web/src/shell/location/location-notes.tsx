@@ -20,7 +20,9 @@ export function LocationQuestion() {
     <Dialog key={id} title={t('question.title')} onClose={() => answer(false)}>
       <Step>
         <Caution>{t('question.reason', values)}</Caution>
-        <p className="soft">{t('question.advice')}</p>
+        {files.some(({ type }) => !type.startsWith('video/')) && (
+          <p className="soft">{t('question.advice')}</p>
+        )}
         <div className="dialog-actions">
           <Button onClick={() => answer(false)}>{t('question.no')}</Button>
           <Button onClick={() => answer(true)}>{t('question.yes')}</Button>
