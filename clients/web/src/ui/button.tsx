@@ -14,7 +14,7 @@ export function Button({ look = 'plain', icon, busy, children, className, ...res
       type="button"
       {...rest}
       className={`button button-${look} ${className ?? ''}`}
-      aria-disabled={busy}
+      aria-disabled={busy ?? rest['aria-disabled']}
       aria-busy={busy}
       onClick={busy ? (event) => event.preventDefault() : rest.onClick}
     >
