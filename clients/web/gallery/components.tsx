@@ -213,7 +213,7 @@ function Features({ view: { pools, server } }: { readonly view: ClientView }) {
         <div className="composer-row">
           <VoiceButton pool={{} as PoolView} draft={{} as Draft} outbox={OUTBOX} disabled={false} />
         </div>
-        <OutgoingList items={OUTGOING} outbox={OUTBOX} onSendNow={nothing} />
+        <OutgoingList members={[]} items={OUTGOING} outbox={OUTBOX} onSendNow={nothing} />
       </Group>
       <Group name="Files">
         {file &&
