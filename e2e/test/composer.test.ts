@@ -123,15 +123,17 @@ t.test('a whisper that failed is sent again as a whisper and a reply', async (t)
   await page.getByRole('button', { name: 'Stop whispering' }).click();
   await page.getByRole('button', { name: 'Try again' }).click();
   await page.getByRole('img', { name: 'Whisper', exact: true }).waitFor();
-  // What is still unsent becomes a draft again.
+  await page.getByRole('button', { name: 'Try again' }).waitFor();
   await reload(page);
   t.equal(await field(page).inputValue(), '');
-  await page.getByRole('button', { name: 'Attach and more' }).click();
-  await page.getByRole('button', { name: 'More', exact: true }).click();
-  await page.getByRole('button', { name: 'Whisper to a member' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Brave Puffin' }).click();
-  t.equal(await field(page).inputValue(), 'a cake');
-  await page.getByText('Reply to Brave Puffin: It is his birthday').waitFor();
+  const row = page.getByRole('list', { name: 'Being sent' }).getByRole('listitem');
+  t.match(await row.textContent(), /^a cakeOnly .?Brave Puffin.? can read thisNot sent/);
+  const noted = await page.evaluate(() =>
+    Object.entries(localStorage).flatMap(([key, value]) =>
+      key.startsWith('rockpool-unsent/') ? JSON.parse(value) : [],
+    ),
+  );
+  t.match(noted, { length: 1, 0: { options: { whisperTo: String, replyTo: String } } });
   await visit.close();
 });
 

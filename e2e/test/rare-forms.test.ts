@@ -315,6 +315,7 @@ for (const [commit, forms] of rare.rareSamples()) {
   if (sending !== undefined) {
     t.test(`${commit}: a file that a page has not offered is found`, async (t) => {
       const a = await openAlone(sending);
+      rare.fakeLocalStorage({});
       const [left] = await a.world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('ended'));
       t.has(left, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
       const before = textsOf(a.pool);

@@ -8,7 +8,6 @@ import {
   type PoolView,
   type ServerView,
 } from '@rockpool/client-core';
-import { setSetting } from '../src/features/notifications/settings.ts';
 import { QuestionBars } from '../src/features/shared-folders/in-window.tsx';
 import { lastSaved } from '../src/features/window/agent-work.ts';
 import { SavedBar } from '../src/features/window/saved-note.tsx';
@@ -164,7 +163,6 @@ export function pretendNote(
   if (topic === undefined) return {};
   if (NOTE_PANES[topic] === 'list') location.hash = hashOf({ pane: 'pools' });
   if (topic === 'install') {
-    setSetting('choice', 'on');
     if (isFresh) localStorage.removeItem('rockpool.notifications.install');
     keepInstallOffer();
     dispatchEvent(new Event('beforeinstallprompt'));

@@ -17,7 +17,7 @@ export function notificationScenes(home: ClientView): Record<string, ClientView>
 export function pretendNotifications(scene: string): void {
   const pretend = (object: object, name: string, value: unknown) =>
     Object.defineProperty(object, name, { value });
-  const isOn = scene === 'notifications-on';
+  const isOn = scene === 'notifications-on' || scene === 'note-install';
   const permission = isOn ? 'granted' : scene === 'notifications-denied' ? 'denied' : 'default';
   pretend(Notification, 'permission', permission);
   localStorage.removeItem('rockpool.notifications');

@@ -110,6 +110,7 @@ export function fakeLocalStorage(values: Record<string, string>): void {
   const value = {
     getItem: (key: string) => values[key] ?? null,
     setItem: (key: string, text: string) => Object.assign(values, { [key]: text }),
+    removeItem: (key: string) => Reflect.deleteProperty(values, key),
   };
   Object.defineProperty(globalThis, 'localStorage', { value, configurable: true });
 }

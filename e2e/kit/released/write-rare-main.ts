@@ -237,6 +237,7 @@ later.mailing = await ann.keep();
 // Ann's page ends before it has offered a file.
 await session([ann], async (a) => {
   const { KeptFiles } = await load('clients/web/src/shell/composer/kept-files');
+  rare.fakeLocalStorage({});
   const kept = new KeptFiles(a.rockpool, 'ended');
   const sentMs = second.time.nowMs();
   const file = new File(['tide'], 'unsent.txt', { type: 'text/plain' });
