@@ -87,7 +87,8 @@ export async function secretKeysIn(
     content = file === '-' ? await readInput(input) : readShortFile(file, KEY_FILE_BYTES_MAX);
   } catch (cause) {
     if (!(cause instanceof UndecodableFileError)) throw cause;
-    throw new OperatorFailure('CLI_BACKUP_KEY', `${cause.message}.`, { cause });
+    const words = `${cause.message}, so no secret key was found in it.`;
+    throw new OperatorFailure('CLI_BACKUP_KEY', words, { cause });
   }
   const keys = content.toUpperCase().match(SECRET_KEY);
   if (keys !== null) return keys;
