@@ -58,8 +58,12 @@ export const followAnswerShape = map(
     /** Items and objects. */
     count: uint(),
   },
-  /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
-  { compared: map({ next: key, items: uint(), surplus: keys }) },
+  {
+    /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
+    compared: map({ next: key, items: uint(), surplus: keys }),
+    /** The active mailbox has lost something, which a comparison brings back. */
+    compareAgain: oneOf(1),
+  },
 );
 export type FollowAnswer = ShapeType<typeof followAnswerShape>;
 

@@ -37,6 +37,7 @@ interface Standby {
   wholeAt: number | undefined;
   /** When its last answer should have arrived. Infinity while its request is held here. */
   answeredMs: number;
+  mustCompare: boolean;
 }
 
 export interface FeedParts {
@@ -108,6 +109,11 @@ export class Feed {
     this.#requests.wake();
   };
 
+  compareAgain(): void {
+    for (const standby of this.#standbys.values()) standby.mustCompare = true;
+    this.#requests.wake();
+  }
+
   /** Resolves once each standby in step has all changes so far. Throws a Refusal after `endMs` or `close`. */
   async copied(endMs: number): Promise<void> {
     const [{ clock }, count] = [this.#parts, this.#count];
@@ -135,16 +141,24 @@ export class Feed {
     this.#answers.wake();
     if (isInStep(standby) && !wasInStep) this.#parts.hasNews();
     const endMs = clock.nowMs() + (wasInStep ? FOLLOW_WAIT_MS : 0);
-    while (standby.queue.length === 0 && this.#has(standby) && clock.nowMs() < endMs)
+    while (
+      standby.queue.length === 0 &&
+      !standby.mustCompare &&
+      this.#has(standby) &&
+      clock.nowMs() < endMs
+    )
       await this.#requests.wait(endMs - clock.nowMs());
     const { changes = [], compared } = request.page ? await replica.compare(request.page) : {};
     if (!this.#has(standby)) throw new Refusal('noActive');
+    const { mustCompare } = standby;
+    standby.mustCompare = false;
     return {
       changes: [...changes, ...take(standby, clock.nowMs())],
       ...{ session: standby.session, position: standby.position, count: count() },
       hasMore: standby.queue.length > 0 ? 1 : 0,
       isInStep: isInStep(standby) ? 1 : 0,
       ...(compared && { compared }),
+      ...(mustCompare && { compareAgain: 1 }),
     };
   }
 
@@ -169,6 +183,7 @@ export class Feed {
     const standby = {
       ...{ id, session: randomInt(2 ** 47), queue: [], bytes: 0, position: own },
       ...{ sent: this.#count, acknowledged: 0, wholeAt: undefined, answeredMs: Infinity },
+      mustCompare: false,
     };
     this.#standbys.set(id, standby);
     return standby;

@@ -54,6 +54,7 @@ export class Follower {
   #answer: FollowAnswer | undefined;
   #compared = 0;
   #failedAt = 0;
+  #mustCompare = false;
   /** When something first found no room here. From then on only files are removed, since the rest may have a replacement that did not fit. */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
@@ -82,6 +83,11 @@ export class Follower {
   get isFailing(): boolean {
     const failingMs = this.#parts.clock.nowMs() - (this.#failingSinceMs ?? Infinity);
     return failingMs > FAILING_AFTER_MS || this.#fullSinceMs !== undefined;
+  }
+
+  /** It stays in step meanwhile. */
+  compareAgain(): void {
+    this.#mustCompare = true;
   }
 
   stop(): void {
@@ -114,12 +120,9 @@ export class Follower {
 
   /** Returns when a full disk, here or at the active mailbox, is to be tried again. */
   async #follow(): Promise<void> {
-    const { link, replica, clock, log } = this.#parts;
+    const { replica, clock, log } = this.#parts;
     this.isSettled = false;
-    const pools = await link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
-    if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
-    await this.#compareMail();
-    if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
+    await this.#compare();
     const { position } = await this.#drain();
     if (this.#fullSinceMs === undefined) {
       await replica.repeat([], position);
@@ -130,6 +133,7 @@ export class Follower {
     const againMs = this.hasSurplus ? clock.nowMs() + FULL_PAUSE_MS : Infinity;
     while (this.isWhole) {
       if (clock.nowMs() > againMs) return;
+      while (this.#mustCompare) await this.#compare();
       this.isSettled = (await this.#step()).isInStep === 1;
     }
     log.warn({}, 'the disk has no room for a whole copy of mail and backups');
@@ -137,6 +141,14 @@ export class Follower {
       await this.#drain();
       await this.#pause.wait(RETRY_AFTER_MS * 8);
     }
+  }
+
+  async #compare(): Promise<void> {
+    this.#mustCompare = false;
+    const pools = await this.#parts.link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
+    if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
+    await this.#compareMail();
+    if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
   }
 
   async #compareMail(): Promise<void> {
@@ -178,6 +190,7 @@ export class Follower {
     const read = decodeKnownFields(body ?? Buffer.of(), followAnswerShape, Infinity);
     if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
     this.#answer = read.value;
+    if (read.value.compareAgain) this.compareAgain();
     if (read.value.changes.length > 0) await this.#repeat(read.value);
     return read.value;
   }

@@ -151,6 +151,12 @@ export class Role<L extends Link> {
     if (hasJoined && this.#feed?.inStep.length !== 0) this.#makeWay();
   }
 
+  /** This mailbox has removed something damaged. A comparison brings it back from a mailbox that has it. */
+  compareAgain(): void {
+    this.#feed?.compareAgain();
+    this.#role?.follower?.compareAgain();
+  }
+
   start(): void {
     this.#beating = this.#beatUntilStopped();
   }
