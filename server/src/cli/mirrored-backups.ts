@@ -22,8 +22,6 @@ const KIND_WORDS = {
   person: 'keys',
   values: 'settings',
 } as const;
-/** Of `freeBytesMin`. A store fills its disk down to this. */
-const FREE_SHARE = 0.75;
 
 export function isMirror(path: string): boolean {
   return existsSync(join(path, ROOT));
@@ -86,7 +84,7 @@ export async function restoreMirror(
   data: string,
 ): Promise<number> {
   try {
-    const { backup, freeBytesMin } = readMailboxSizes(env, { data });
+    const { backup, freeMin } = readMailboxSizes(env, { data });
     if (typeof backup?.place !== 'string') {
       terminal.error(
         `${mirror} was left out, because the mailbox keeps no backups in a directory.`,
@@ -97,7 +95,7 @@ export async function restoreMirror(
     const add = async (name: string, bytes: Uint8Array) => {
       const present = await store.get(name);
       if (present === undefined || !isIntact(name, present))
-        await putIfRoom(store, name, bytes, FREE_SHARE * freeBytesMin);
+        await putIfRoom(store, name, bytes, freeMin.all);
     };
     const { contents, faults } = await readMirror(terminal, mirror, 'restoring', add);
     terminal.out(`Restored ${contents} into ${backup.place}.`);

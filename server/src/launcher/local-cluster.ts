@@ -96,7 +96,10 @@ function mailboxProcess(
 ): NodeProcess | undefined {
   if (mailboxPort === undefined) return undefined;
   const urls = nodes.map(({ httpPort }) => `http://${LOOPBACK}:${httpPort}`).join();
-  const names = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
+  const names = [
+    ...Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES }),
+    'ROCKPOOL_DISK_FREE_MIN',
+  ];
   return new NodeProcess({
     name: 'mailbox',
     args: [

@@ -2,7 +2,9 @@
 
 import { join } from 'node:path';
 import { type Environment, type OptionValues, parseSize, UsageError } from '@rockpool/cli';
+import { freeBytesToResume } from '@rockpool/cluster';
 import type { ListenAddress } from '../config.ts';
+import { VARIABLES } from '../config-variables.ts';
 import { readClusterSecret } from '../forming-settings.ts';
 import {
   type LogFormat,
@@ -38,6 +40,12 @@ export interface BackupSettings {
   readonly accountBytes: number;
 }
 
+/** The free bytes below which a disk takes no files, and below which it takes nothing. */
+export interface FreeMin {
+  readonly files: number;
+  readonly all: number;
+}
+
 export interface MailboxSettings {
   /** Without it, it keeps no backups of pools. */
   readonly backup?: BackupSettings | undefined;
@@ -57,7 +65,7 @@ export interface MailboxSettings {
   readonly boxBytes: number;
   readonly accountBytes: number;
   readonly fileBytesMax: number;
-  readonly freeBytesMin: number;
+  readonly freeMin: FreeMin;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
 }
@@ -131,7 +139,7 @@ export const MAILBOX_OPTIONS = {
   'file-max': { value: 'MB', help: 'the largest file; 0 for no files (default: 1000)' },
   'free-min': {
     value: 'MB',
-    help: 'free space below which it takes no files; below half of it, nothing (default: 1000)',
+    help: 'free space below which it takes no files (default: 1000)',
   },
   'backup-quota': {
     value: 'MB',
@@ -217,14 +225,22 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
     poolBytes: size('backup-pool-quota', quotaBytes / 2),
     accountBytes: size('backup-account-quota', quotaBytes / 4),
   };
+  const files = size('free-min', DEFAULT_BYTES.free);
   return {
     backup: quotaBytes > 0 ? backup : undefined,
     diskBytes,
     boxBytes: size('pool-quota', diskBytes / 2),
     accountBytes: size('account-quota', diskBytes / 4),
     fileBytesMax: size('file-max', DEFAULT_BYTES.file),
-    freeBytesMin: size('free-min', DEFAULT_BYTES.free),
+    freeMin: { files, all: Math.min(files, freeBytesLeftToNodes(env)) },
   };
+}
+
+/** A node may share the disk. The mailbox stops first, so that members can still be removed when they have filled it. */
+function freeBytesLeftToNodes(env: Environment): number {
+  const name = 'ROCKPOOL_DISK_FREE_MIN';
+  const text = variableIn(env, name) ?? VARIABLES[name].initial;
+  return freeBytesToResume({ freeBytesMin: valid(name, parseMegabytes(text)), ballastBytes: 0 });
 }
 
 function readBackupPlace(env: Environment, options: Partial<Options>): string | Bucket {

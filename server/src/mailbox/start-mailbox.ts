@@ -64,7 +64,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   let role: Role<PeerLink> | undefined;
   let wasDamaged = false;
   const keeper = await StoreKeeper.open({
-    ...{ dataDir, log, nowMs, freeBytesMin: options.freeBytesMin },
+    ...{ dataDir, log, nowMs, freeMin: options.freeMin },
     quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },
     changed: (pool) => waits.wake(pool),
     reopened: () => waits.wake(),
@@ -157,11 +157,11 @@ async function startBackups(
   { log }: FastifyInstance,
   metrics: MailboxMetrics,
 ) {
-  const { backup, freeBytesMin, nowMs = Date.now } = options;
+  const { backup, freeMin, nowMs = Date.now } = options;
   if (backup === undefined) return undefined;
   const hasStandbys = options.peer !== undefined;
   const mirror = Mirror.of({ ...options, log });
-  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs, hasStandbys, mirror });
+  const backups = await Backups.open({ ...backup, freeMin, log, nowMs, hasStandbys, mirror });
   metrics.observeBackups(backups, backup.quotaBytes);
   if (!hasStandbys) await backups.resume();
   return backups;

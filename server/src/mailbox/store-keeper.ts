@@ -3,6 +3,7 @@
 import { freeBytesAt } from '@rockpool/cluster';
 import { shortageOf } from '@rockpool/storage';
 import { Refusal } from './refusal.ts';
+import type { FreeMin } from './settings.ts';
 import type { Replica } from './standby/replica.ts';
 import { Store, type StoreOptions } from './store.ts';
 
@@ -10,8 +11,7 @@ const SWEEP_EVERY_MS = 1000;
 const WARN_EVERY_MS = 60_000;
 
 export interface KeeperOptions extends StoreOptions {
-  /** Files are refused below this much free space, and other items below half of it. */
-  readonly freeBytesMin: number;
+  readonly freeMin: FreeMin;
   /** The store was opened anew, so that no cursor fits any more. */
   reopened(): void;
 }
@@ -51,9 +51,9 @@ export class StoreKeeper {
 
   /** Of the quota, or of what the disk has room for if that is less. */
   get usedPercent(): number {
-    const { quotas, freeBytesMin } = this.#options;
+    const { quotas, freeMin } = this.#options;
     const { bytes, items } = this.total;
-    const room = this.freeBytes - freeBytesMin;
+    const room = this.freeBytes - freeMin.files;
     if (room <= 0 || this.#store.hasFailed) return 100;
     const share = Math.max(bytes / Math.min(quotas.diskBytes, bytes + room), items / quotas.items);
     return Math.min(100, Math.floor(100 * share));
@@ -79,8 +79,7 @@ export class StoreKeeper {
 
   /** Counts the bytes if they fit. Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
   hasRoom(bytes: number, isFile: boolean): boolean {
-    const { freeBytesMin } = this.#options;
-    const fits = this.freeBytes - bytes >= (isFile ? freeBytesMin : freeBytesMin / 2);
+    const fits = this.freeBytes - bytes >= this.#options.freeMin[isFile ? 'files' : 'all'];
     if (fits) this.freeBytes -= bytes;
     return fits;
   }

@@ -10,7 +10,7 @@ import t, { type Test } from 'tap';
 import { mailboxFindings } from '../../src/cli/doctor-mailbox.ts';
 import { Backups } from '../../src/mailbox/backup/backups.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
-import { testMailbox } from './kit.ts';
+import { needing, testMailbox } from './kit.ts';
 
 const versioning = (status: string) =>
   `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>`;
@@ -54,7 +54,7 @@ t.test('a bucket that keeps no versions, or refuses to say, is well', async (t) 
   const { answer, backup } = await stubBucket(t);
   const warnings: unknown[] = [];
   const log = { info() {}, warn: (it: unknown) => warnings.push(it), error() {} };
-  const backups = await Backups.open({ ...backup, freeBytesMin: 0, log, nowMs: Date.now });
+  const backups = await Backups.open({ ...backup, freeMin: needing(0), log, nowMs: Date.now });
   t.teardown(() => backups.close());
   await backups.resume();
   for (const [status, body, keepsVersions] of [

@@ -8,7 +8,7 @@ import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
 import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
-import { Caller, id, item, part, testMailbox } from './kit.ts';
+import { Caller, id, item, needing, part, testMailbox } from './kit.ts';
 
 const LARGE = new Uint8Array(MAILBOX_ITEM_BYTES_MAX).fill(7);
 const setting = Uint8Array.of(9);
@@ -171,7 +171,7 @@ t.test('[BOX-4] ticket, rate and length are refused before the body is sent', as
 });
 
 t.test('[BOX-3] the mailbox leaves the last of a disk to others', async (t) => {
-  const { as, origin, options } = await testMailbox(t, { freeBytesMin: 1e18 });
+  const { as, origin, options } = await testMailbox(t, { freeMin: needing(1e18) });
   t.equal(await as(1).status('put', { items: [item(0, 1)] }), 507);
   t.equal(await as(1).status('switch', { on: 0, setting }), 200);
   t.match(await infoAt(origin), { usedPercent: 100 });

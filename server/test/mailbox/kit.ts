@@ -137,3 +137,8 @@ export async function testMailbox(t: Test, more: Partial<MailboxOptions> = {}) {
     new Caller(origin, node.ticket(user, ticket));
   return { node, origin, as, logged, stop: mailbox.stop, options };
 }
+
+/** Both thresholds of free space at once. */
+export function needing(freeBytes: number) {
+  return { files: freeBytes, all: freeBytes };
+}

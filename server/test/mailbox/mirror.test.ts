@@ -1,4 +1,5 @@
 // The copy of the backups of pools in the operator's folder of backups, and the commands that read it.
+
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -17,7 +18,7 @@ import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { run, runWith } from '../kit/run-command.ts';
 import { TestCluster } from '../kit/test-cluster.ts';
 import { deviceOf, item } from './backup-kit.ts';
-import { Caller, KeyServer, part } from './kit.ts';
+import { Caller, KeyServer, needing, part } from './kit.ts';
 
 const ID = 'a'.repeat(64);
 const log = { info: () => {}, warn: () => {} };
@@ -36,7 +37,7 @@ async function places(t: Test) {
   const backup = readMailboxSizes({}, { data: dataDir }).backup!;
   /** As after a start of the mailbox. */
   const start = (freeBytesMin = 0) => {
-    const mirror = Mirror.of({ backup, backupDir, dataDir, freeBytesMin, log })!;
+    const mirror = Mirror.of({ backup, backupDir, dataDir, freeMin: needing(freeBytesMin), log })!;
     const store = new DirectoryObjects(place);
     mirror.follow(store);
     t.teardown(() => mirror.close());
@@ -114,7 +115,7 @@ t.test('an erasure while the folder is away is repeated after a restart', async 
 
 t.test('what a standby is given is copied, although it has no index', async (t) => {
   const { backup, backupDir, dataDir, copy } = await places(t);
-  const options = { freeBytesMin: 0, log: log as never, nowMs: Date.now, hasStandbys: true };
+  const options = { freeMin: needing(0), log: log as never, nowMs: Date.now, hasStandbys: true };
   const mirror = Mirror.of({ ...options, backup, backupDir, dataDir });
   const backups = await Backups.open({ ...options, ...backup, mirror });
   await backups.journal?.put(nameOf(1), dataOf(1));
@@ -173,9 +174,15 @@ t.test('verify names a damaged object, and a restore brings the others', async (
   await writeFile(join(copy, nameOf(1)), dataOf(9));
   t.match(await run('verify', copy), { code: 1, errors: nameOf(1) });
   const other = join(dir, 'other');
-  const restore = (ROCKPOOL_MAILBOX_FREE_MIN: string) =>
-    runWith({ env: { ROCKPOOL_MAILBOX_FREE_MIN } }, 'restore', copy, '--data', other);
-  t.match(await restore('900000GB'), { code: 1, errors: /would be free.*CLI_BACKUP_POOLS/s });
+  const restore = (megabytes: string) =>
+    runWith(
+      { env: { ROCKPOOL_MAILBOX_FREE_MIN: megabytes, ROCKPOOL_DISK_FREE_MIN: megabytes } },
+      'restore',
+      copy,
+      '--data',
+      other,
+    );
+  t.match(await restore('9999999'), { code: 1, errors: /would be free.*CLI_BACKUP_POOLS/s });
   await new DirectoryObjects(join(other, 'backup')).put(nameOf(2), dataOf(9));
   t.match(await restore('0'), { code: 0, errors: /Damaged objects: 1/ });
   t.same(await namesIn(join(other, 'backup')), [nameOf(2)]);

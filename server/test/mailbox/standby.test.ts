@@ -13,7 +13,7 @@ import { PeerLink } from '../../src/mailbox/standby/peer-link.ts';
 import { openRoleFile } from '../../src/mailbox/standby/role-file.ts';
 import { type RunningMailbox, startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { deviceOf, item as kept } from './backup-kit.ts';
-import { Caller, DAY_MS, id, item, part, testMailbox } from './kit.ts';
+import { Caller, DAY_MS, id, item, needing, part, testMailbox } from './kit.ts';
 
 const secret = 's'.repeat(32);
 
@@ -200,7 +200,7 @@ t.test('[STBY-4] a full standby gives up files, but nothing that was replaced', 
   await a.device(id(1)).put(values(2));
   await a.device().mail.ask('put', { items: [item(0, 2)] });
   await a.device().mail.ask('drop', { parts: [part(1, { kind: 'file' })] });
-  await b.start({ freeBytesMin: 1e15 });
+  await b.start({ freeMin: needing(1e15) });
   await b.logs('the disk has no room');
   t.same([b.objects(), blocksOf(b)], [before, []]);
   await a.stop();
@@ -223,7 +223,7 @@ t.test(
     await says(0);
     await Promise.all([a.stop(), b.stop()]);
     rmSync(`${a.dataDir}/backup`, { recursive: true });
-    await Promise.all([a.start({ freeBytesMin: 1e15 }), b.start()]);
+    await Promise.all([a.start({ freeMin: needing(1e15) }), b.start()]);
     await says(1);
     await b.hasCopy();
     await a.stop();
@@ -275,7 +275,7 @@ t.test('[STBY-5] backups outlast a takeover, an unfinished copy and a lost folde
   await b.start();
   t.same(await b.device().data(), [[0, 1]]);
   await b.device().put(kept(6, 7));
-  await a.start({ freeBytesMin: 1e15 });
+  await a.start({ freeMin: needing(1e15) });
   await until(
     'a full standby has given what it has',
     async () => (await b.device().data()).length === 3,

@@ -8,7 +8,7 @@ import type { BackupAnswer, BackupRequest } from '@rockpool/protocol/mailbox';
 import { shortageOf } from '@rockpool/storage';
 import { Refusal } from '../refusal.ts';
 import { type Asker, BACKUP_READ_ITEMS_MAX, chooseToRead, hex } from '../requests.ts';
-import type { BackupSettings } from '../settings.ts';
+import type { BackupSettings, FreeMin } from '../settings.ts';
 import type { StoreOptions } from '../store.ts';
 import { Journal } from './journal.ts';
 import type { Item } from './listings.ts';
@@ -25,12 +25,9 @@ const SWEEP_EVERY_MS = 60_000;
 const RETRY_AFTER_MS = 5_000;
 /** Mail waits no longer for the index. */
 const INDEX_WAIT_MS = 2_000;
-/** Of `freeBytesMin`. A mailbox on the same disk takes files down to 1, and messages down to a half. */
-const FREE_SHARES = { file: 2, records: 1, key: 0.75, person: 0.75, values: 0.75 } as const;
-const FREE_SHARE_OF_FOLDERS = 3;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
-  readonly freeBytesMin: number;
+  readonly freeMin: FreeMin;
   readonly hasStandbys?: boolean;
   readonly mirror?: Mirror | undefined;
 }
@@ -74,11 +71,11 @@ export class Backups {
 
   /** Requests are refused until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
-    const { place, hasStandbys, freeBytesMin } = options;
+    const { place, hasStandbys, freeMin } = options;
     if (typeof place === 'string') {
       const objects = new DirectoryObjects(place);
       options.mirror?.follow(objects);
-      return new Backups(options, hasStandbys ? new Journal(objects, freeBytesMin) : objects);
+      return new Backups(options, hasStandbys ? new Journal(objects, freeMin.all) : objects);
     }
     // Loaded here because the client of S3 is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
@@ -95,11 +92,8 @@ export class Backups {
 
   /** Of the quota, or of what the disk has room for if that is less. */
   get usedPercent(): number {
-    const { quotaBytes, freeBytesMin } = this.#options;
-    const [bytes, room] = [
-      this.usage.of('bytes'),
-      this.#freeBytes - FREE_SHARES.file * freeBytesMin,
-    ];
+    const { quotaBytes, freeMin } = this.#options;
+    const [bytes, room] = [this.usage.of('bytes'), this.#freeBytes - freeMin.files];
     return room <= 0
       ? 100
       : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + room)));
@@ -114,7 +108,7 @@ export class Backups {
   look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     const answer = this.#of(hex(pool)).look(hex(user), request);
     if (answer.room === undefined) return answer;
-    const onDisk = this.#freeBytes - FREE_SHARE_OF_FOLDERS * this.#options.freeBytesMin;
+    const onDisk = this.#freeBytes - this.#options.freeMin.files;
     return { ...answer, room: Math.max(0, Math.floor(Math.min(answer.room, onDisk))) };
   }
 
@@ -150,8 +144,9 @@ export class Backups {
   async put(asker: Asker, { items }: BackupRequest<'put'>, bytes: number): Promise<void> {
     const user = hex(asker.user);
     if (items.some(isPersonal) && hex(asker.pool) !== user) throw new Refusal('forbidden');
-    const share = Math.max(...items.map(({ kind }) => FREE_SHARES[kind]));
-    if (this.#freeBytes - bytes < share * this.#options.freeBytesMin) throw new Refusal('full');
+    const freeMin =
+      this.#options.freeMin[items.some(({ kind }) => kind === 'file') ? 'files' : 'all'];
+    if (this.#freeBytes - bytes < freeMin) throw new Refusal('full');
     await this.change(asker, (backup) => backup.put(user, items));
     this.#freeBytes -= bytes;
   }

@@ -43,7 +43,7 @@ export class Journal implements Objects {
 
   /** Stores an object of another mailbox. False if there is no room: a node may share the disk, and must not find it full. */
   async putCopy(name: string, data: Uint8Array): Promise<boolean> {
-    const fits = (await this.freeBytes()) - data.length >= this.#freeBytesMin * 0.75;
+    const fits = (await this.freeBytes()) - data.length >= this.#freeBytesMin;
     if (fits) await this.put(name, data);
     return fits;
   }

@@ -20,10 +20,8 @@ const COMPARE_EVERY_MS = 24 * 3600 * 1000;
 /** Further ones are found by a comparison. */
 const WAITING_COPIES_MAX = 10_000;
 const WAITING_ERASURES_MAX = 200_000;
-/** Of `freeBytesMin`. The folder may share the disk of the store, which takes no files below 2. */
-const FREE_SHARE = 3;
 
-type Options = Pick<MailboxSettings, 'dataDir' | 'freeBytesMin' | 'peer'> & {
+type Options = Pick<MailboxSettings, 'dataDir' | 'freeMin' | 'peer'> & {
   readonly log: Pick<FastifyBaseLogger, 'info' | 'warn'>;
 };
 
@@ -165,7 +163,7 @@ export class Mirror {
   async #copyOne(name: string): Promise<boolean> {
     const data = await this.#store.get(name);
     if (data === undefined || !isIntact(name, data)) return false;
-    await putIfRoom(this.#copy, name, data, FREE_SHARE * this.#options.freeBytesMin);
+    await putIfRoom(this.#copy, name, data, this.#options.freeMin.files);
     return true;
   }
 
