@@ -1,3 +1,5 @@
+export { readBackup } from './backup/read-backup.ts';
+export { copyBackup } from './backup/write-backup.ts';
 export { ConcurrencyLimit } from './concurrency-limit.ts';
 export { parseAddress } from './format/address.ts';
 export { isPlaceName, PLACE_NAME_LENGTH_MAX } from './format/place.ts';

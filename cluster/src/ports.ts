@@ -389,9 +389,9 @@ export interface Cluster {
   /**
    * A consistent backup of all rows of all groups. The generator must be read to its end, or closed by
    * return(). Rejects with ClusterError if a group has no leader, or if there are constant writes.
-   * `extra` is a row of META that only the backup has, and so a cluster that is restored from it.
+   * `metaRow` differs in the backup, and so in a cluster that is restored from it.
    */
-  backup(extra?: readonly [key: Bytes, value: Bytes]): Promise<AsyncGenerator<Bytes>>;
+  backup(metaRow?: BackupRow): Promise<AsyncGenerator<Bytes>>;
   status(): Awaitable<ClusterStatus>;
   /**
    * True while every group has a leader and has caught up here: it has applied what is committed, or was behind for
@@ -400,3 +400,6 @@ export interface Cluster {
   ready(): Awaitable<boolean>;
   stop(): Promise<void>;
 }
+
+/** A row of META as a backup has it, whatever is stored. With null, the backup has no such row. */
+export type BackupRow = readonly [key: Bytes, value: Bytes | null];

@@ -149,7 +149,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     parts.clock.start(greetAnew),
     addresses.start(cluster, network.addressesOf),
-    parts.pushSecret.start(),
+    // Devices ask for the keys once for each connection.
+    parts.pushSecret.start(greetAnew),
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
@@ -275,7 +276,7 @@ async function startServices(
   const askPeers = () => parts.administration.peers();
   const setting = () => settings.config.backup.publicKey;
   const key = new ClusterBackupKey({ dataDir: config.dataDir, setting, askPeers });
-  const backup = () => parts.pushSecret.backup();
+  const backup = (isEncrypted: boolean) => parts.pushSecret.backup(isEncrypted);
   const backups = startBackups(settings, { cluster, backup, key, log: app.log });
   closers.push(backups.stop);
   const upgrade = new Upgrade({ cluster, backups, log: app.log });

@@ -30,6 +30,8 @@ export type BackupPart =
       readonly kind: 'rows';
       readonly group: number;
       readonly rows: readonly KeyValue[];
+      /** Undefined until the group's slots have been read, which precede its rows. */
+      readonly slots: Uint8Array | undefined;
       readonly bytes: number;
     }
   | {
@@ -51,7 +53,8 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
     const rows = new SnapshotReader(group.group);
     for (;;) {
       const chunk = await reading.chunk(group.group, rows);
-      yield { kind: 'rows', group: group.group, rows: chunk.rows, bytes: reading.offset };
+      const { slots } = rows;
+      yield { kind: 'rows', group: group.group, rows: chunk.rows, slots, bytes: reading.offset };
       if (chunk.isLast) break;
     }
     const slots = reading.slotsOf(group.group, rows);

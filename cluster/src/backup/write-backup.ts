@@ -11,10 +11,11 @@ import type { KeyValue } from '@rockpool/storage';
 import type { Clock } from '../driver/clock.ts';
 import { DELAY_MS_MAX } from '../format/command-delay.ts';
 import { rowKey } from '../format/store-key.ts';
-import { ClusterError, META } from '../ports.ts';
+import { type BackupRow, ClusterError, META } from '../ports.ts';
 import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
+import { type BackupPart, readBackup } from './read-backup.ts';
 
 /** Tries during one delay. */
 const TRIES_MAX = 500;
@@ -46,15 +47,21 @@ interface GroupSnapshot {
   readonly head: SnapshotHead;
 }
 
+interface GroupRows {
+  readonly group: number;
+  readonly slots: Uint8Array;
+  readonly pages: AsyncIterable<readonly KeyValue[]>;
+}
+
 /** Rejects with ClusterError. The returned generator must be read to its end, or closed by return(). */
 export async function startBackup(
   ports: BackupPorts,
-  extra?: KeyValue,
+  metaRow?: BackupRow,
 ): Promise<AsyncGenerator<Uint8Array>> {
   const { realm, clusterId, nowMs } = ports;
   const snapshots = await consistentSnapshots(ports);
   const groups = snapshots.map(({ group, head: { base } }) => ({ group, base }));
-  const bytes = writeBackup({ realm, clusterId, timeMs: nowMs(), groups }, snapshots, extra);
+  const bytes = writeBackup({ realm, clusterId, timeMs: nowMs(), groups }, snapshots, metaRow);
   await bytes.next();
   return bytes;
 }
@@ -124,7 +131,46 @@ async function snapshotAll({
 async function* writeBackup(
   head: BackupHead,
   snapshots: readonly GroupSnapshot[],
-  extra: KeyValue | undefined,
+  metaRow: BackupRow | undefined,
+): AsyncGenerator<Uint8Array> {
+  try {
+    yield EMPTY_BYTES;
+    const groups = snapshots.map(({ group, rows, head: { slots } }) => ({
+      group,
+      slots,
+      pages: rows.pages(),
+    }));
+    yield* encodeBackup(head, groups, metaRow);
+  } finally {
+    await closeAll(snapshots);
+  }
+}
+
+/** The same backup, except for one row. Rejects as readBackup does, before the copy is complete. */
+export async function* copyBackup(
+  source: AsyncIterable<Uint8Array>,
+  metaRow: BackupRow,
+): AsyncGenerator<Uint8Array> {
+  const parts = readBackup(source);
+  const next = async (): Promise<BackupPart | undefined> => (await parts.next()).value;
+  async function* pagesFrom(first: readonly KeyValue[]) {
+    yield first;
+    for (let part = await next(); part?.kind === 'rows'; part = await next()) yield part.rows;
+  }
+  async function* groups(): AsyncGenerator<GroupRows> {
+    for (let part = await next(); part !== undefined; part = await next())
+      if (part.kind === 'rows' && part.slots !== undefined)
+        yield { group: part.group, slots: part.slots, pages: pagesFrom(part.rows) };
+  }
+  const first = await next();
+  if (first?.kind !== 'head') throw new Error('a backup begins with its head');
+  yield* encodeBackup(first.head, groups(), metaRow);
+}
+
+async function* encodeBackup(
+  head: BackupHead,
+  groups: Iterable<GroupRows> | AsyncIterable<GroupRows>,
+  metaRow: BackupRow | undefined,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   const hashed = (bytes: Uint8Array) => {
@@ -132,35 +178,29 @@ async function* writeBackup(
     return bytes;
   };
   let chunks = 0;
-  try {
-    yield EMPTY_BYTES;
-    yield hashed(encodeHead(head));
-    for (const {
-      group,
-      rows,
-      head: { slots },
-    } of snapshots) {
-      const pages = () => (group === 0 && extra ? withMetaRow(rows, extra) : rows.pages());
-      for await (const { bytes, isLast } of chunksOf(slots, { pages })) {
-        yield hashed(encodeChunk({ group, isLast, bytes }));
-        chunks += 1;
-      }
+  yield hashed(encodeHead(head));
+  for await (const { group, slots, pages } of groups) {
+    const written = group === 0 && metaRow ? withMetaRow(pages, metaRow) : pages;
+    for await (const { bytes, isLast } of chunksOf(slots, { pages: () => written })) {
+      yield hashed(encodeChunk({ group, isLast, bytes }));
+      chunks += 1;
     }
-    yield encodeEnd(chunks, hash.digest());
-  } finally {
-    await closeAll(snapshots);
   }
+  yield encodeEnd(chunks, hash.digest());
 }
 
-/** Keeps the order of keys, and a stored row with that key. The cluster's own rows always follow those of the application. */
-async function* withMetaRow(rows: SnapshotRows, [name, value]: KeyValue) {
+/** Keeps the order of keys. The cluster's own rows always follow those of the application. */
+async function* withMetaRow(pages: GroupRows['pages'], [name, value]: BackupRow) {
   const key = rowKey(0, META, name);
-  let isDue = true;
-  for await (const page of rows.pages()) {
-    const next = page.find(([other]) => isDue && Buffer.compare(other, key) >= 0);
-    if (next !== undefined) isDue = false;
-    const isMissing = next !== undefined && Buffer.compare(next[0], key) > 0;
-    yield isMissing ? page.toSpliced(page.indexOf(next), 0, [key, value]) : page;
+  let due: KeyValue | undefined = value === null ? undefined : [key, value];
+  for await (const page of pages) {
+    const others = page.filter(([other]) => Buffer.compare(other, key) !== 0);
+    const next = others.findIndex(([other]) => Buffer.compare(other, key) > 0);
+    if (due !== undefined && next >= 0) {
+      others.splice(next, 0, due);
+      due = undefined;
+    }
+    yield others;
   }
 }
 

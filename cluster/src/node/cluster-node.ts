@@ -1,7 +1,6 @@
 // The Cluster interface of a node in this thread: reads from the node's own applied state, writes through the
 // group's leader, and messages between the applications of two nodes.
 
-import type { KeyValue } from '@rockpool/storage';
 import { startBackup } from '../backup/write-backup.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
 import { EMPTY_CONFIGURATION } from '../core/configuration.ts';
@@ -18,6 +17,7 @@ import type { Transport } from '../machine.ts';
 import { majorityHasRoom } from '../meta/full-disks.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import {
+  type BackupRow,
   type Bytes,
   type Cluster,
   type ClusterEvent,
@@ -204,7 +204,7 @@ export class ClusterNode implements Cluster {
     return !this.#parts.isStopped() && this.#readiness.isReady();
   }
 
-  async backup(extra?: KeyValue): Promise<AsyncGenerator<Bytes>> {
+  async backup(metaRow?: BackupRow): Promise<AsyncGenerator<Bytes>> {
     const { identity, driver, groups, clock } = this.#parts;
     const store = this.#store();
     return await startBackup(
@@ -219,7 +219,7 @@ export class ClusterNode implements Cluster {
         delayCommands: (forMs) => driver.delay.begin(forMs),
         snapshotGroups: (all) => store.snapshotGroups(all),
       },
-      extra,
+      metaRow,
     );
   }
 

@@ -1,12 +1,12 @@
 // The bytes of a snapshot, in the form in which they are sent to a follower and stored in a backup.
 
+import type { KeyValue } from '@rockpool/storage';
 import { CHUNK_BYTES_MAX, encodeSlotsHead, encodeSnapshotRow } from '../format/snapshot-payload.ts';
-import type { SnapshotRows } from './snapshot-rows.ts';
 
 /** Splits the snapshot into chunks of equal size, at most CHUNK_BYTES_MAX; the last one may be shorter. */
 export async function* chunksOf(
   slots: Uint8Array,
-  rows: Pick<SnapshotRows, 'pages'>,
+  rows: { pages(): AsyncIterable<readonly KeyValue[]> },
   chunkBytes = CHUNK_BYTES_MAX,
 ): AsyncGenerator<{ readonly bytes: Uint8Array; readonly isLast: boolean }> {
   let parts = [encodeSlotsHead(slots)];

@@ -2,6 +2,7 @@
 // costs half as much as copying objects.
 
 import type {
+  BackupRow,
   Bytes,
   ClusterStatus,
   ClusterView,
@@ -41,7 +42,7 @@ export interface Calls {
   replace(former: string, node: NewNode, options: DepartureOptions | undefined): void;
   raiseLevel(): void;
   /** Returns the number that identifies the backup. */
-  openBackup(extra: readonly [key: Bytes, value: Bytes] | undefined): number;
+  openBackup(metaRow: BackupRow | undefined): number;
   /** undefined at the end of the backup. */
   readBackup(backup: number): Bytes | undefined;
   closeBackup(backup: number): void;

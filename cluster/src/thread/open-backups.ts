@@ -1,7 +1,6 @@
 // Backups that the other thread is reading, piece by piece.
 
-import type { KeyValue } from '@rockpool/storage';
-import type { Bytes, Cluster } from '../ports.ts';
+import type { BackupRow, Bytes, Cluster } from '../ports.ts';
 
 export class OpenBackups {
   readonly #cluster: Cluster;
@@ -12,8 +11,8 @@ export class OpenBackups {
     this.#cluster = cluster;
   }
 
-  async open(extra?: KeyValue): Promise<number> {
-    const bytes = await this.#cluster.backup(extra);
+  async open(metaRow?: BackupRow): Promise<number> {
+    const bytes = await this.#cluster.backup(metaRow);
     this.#opened += 1;
     this.#open.set(this.#opened, bytes);
     return this.#opened;

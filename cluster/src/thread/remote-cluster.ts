@@ -8,6 +8,7 @@ import { APPLICATION_BYTES_MAX } from '../format/peer-payload.ts';
 import { SlotGroups } from '../meta/slot-groups.ts';
 import { Listeners } from '../node/listeners.ts';
 import type {
+  BackupRow,
   Bytes,
   Cluster,
   ClusterEvent,
@@ -149,8 +150,8 @@ export class RemoteCluster implements Cluster {
     return this.#calls.call('raiseLevel');
   }
 
-  async backup(extra?: readonly [key: Bytes, value: Bytes]): Promise<AsyncGenerator<Bytes>> {
-    const bytes = this.#readBackup(await this.#calls.call('openBackup', extra));
+  async backup(metaRow?: BackupRow): Promise<AsyncGenerator<Bytes>> {
+    const bytes = this.#readBackup(await this.#calls.call('openBackup', metaRow));
     await bytes.next();
     return bytes;
   }

@@ -112,7 +112,7 @@ function handlersOf(cluster: Cluster): Handlers {
     remove: (nodeId, options) => members.remove(nodeId, options),
     replace: (former, node, options) => members.replace(former, node, options),
     raiseLevel: () => cluster.raiseLevel(),
-    openBackup: (extra) => backups.open(extra),
+    openBackup: (metaRow) => backups.open(metaRow),
     readBackup: (backup) => backups.read(backup),
     closeBackup: (backup) => backups.close(backup),
     stop: () => cluster.stop(),

@@ -10,7 +10,7 @@ import { operatorMessage } from '../operator-errors.ts';
 import { type BackupContents, readContents } from './backup-contents.ts';
 import { encryptFor, type Target } from './backup-key.ts';
 
-/** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships, and the keys for pushes. */
+/** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
 const MODE = 0o600;
 
 export interface BackupFileOptions {
@@ -19,6 +19,8 @@ export interface BackupFileOptions {
   /** Reports the bytes written so far. */
   readonly onBytes?: (bytes: number) => void;
   readonly mayReplace?: boolean;
+  /** The time of the file, if it is not now. */
+  readonly madeMs?: number;
 }
 
 /** Rejects with the code EEXIST if there is a file that it may not replace. */
@@ -31,6 +33,7 @@ export async function writeBackupFile(
   const file = await open(draft, 'wx', MODE);
   try {
     const contents = await writeBackup((piece) => file.writeFile(piece), bytes, options);
+    if (options.madeMs !== undefined) await file.utimes(new Date(), options.madeMs / 1000);
     await file.sync();
     await (options.mayReplace ? rename : giveName)(draft, path);
     return contents;

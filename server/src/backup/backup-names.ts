@@ -8,6 +8,8 @@ const WEEKS_KEPT = 5;
 const REALM_DIGITS = 8;
 const NAME = /^rockpool-([0-9a-f]{8})-(\d{4}-\d\d-\d\d)\.backup(?:\.age)?(\.[0-9a-f]{12})?$/;
 
+const PLAIN_NAME = /^rockpool-([0-9a-f]{8})-\d{4}-\d\d-\d\d(?:-\d{6})?\.backup$/;
+
 export interface DailyBackup {
   readonly name: string;
   /** Days since 1970, in UTC. */
@@ -29,6 +31,11 @@ export function dailyName(realm: string, day: number, isEncrypted: boolean): str
 export function lastingName(name: string, madeMs: number): string {
   const time = new Date(madeMs).toISOString().slice(11, 19).replaceAll(':', '');
   return name.replace('.backup', `-${time}.backup`);
+}
+
+/** Whether this is a daily or lasting backup of this realm that is not encrypted. */
+export function isPlainBackupOf(realm: string, name: string): boolean {
+  return PLAIN_NAME.exec(name)?.[1] === realm.slice(0, REALM_DIGITS);
 }
 
 /** The daily backups of this realm among the names of a folder, newest first. */

@@ -18,6 +18,7 @@ import {
 } from './backup-names.ts';
 import type { ClusterBackupKey } from './cluster-backup-key.ts';
 import { MIRROR_FAULT_FILE, mirrorFault, STILL_COPYING } from './mirror-names.ts';
+import { PlainBackups } from './plain-backups.ts';
 
 const CHECK_EVERY_MS = 15_000;
 const WAIT_FOR_READY_MS = 5000;
@@ -46,7 +47,7 @@ export interface DailyBackupsOptions {
   readonly cluster: Pick<Cluster, 'ready' | 'identity' | 'level'> & {
     status(): { readonly groups: Progress } | Promise<{ readonly groups: Progress }>;
   };
-  readonly backup: () => ReturnType<Cluster['backup']>;
+  readonly backup: (isEncrypted: boolean) => ReturnType<Cluster['backup']>;
   /**
    * When this node was made, restored or recovered. Older files may be of a former cluster of the same realm, and hold more than
    * this one, so they are never replaced or deleted.
@@ -63,8 +64,10 @@ export interface DailyBackupsOptions {
 
 export class DailyBackups {
   readonly #options: DailyBackupsOptions;
+  readonly #plain: PlainBackups;
   #newestMs: number | undefined;
   #written: BackupContents | undefined;
+  #writtenFor: string | undefined;
   #behindSinceMs: number | undefined;
   #failure: string | undefined;
   /** Why the mailbox's copy of the backups of pools in the folder is not complete. */
@@ -76,6 +79,7 @@ export class DailyBackups {
 
   constructor(options: DailyBackupsOptions) {
     this.#options = options;
+    this.#plain = new PlainBackups({ ...options, isStopped: () => this.#isStopped });
     this.#behindSinceMs = options.nowMs();
   }
 
@@ -111,7 +115,7 @@ export class DailyBackups {
     await Promise.all([this.#running, this.#lasting]);
   }
 
-  /** Makes the backup of today if there is none, or if it lacks changes. */
+  /** Makes the backup of today if there is none, or if it lacks changes. Then protects the older ones. */
   async check(): Promise<void> {
     const { cluster, directory, key, nowMs, createdMs, log } = this.#options;
     const publicKey = key.current;
@@ -120,17 +124,21 @@ export class DailyBackups {
     try {
       this.notice((await cluster.status()).groups);
       const same = (await this.#list(today)).find(({ name }) => name === basename(path));
-      if (same === undefined || this.#behindSinceMs !== undefined) {
+      const isBehind = this.#behindSinceMs !== undefined || this.#writtenFor !== publicKey;
+      if (same === undefined || isBehind) {
         if (same !== undefined && same.madeMs < createdMs && this.#written === undefined) {
           await rename(path, join(directory, lastingName(same.name, same.madeMs)));
         }
         await this.#write(path, publicKey);
         if (same === undefined) log.info({ path }, 'wrote the backup of today');
-        const own = (await this.#list(today)).filter(({ madeMs }) => madeMs >= createdMs);
+        const own = (await this.#list(today)).filter(
+          ({ madeMs, isDraft }) => isDraft || madeMs >= createdMs,
+        );
         for (const { name } of outdated(own, today))
           await rm(join(directory, name), { force: true });
       }
       this.#failure = undefined;
+      await this.#plain.protect(cluster.identity.realm, publicKey, today);
     } catch (error) {
       if (this.#isStopped) return;
       const isRepeated = this.#failure !== undefined;
@@ -160,7 +168,7 @@ export class DailyBackups {
       const publicKey = key.current;
       const name = dailyName(cluster.identity.realm, dayOf(nowMs()), publicKey !== undefined);
       const path = join(directory, lastingName(name, nowMs()));
-      const bytes = await backup();
+      const bytes = await backup(publicKey !== undefined);
       try {
         if (!isWanted()) return;
         await writeBackupFile(path, this.#untilStopped(bytes), { publicKey, mayReplace: true });
@@ -215,10 +223,11 @@ export class DailyBackups {
   }
 
   async #write(path: string, publicKey: string | undefined): Promise<void> {
-    const bytes = await this.#options.backup();
+    const bytes = await this.#options.backup(publicKey !== undefined);
     try {
       const options = { publicKey, mayReplace: true };
       this.#written = await writeBackupFile(path, this.#untilStopped(bytes), options);
+      this.#writtenFor = publicKey;
       this.#behindSinceMs = undefined;
     } finally {
       // If the file could not even be opened, nothing was read, and the cluster would keep its snapshots.

@@ -29,7 +29,8 @@ export const backupCommand = command({
     },
     print: { help: 'prints the secret key even if the output is not a terminal' },
   },
-  notes: 'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY.',
+  notes:
+    'The file is encrypted if a node of the cluster has a ROCKPOOL_BACKUP_KEY. Only then does it have the keys for pushes.',
   async run(context) {
     const { terminal, options: values, positionals } = context;
     const [name, ...more] = positionals;
@@ -51,9 +52,10 @@ export const backupCommand = command({
       const { backupKey: publicKey, services } = await statusWithKey(data);
       const onBytes = (written: number) => progress.show('backing up', written);
       const options = { publicKey, onBytes };
+      const backup = askBackup(data, publicKey !== undefined);
       const { rows, bytes, ...counts } = await (output
-        ? writeBackup(output, askBackup(data), options)
-        : writeBackupFile(path, askBackup(data), options));
+        ? writeBackup(output, backup, options)
+        : writeBackupFile(path, backup, options));
       progress.clear();
       const encrypted = publicKey === undefined ? '' : `, encrypted for ${publicKey}`;
       const written = `${rows} rows, ${sizeOf(bytes)}, verified${encrypted}`;

@@ -1,12 +1,22 @@
-// `rockpool reload` and `rockpool renew-key`: give running nodes new settings or a new key.
+// `rockpool reload` and `rockpool renew-key`: give running nodes new settings or new keys.
 
 import { basename } from 'node:path';
 import { type CommandContext, command } from '@rockpool/cli';
-import { askKeyRenewal, askReload, ControlError } from '../control/control-client.ts';
-import { nodeDirectories } from './data-directory.ts';
+import {
+  askKeyRenewal,
+  askPushKeyRenewal,
+  askReload,
+  ControlError,
+} from '../control/control-client.ts';
+import { nodeDirectories, runningNodeDirectory } from './data-directory.ts';
 
 const DATA_HELP =
   'the data directory of a running node, or one that contains several (else ROCKPOOL_DATA)';
+
+const PUSH_KEYS_RENEWED = [
+  "The cluster has new keys for pushes and for the mailbox's tickets. A node that is down gets them when it is back.",
+  'Ask people to open Rockpool: a closed browser gets no notifications until then.',
+].join('\n');
 
 export const reloadCommand = command({
   name: 'reload',
@@ -26,7 +36,7 @@ export const reloadCommand = command({
     const {
       options: { data, environment },
     } = context;
-    return await askEach(context, data, async (dataDir) => {
+    return await askEach(context, nodeDirectories(context.env, data), async (dataDir) => {
       const { applied, needRestart } = await askReload(
         dataDir,
         environment ? context.env : undefined,
@@ -43,15 +53,28 @@ export const reloadCommand = command({
 export const renewKeyCommand = command({
   name: 'renew-key',
   summary: 'gives a running node a new key for connections to the other nodes',
-  forms: ['[--data]'],
+  forms: ['[--push] [--data]'],
   options: {
+    push: {
+      help: "renews the whole cluster's keys for pushes and for the mailbox's tickets instead",
+    },
     data: { value: 'DIR', help: DATA_HELP },
   },
   async run(context) {
     const {
-      options: { data },
+      options: { data, push },
     } = context;
-    return await askEach(context, data, async (dataDir) => {
+    if (push) {
+      return await askEach(
+        context,
+        [await runningNodeDirectory(context.env, data)],
+        async (dataDir) => {
+          await askPushKeyRenewal(dataDir);
+          return PUSH_KEYS_RENEWED;
+        },
+      );
+    }
+    return await askEach(context, nodeDirectories(context.env, data), async (dataDir) => {
       const { name, away } = await askKeyRenewal(dataDir);
       return [
         `Node ${name} has a new key. The old one is refused from now on.`,
@@ -63,11 +86,10 @@ export const renewKeyCommand = command({
 
 /** Goes on after a node has failed. Returns the exit code. */
 async function askEach(
-  { env, terminal }: CommandContext,
-  data: string | undefined,
+  { terminal }: CommandContext,
+  directories: readonly string[],
   ask: (dataDir: string) => Promise<string>,
 ): Promise<number> {
-  const directories = nodeDirectories(env, data);
   let code = 0;
   for (const directory of directories) {
     const prefix = directories.length > 1 ? `${basename(directory)}: ` : '';

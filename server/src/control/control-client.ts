@@ -84,6 +84,11 @@ export async function askKeyRenewal(dataDir: string): Promise<RenewalAnswer> {
   return (await ask(dataDir, { op: 'renew-key' })) as RenewalAnswer;
 }
 
+/** Rejects with ControlError. */
+export async function askPushKeyRenewal(dataDir: string): Promise<void> {
+  await ask(dataDir, { op: 'renew-push-keys' });
+}
+
 /** The settings in `env` replace the node's environment. Rejects with ControlError. */
 export async function askReload(dataDir: string, env?: Environment): Promise<Reloaded> {
   const query = new URLSearchParams();
@@ -152,8 +157,8 @@ export async function askAccountSettingsChange(
 }
 
 /** The bytes of a backup of the running cluster. Rejects with ControlError. */
-export function askBackup(dataDir: string): AsyncGenerator<Uint8Array> {
-  return askBytes(dataDir, { op: 'backup' });
+export function askBackup(dataDir: string, isEncrypted: boolean): AsyncGenerator<Uint8Array> {
+  return askBytes(dataDir, { op: 'backup', encrypted: isEncrypted ? 'yes' : 'no' });
 }
 
 /** Lines of JSON: an AccountLine for each account, and AccountsEnd. Rejects with ControlError. */

@@ -15,7 +15,9 @@ export const CONTROL_SOCKET = 'control.sock';
 export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote' | 'delete';
 
 export type ControlRequest =
-  | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' | 'backup' }
+  | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' }
+  /** `yes` if the asker encrypts the backup, which then has the keys for pushes. */
+  | { readonly op: 'backup'; readonly encrypted: string }
   | { readonly op: 'end-grace' | 'branches' }
   | { readonly op: 'dismiss-lost' }
   | { readonly op: 'begin-grace'; readonly lengthMs: string }
@@ -35,6 +37,7 @@ export type ControlRequest =
   /** The address at which the new machine reaches this node; empty: the one that its peers use. */
   | { readonly op: 'token'; readonly address: string }
   | { readonly op: 'renew-key' }
+  | { readonly op: 'renew-push-keys' }
   | { readonly op: 'test-alert' }
   | { readonly op: 'set-operator'; readonly contact: string; readonly notice: string }
   /** Variables that replace the node's own, encoded like the query of a URL; empty: it keeps them. */
@@ -63,7 +66,7 @@ const FIELDS = {
   facts: [],
   peers: [],
   'invite-first-admin': [],
-  backup: [],
+  backup: ['encrypted'],
   'begin-grace': ['lengthMs'],
   'end-grace': [],
   'dismiss-lost': [],
@@ -82,6 +85,7 @@ const FIELDS = {
   'take-branch': ['tip'],
   token: ['address'],
   'renew-key': [],
+  'renew-push-keys': [],
   reload: ['environment'],
   remove: ['node'],
   replace: ['former', 'node'],

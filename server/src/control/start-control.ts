@@ -14,8 +14,10 @@ import type { FastifyBaseLogger } from 'fastify';
 import { sendTestAlert } from '../alerts/webhook.ts';
 import { clusterRefusal } from '../commands/cluster-refusal.ts';
 import { type CommandContext, submitCommand } from '../commands/command-context.ts';
+import { PUSH_RENEWAL_LEVEL } from '../directory/apply-push-key.ts';
 import { connectionsMax } from '../http/connections-max.ts';
 import type { LiveSettings } from '../live-settings.ts';
+import type { PushSecret } from '../push/push-secret.ts';
 import { handleAccountsRequest } from './accounts-control.ts';
 import { auditActs } from './audit-log.ts';
 import type {
@@ -37,7 +39,7 @@ export interface ControlledNode {
   readonly cluster: Cluster;
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
-  readonly pushSecret: { check(): Promise<void>; backup(): ReturnType<Cluster['backup']> };
+  readonly pushSecret: Pick<PushSecret, 'check' | 'backup' | 'renewal'>;
   readonly lost: { dismiss(): void };
   readonly upgrade: { finish(): Promise<void> };
   status(): Promise<NodeStatus>;
@@ -64,7 +66,7 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'invite-first-admin':
         return inviteFirstAdmin(commands, publicOrigin);
       case 'backup':
-        return backUp(node.pushSecret);
+        return backUp(node.pushSecret, request.encrypted === 'yes');
       case 'accounts':
       case 'suspend':
       case 'resume':
@@ -96,6 +98,8 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
         return changeMembers(cluster, request);
       case 'renew-key':
         return changeMembers(cluster, request).finally(() => node.pushSecret.check());
+      case 'renew-push-keys':
+        return renewPushKeys(node);
       case 'reload':
         return reloadSettings(settings, request.environment, node.log);
     }
@@ -129,13 +133,31 @@ async function nodeFacts({ settings, commands, status }: ControlledNode): Promis
 
 async function backUp(
   source: ControlledNode['pushSecret'],
+  isEncrypted: boolean,
 ): Promise<ControlAnswer | ControlStream> {
   try {
-    return { answer: { ok: true, value: {} }, bytes: await source.backup() };
+    return { answer: { ok: true, value: {} }, bytes: await source.backup(isEncrypted) };
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
     return { ok: false, code: error.code, detail: error.message };
   }
+}
+
+async function renewPushKeys(node: ControlledNode): Promise<ControlAnswer> {
+  const { cluster, commands, pushSecret } = node;
+  if (cluster.level < PUSH_RENEWAL_LEVEL) {
+    const detail = `New keys for pushes need level ${PUSH_RENEWAL_LEVEL}. Upgrade all nodes first; rockpool upgrade says what is missing.`;
+    return { ok: false, code: 'CHAIN_LEVEL', detail };
+  }
+  try {
+    const set = await submitCommand(commands, META, await pushSecret.renewal());
+    if (!set.ok) return { ok: false, code: set.code, detail: `Try again: ${set.detail}.` };
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    return { ok: false, code: error.code, detail: ERRORS[clusterRefusal(error).code].message };
+  }
+  await pushSecret.check();
+  return { ok: true, value: {} };
 }
 
 /** Only this answer contains the token; the Raft log contains its hash. */

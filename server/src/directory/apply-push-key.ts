@@ -4,12 +4,13 @@ import { accept } from '@rockpool/protocol';
 import { tooEarly } from './apply-account.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
-import { PUSH_KEY_KEY } from './keys.ts';
+import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from './keys.ts';
 import { type Handler, refusedAs } from './outcome.ts';
 import { META_SLOT } from './ports.ts';
 import { pushKeyRow } from './push-key-row.ts';
 
 export const PUSH_LEVEL = 2;
+export const PUSH_RENEWAL_LEVEL = 4;
 
 export const setPushKey: Handler<CommandOf<'setPushKey'>> = {
   slotOf: () => accept(META_SLOT),
@@ -24,5 +25,16 @@ export const setPushKey: Handler<CommandOf<'setPushKey'>> = {
       writes: [{ key: PUSH_KEY_KEY, value: pushKeyRow.encode({ version, hash, nodes }) }],
       events: [encodeEvent({ event: 'pushKeyChanged' })],
     };
+  },
+};
+
+export const renewPushKey: Handler<CommandOf<'renewPushKey'>> = {
+  slotOf: () => accept(META_SLOT),
+  reads: () => [PUSH_KEY_KEY],
+  apply(rows, command, context) {
+    if (context.ruleVersion < PUSH_RENEWAL_LEVEL) return tooEarly(context.ruleVersion);
+    const set = setPushKey.apply(rows, { ...command, kind: 'setPushKey' }, context);
+    if (!set.reply.ok) return set;
+    return { ...set, writes: [...set.writes, { key: RESTORED_PUSH_KEYS_KEY, value: null }] };
   },
 };

@@ -121,6 +121,8 @@ export const commandShape = union('kind', {
   setAccountSettings: map({ v, kind: oneOf('setAccountSettings') }, accountSettingsFields),
   /** Sent to META: replaces the row of the version before. */
   setPushKey: map({ v, kind: oneOf('setPushKey'), ...pushKeyFields }),
+  /** Level 4. Sent to META: like `setPushKey`, and deletes the keys that a restore has brought. */
+  renewPushKey: map({ v, kind: oneOf('renewPushKey'), ...pushKeyFields }),
   /** Level 3. Sent to the user's slot. */
   deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refShape }),
   /** Level 3. Sent to META. */

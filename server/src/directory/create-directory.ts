@@ -15,7 +15,7 @@ import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
 import { memberJoined, memberLeft } from './apply-membership.ts';
 import { tryMeeting } from './apply-pairing-try.ts';
 import { appendPoolLink, outboxDone, putPoolGenesis } from './apply-pool.ts';
-import { setPushKey } from './apply-push-key.ts';
+import { renewPushKey, setPushKey } from './apply-push-key.ts';
 import { settleChain } from './apply-settle.ts';
 import { appendUserLink, dropPending, putUserGenesis } from './apply-user.ts';
 import { type Command, type CommandKind, type CommandOf, decodeCommand } from './commands.ts';
@@ -69,6 +69,7 @@ const HANDLERS: Handlers = {
   claimAdmin,
   setAdmin,
   setPushKey,
+  renewPushKey,
 };
 
 export function createDirectory(options: DirectoryOptions): StateMachine {

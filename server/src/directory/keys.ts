@@ -51,7 +51,7 @@ export const KEY_PREFIXES = {
   accountSettings: 0x73,
   /** `n` (meta) -> the secret for Web Push, sealed to each node. */
   pushKey: 0x6e,
-  /** `v` (meta; only in backups and restored clusters) -> the private keys for Web Push. */
+  /** `v` (meta; only in encrypted backups and restored clusters) -> the private keys for Web Push. */
   restoredPushKeys: 0x76,
 } as const;
 export type KeyPrefix = keyof typeof KEY_PREFIXES;

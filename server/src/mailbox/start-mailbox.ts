@@ -97,7 +97,9 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   let closeMetrics: (() => Promise<void>) | undefined;
   let closePeerPort: (() => void) | undefined;
   const stopWatching = backups && watchEndings(backups, { nodes, log, nowMs });
+  const stopFollowing = tickets.follow();
   const stop = async () => {
+    stopFollowing();
     stopWatching?.();
     await role?.stop();
     waits.close();
@@ -117,8 +119,6 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     await stop();
     throw error;
   }
-  // A wrong --nodes should be in the log before the first device comes.
-  void tickets.hasKey();
   return { port: (app.server.address() as AddressInfo).port, stop };
 }
 

@@ -1,5 +1,5 @@
-// [BOX-1] Checks tickets with the key that the nodes give out. A restored cluster has a new key, so a signature that does not fit makes
-// the mailbox ask again.
+// [BOX-1] Checks tickets with the key that the nodes give out. A restore or renewal makes a new key, so a signature that does not fit
+// makes the mailbox ask again.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignatureVerifier } from '@rockpool/auth';
@@ -15,6 +15,8 @@ import { Refusal } from './refusal.ts';
 
 /** A node is asked at most this often, however many tickets do not fit. */
 const ASK_EVERY_MS = 1000;
+/** Tickets of a replaced key are accepted this long at most, even if no device shows one of the new key. */
+const FOLLOW_EVERY_MS = 10_000;
 const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
 /** The tickets of a thousand devices with many pools each are verified only once. */
@@ -53,6 +55,21 @@ export class TicketChecker {
     const key = await told.catch(() => undefined);
     this.#key ??= key;
     return this.#key !== undefined;
+  }
+
+  /** Asks the nodes now, so that a wrong --nodes is logged early, and then regularly. Returns a function that stops. */
+  follow(everyMs = FOLLOW_EVERY_MS): () => void {
+    void this.hasKey();
+    const timer = setInterval(() => void this.#dropReplacedKey(), everyMs).unref();
+    return () => clearInterval(timer);
+  }
+
+  async #dropReplacedKey(): Promise<void> {
+    // Those that do not answer are logged by #keyOf.
+    const answers = await Promise.allSettled(this.#options.nodes.map((node) => this.#keyOf(node)));
+    const keys = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    const known = this.#key;
+    if (!keys.some((key) => known && equalBytes(key, known))) this.#key = keys[0] ?? known;
   }
 
   /** Undefined if the ticket is not valid. Throws a Refusal if no node has ever told its key. */

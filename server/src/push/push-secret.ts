@@ -1,13 +1,13 @@
 // The cluster's secret for Web Push and the mailbox's tickets.
 // The first node that needs it makes it. A node that cannot open a copy names its public
 // key in the row, and one that can seals a copy to that. If no listed node has one, as after a restore, a new secret is made.
-// The keys for Web Push then come from the backup, because a browser that is never notified may never come to subscribe again.
+// The keys for Web Push then come from the backup if it is encrypted, because a browser that is never notified may never come to subscribe again.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
 import { type Bytes, equalBytes, sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
-import { encodeCommand } from '../directory/commands.ts';
+import { type CommandOf, encodeCommand } from '../directory/commands.ts';
 import { decodeEvent } from '../directory/events.ts';
 import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
 import { type PushKeyRow, pushKeyRow, restoredPushKeysRow } from '../directory/push-key-row.ts';
@@ -64,6 +64,7 @@ export class PushSecret {
   readonly #cluster: Cluster;
   readonly #dataDir: string;
   readonly #onFailure: (error: unknown) => void;
+  #onRenewed = () => {};
   #secret: Bytes | undefined;
   #keys: { readonly secret: Bytes; readonly keys: PushKeys } | undefined;
   #checking: Promise<void> = Promise.resolve();
@@ -75,8 +76,9 @@ export class PushSecret {
     this.#onFailure = onFailure;
   }
 
-  /** Returns a function that stops. */
-  start(): () => void {
+  /** `onRenewed` is called when another secret replaces the one that this node had. Returns a function that stops. */
+  start(onRenewed: () => void): () => void {
+    this.#onRenewed = onRenewed;
     const check = () => void this.check();
     this.#cluster.onEvent(({ slot, event }) => {
       const decoded = slot === META ? decodeEvent(event) : undefined;
@@ -117,8 +119,9 @@ export class PushSecret {
     return this.#keys.keys;
   }
 
-  /** A backup of the cluster, with the keys for Web Push if there are any. */
-  async backup(): Promise<AsyncGenerator<Bytes>> {
+  /** A backup of the cluster. Only one that will be encrypted gets the keys for Web Push. */
+  async backup(isEncrypted: boolean): Promise<AsyncGenerator<Bytes>> {
+    if (!isEncrypted) return this.#cluster.backup([RESTORED_PUSH_KEYS_KEY, null]);
     await this.check();
     const keys = this.#secret && (await this.pushKeys());
     if (keys === undefined) return this.#cluster.backup();
@@ -127,7 +130,23 @@ export class PushSecret {
       vapid: scalarOf(keys.vapid),
       seal: scalarOf(keys.seal),
     });
-    return this.#cluster.backup([RESTORED_PUSH_KEYS_KEY, row]);
+    const bytes = await this.#cluster.backup([RESTORED_PUSH_KEYS_KEY, row]);
+    await this.check();
+    if (this.#secret === this.#keys?.secret && keys === this.#keys?.keys) return bytes;
+    // The keys were renewed meanwhile, and a restore must not bring back the former ones.
+    await bytes.return(undefined);
+    return this.backup(isEncrypted);
+  }
+
+  /** The command that replaces the secret, and with it all keys. Nodes that are down get a copy too. Rejects with ClusterError. */
+  async renewal(): Promise<Omit<CommandOf<'renewPushKey'>, 'v'>> {
+    await this.#cluster.barrier(META, { timeoutMs: COMMIT_TIMEOUT_MS });
+    const row = await this.#row();
+    const nodes = row?.nodes.map(({ id, point }) => ({ id, point })) ?? [];
+    const holder = { ...(await this.#holder()), known: undefined };
+    const { next } = await nextStep(row && { ...row, nodes }, holder);
+    if (next === undefined) throw new Error('a row without copies gets a new secret');
+    return { kind: 'renewPushKey', ...next };
   }
 
   #checkInTurn(isNeeded: boolean): Promise<void> {
@@ -151,17 +170,27 @@ export class PushSecret {
 
   /** Takes the secret from the row, and returns the row that should replace it. */
   async #read(): Promise<PushKeyRow | undefined> {
-    const cluster = this.#cluster;
-    const stored = await cluster.get(META, PUSH_KEY_KEY);
+    const { secret, next } = await nextStep(await this.#row(), await this.#holder());
+    const former = this.#secret;
+    this.#secret = secret;
+    if (former !== undefined && former !== secret) this.#onRenewed();
+    return next;
+  }
+
+  async #row(): Promise<PushKeyRow | undefined> {
+    const stored = await this.#cluster.get(META, PUSH_KEY_KEY);
+    return stored && pushKeyRow.decode(stored);
+  }
+
+  async #holder(): Promise<Holder> {
+    const { identity, nodes } = this.#cluster;
     const { key } = await readNodeFiles(this.#dataDir);
     const { d = '' } = createPrivateKey(key.key).export({ format: 'jwk' });
-    const { secret, next } = await nextStep(stored && pushKeyRow.decode(stored), {
-      id: cluster.identity.nodeId,
+    return {
+      id: identity.nodeId,
       key: keyPairOf(Buffer.from(d, 'base64url')),
-      listed: cluster.nodes.peers().map(({ node }) => node.id),
+      listed: nodes.peers().map(({ node }) => node.id),
       known: this.#secret,
-    });
-    this.#secret = secret;
-    return next;
+    };
   }
 }

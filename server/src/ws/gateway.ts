@@ -153,7 +153,7 @@ export class Gateway {
     }
   }
 
-  /** Asks clients to connect anew, so that they read the cluster's time again and repeat what a lower level has refused. */
+  /** Asks clients to connect anew, so that they read the cluster's time and keys again and repeat what a lower level has refused. */
   greetAnew(ownName: string): void {
     for (const session of this.#sessions) session.send({ type: 'drain', to: [ownName] });
   }

@@ -1,16 +1,22 @@
 import { execFile } from 'node:child_process';
 import { mkdir, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { COMMAND_PATH } from '@rockpool/cli';
+import { applicationRows, copyBackup, readBackup } from '@rockpool/cluster';
+import { NOTIFY_PATH } from '@rockpool/protocol/push';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { backupFailure } from '../../src/backup/backup-file.ts';
-import { dailyName, dayOf } from '../../src/backup/backup-names.ts';
+import { makeKey } from '../../src/backup/backup-key.ts';
+import { dailyName, dayOf, lastingName } from '../../src/backup/backup-names.ts';
 import { DailyBackups } from '../../src/backup/daily-backups.ts';
 import { MIRROR_FAULT_FILE, STILL_COPYING } from '../../src/backup/mirror-names.ts';
-import { run } from '../kit/run-command.ts';
+import { openBackup } from '../../src/backup/open-backup.ts';
+import { RESTORED_PUSH_KEYS_KEY } from '../../src/directory/keys.ts';
+import { run, runTyping } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
@@ -35,6 +41,7 @@ function backupsOf(
   nowMs: () => number,
   pieces: readonly Uint8Array[],
   createdMs = 0,
+  key: { current: string | undefined } = { current: undefined },
 ) {
   const errors: string[] = [];
   let open = 0;
@@ -60,7 +67,7 @@ function backupsOf(
     },
     directory,
     createdMs,
-    key: { current: undefined, learn: async () => true },
+    key: Object.assign(key, { learn: async () => true }),
     nowMs,
     log: { info: () => {}, error: (_, message) => void errors.push(message) },
   });
@@ -209,4 +216,64 @@ t.test('a backup is not called fine while the mailbox has not copied its part', 
   t.same(await stateWith('No room.'), ['No room.', true]);
   t.match(await stateWith(''), [/log of the mailbox/, true]);
   t.same(await stateWith(), [undefined, false]);
+});
+
+t.test(
+  '[PUSH-8] daily backups have the keys for pushes only once they are encrypted',
+  async (t) => {
+    const { publicKey, file } = await makeKey();
+    const directory = t.testdir();
+    const single = await TestCluster.start(1);
+    t.teardown(() => single.discard());
+    t.equal((await fetch(`http://127.0.0.1:${single.port('1')}${NOTIFY_PATH}`)).status, 200);
+    const hasKeysWith = async (ROCKPOOL_BACKUP_KEY: string) => {
+      await single.stopNode('1');
+      await single.startNode('1', { ROCKPOOL_BACKUP_DIR: directory, ROCKPOOL_BACKUP_KEY });
+      await until(async () => (await single.running.get('1')!.status()).backup?.pools === 0);
+      const name = (await readdir(directory)).sort().at(-1)!;
+      const input = Readable.from([Buffer.from(file)]);
+      const opened = await openBackup(join(directory, name), { file: '-', input });
+      const parts = await Array.fromAsync(readBackup(opened.read()));
+      const rows = parts.flatMap((part) =>
+        part.kind === 'rows' ? applicationRows(part.rows) : [],
+      );
+      return rows.some(([key]) => Buffer.compare(key, RESTORED_PUSH_KEYS_KEY) === 0);
+    };
+    t.equal(await hasKeysWith('none'), false);
+    t.equal(await hasKeysWith(publicKey), true);
+  },
+);
+
+t.test('older plain backups lose the keys for pushes, and are encrypted with a key', async (t) => {
+  const secret = Buffer.alloc(64, 'private');
+  const copy = copyBackup(Readable.from([bytes]), [RESTORED_PUSH_KEYS_KEY, secret]);
+  const withKeys = Buffer.concat(await Array.fromAsync(copy));
+  t.ok(withKeys.includes(secret));
+  const nameOf = (day: number) => dailyName(identity.realm, day, false);
+  const older = [nameOf(0), lastingName(nameOf(1), 0)];
+  const [damaged, foreign] = [nameOf(2), 'rockpool-00000000-1970-01-01.backup'];
+  const directory = t.testdir({
+    ...Object.fromEntries([...older, foreign].map((name) => [name, withKeys])),
+    [damaged]: withKeys.subarray(0, -1),
+  });
+  for (const name of older) await utimes(join(directory, name), 1, 1);
+  const key = { current: undefined as string | undefined };
+  const { backups, errors } = backupsOf(directory, () => 3 * DAY_MS, [bytes], DAY_MS, key);
+  await backups.check();
+  await backups.check();
+  for (const name of older) t.ok(bytes.equals(await readFile(join(directory, name))), name);
+  t.match(errors, [/could not be rewritten: BACKUP_DAMAGED/]);
+  t.equal(errors.length, 1);
+
+  const { publicKey, file } = await makeKey();
+  key.current = publicKey;
+  await backups.check();
+  const encrypted = [...older, nameOf(3)].map((name) => `${name}.age`);
+  t.same((await readdir(directory)).sort(), [...encrypted, damaged, foreign].sort());
+  t.ok(withKeys.equals(await readFile(join(directory, foreign))));
+  for (const name of older) {
+    const path = join(directory, `${name}.age`);
+    t.match(await runTyping(file, 'verify', path, '--key', '-'), { code: 0 });
+    t.equal((await stat(path)).mtimeMs, 1000, 'it still counts as one of the former cluster');
+  }
 });

@@ -4,24 +4,29 @@ import { randomBytes } from 'node:crypto';
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Ref } from '@rockpool/protocol';
 import { MAILBOX_KEY_PATH } from '@rockpool/protocol/mailbox';
 import { NOTIFY_REQUEST_BYTES_MAX, PUSH_HOLD_MAX_MS } from '@rockpool/protocol/push';
 import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { makeKey } from '../../src/backup/backup-key.ts';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
 import { HeldPushes } from '../../src/push/held-pushes.ts';
 import { createNotifyService } from '../../src/push/notify-service.ts';
 import { NotifyClient } from '../kit/notify-client.ts';
-import { run } from '../kit/run-command.ts';
+import { run, runTyping } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 const stub = await PushServiceStub.start();
 const unlisted = await PushServiceStub.start();
 t.teardown(() => Promise.all([stub.close(), unlisted.close()]));
+
+const backupKey = await makeKey();
+const ENCRYPTING = { ROCKPOOL_BACKUP_KEY: backupKey.publicKey };
 
 /** Ada and Ben in a pool. */
 async function start(t: Test, nodes: 1 | 3, settings = {}) {
@@ -212,6 +217,76 @@ t.test('[PUSH-8] all nodes have one key, also after a renewal and a restart', as
   t.match(await stub.next(), { endpoint, status: 201 });
 });
 
+async function ticketKey(cluster: TestCluster, name = '1'): Promise<Uint8Array> {
+  const answer = await fetch(`http://127.0.0.1:${cluster.port(name)}${MAILBOX_KEY_PATH}`);
+  if (answer.status !== 200) throw new Error(`no ticket key: ${answer.status}`);
+  return new Uint8Array(await answer.arrayBuffer());
+}
+
+/** Replaces the only node with one that is restored from a new backup. */
+async function backUpAndRestore(t: Test, cluster: TestCluster, name: string, settings = {}) {
+  const [file, target] = [join(cluster.dir, `${name}.backup`), join(cluster.dir, name)];
+  const data = cluster.dataDir('1');
+  t.match(await run('backup', file, '--data', data), { code: 0 });
+  await cluster.stopNode('1');
+  const nodes = `1=127.0.0.1:${cluster.nodes[0]!.peerPort}`;
+  const args = [file, '--data', target, '--nodes', nodes, '--key', '-'];
+  t.match(await runTyping(backupKey.file, 'restore', ...args), { code: 0 });
+  await rm(data, { recursive: true });
+  await rename(join(target, 'node-1'), data);
+  await cluster.startNode('1', settings);
+  await cluster.ready();
+}
+
+t.test('[PUSH-8] a plain backup has no keys, not even those of an earlier restore', async (t) => {
+  const { cluster, ada, ben, at } = await start(t, 1, ENCRYPTING);
+  const plain = { ROCKPOOL_BACKUP_KEY: 'none' };
+  const first = await at('1').keys();
+  await backUpAndRestore(t, cluster, 'encrypted', plain);
+  t.same(await at('1').keys(), first);
+  await backUpAndRestore(t, cluster, 'plain', plain);
+  const second = await at('1').keys();
+  t.notSame(second.vapid, first.vapid);
+  t.notSame(second.seal, first.seal);
+  const { endpoint } = stub.subscribe(second.vapid!);
+  t.same(await at('1').send(ada, [await at('1').pushTo(ben, endpoint)]), []);
+  t.match(await stub.next(), { endpoint, status: 201 }, 'a browser that subscribes anew');
+});
+
+t.test('[PUSH-8] a renewal replaces restored keys, also in the next backup', async (t) => {
+  const { cluster, at } = await start(t, 1, ENCRYPTING);
+  const first = await at('1').keys();
+  await backUpAndRestore(t, cluster, 'before');
+  t.match(await run('renew-key', '--push', '--data', cluster.dataDir('1')), { code: 0 });
+  const second = await at('1').keys();
+  t.notSame(second.vapid, first.vapid);
+  t.notSame(second.seal, first.seal);
+  await backUpAndRestore(t, cluster, 'after');
+  t.same(await at('1').keys(), second);
+});
+
+t.test('[PUSH-8] a renewal reaches devices, and a node that was down', async (t) => {
+  const { cluster, owner, at } = await start(t, 3);
+  const keysAt = async (name: string) => {
+    const { vapid, seal } = await at(name).keys();
+    return [vapid, seal, await ticketKey(cluster, name)];
+  };
+  const before = await keysAt('1');
+  for (const name of ['2', '3'])
+    await until(async () => (await at(name).keys()).vapid !== undefined);
+  await cluster.stopNode('3');
+  await until(
+    async () => (await run('renew-key', '--push', '--data', cluster.dataDir('2'))).code === 0,
+  );
+  const after = await keysAt('2');
+  for (const [place, key] of after.entries()) t.notSame(key, before[place]);
+  t.same((await owner.push('drain')).to, ['1'], 'devices connect anew, and then ask for the keys');
+  await cluster.stopNode('2');
+  await cluster.startNode('3');
+  for (const name of ['1', '3'])
+    await until(async () => isDeepStrictEqual(await keysAt(name), after));
+});
+
 t.test('[PUSH-8] a single node keeps the key when it renews its own', async (t) => {
   const { cluster, at } = await start(t, 1);
   const keys = await at('1').keys();
@@ -222,34 +297,21 @@ t.test('[PUSH-8] a single node keeps the key when it renews its own', async (t) 
 });
 
 t.test(
-  '[PUSH-8] browsers are notified after restores, but a backup makes no tickets',
+  '[PUSH-8] browsers are notified after restores of encrypted backups, which make no tickets',
   async (t) => {
-    const { cluster, ada, ben, node, at } = await start(t, 1);
+    const { cluster, ada, ben, node, at } = await start(t, 1, ENCRYPTING);
     const { endpoint } = stub.subscribe((await node.keys()).vapid!);
     const push = await node.pushTo(ben, endpoint);
-    const ticketKey = async () => {
-      const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}${MAILBOX_KEY_PATH}`);
-      t.equal(answer.status, 200);
-      return new Uint8Array(await answer.arrayBuffer());
-    };
     for (const round of ['first', 'second']) {
-      const [file, target] = [join(cluster.dir, `${round}.backup`), join(cluster.dir, round)];
-      const [before, data] = [await ticketKey(), cluster.dataDir('1')];
-      t.match(await run('backup', file, '--data', data), { code: 0 });
-      await cluster.stopNode('1');
-      const nodes = `1=127.0.0.1:${cluster.nodes[0]!.peerPort}`;
-      t.match(await run('restore', file, '--data', target, '--nodes', nodes), { code: 0 });
-      await rm(data, { recursive: true });
-      await rename(join(target, 'node-1'), data);
-      await cluster.startNode('1');
-      await cluster.ready();
+      const before = await ticketKey(cluster);
+      await backUpAndRestore(t, cluster, round);
       t.strictSame(
         await at('1').send(ada, [push]),
         [],
         'what the browser sealed before still opens',
       );
       t.match(await stub.next(), { endpoint, status: 201 }, 'with the key of its subscription');
-      t.notSame(await ticketKey(), before);
+      t.notSame(await ticketKey(cluster), before);
     }
   },
 );

@@ -22,6 +22,8 @@ t.test('an operator finishes the upgrade of a cluster of level 1', async (t) => 
 
   const renewKey = () => run('renew-key', '--data', cluster.dataDir('1'));
   t.match(await renewKey(), { code: 1, errors: /KEY_LEVEL.*Update all nodes/ });
+  const renewal = await run('renew-key', '--push', '--data', cluster.dataDir('1'));
+  t.match(renewal, { code: 1, errors: /need level 4\. Upgrade all nodes/ });
 
   const open = await cluster.client('1');
   t.match(await upgrade('finish'), { code: 0, out: `level ${LEVEL}\n` });

@@ -1,0 +1,99 @@
+// Protects the backups in the folder that are not encrypted. With a key they are encrypted. Without one they lose the keys for
+// pushes, which 0.5.0 wrote into them. They keep their times, by which backups of a former cluster are recognised.
+
+import type { ReadStream } from 'node:fs';
+import { open, readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { applicationRows, copyBackup, readBackup } from '@rockpool/cluster';
+import { equalBytes } from '@rockpool/protocol';
+import { syncDirectory } from '@rockpool/system/files';
+import { RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
+import { backupFailure, codeOf, exists, writeBackupFile } from './backup-file.ts';
+import { isPlainBackupOf, lastingName } from './backup-names.ts';
+
+interface PlainBackupsOptions {
+  readonly directory: string;
+  /** Older files are never replaced or deleted. */
+  readonly createdMs: number;
+  readonly log: Record<'info' | 'error', (fields: object, message: string) => void>;
+  isStopped(): boolean;
+}
+
+export class PlainBackups {
+  readonly #options: PlainBackupsOptions;
+  /** Each version of a file is tried once a day for each key. */
+  #tried = new Set<string>();
+
+  constructor(options: PlainBackupsOptions) {
+    this.#options = options;
+  }
+
+  /** Logs a file that cannot be protected, and leaves it as it is. */
+  async protect(realm: string, publicKey: string | undefined, today: number): Promise<void> {
+    const { directory, log, isStopped } = this.#options;
+    const before = this.#tried;
+    this.#tried = new Set();
+    for (const name of await readdir(directory)) {
+      if (!isPlainBackupOf(realm, name) || isStopped()) continue;
+      const path = join(directory, name);
+      try {
+        const madeMs = (await stat(path)).mtimeMs;
+        const attempt = [name, madeMs, publicKey, today].join();
+        this.#tried.add(attempt);
+        if (before.has(attempt)) continue;
+        await (publicKey ? this.#encrypt(name, madeMs, publicKey) : this.#strip(path, madeMs));
+      } catch (error) {
+        // Another node with the same folder has just encrypted or deleted it.
+        if (codeOf(error) === 'ENOENT') continue;
+        const why = backupFailure(error, path);
+        log.error({ err: error, path }, `an unencrypted backup could not be rewritten: ${why}`);
+      }
+    }
+  }
+
+  async #encrypt(name: string, madeMs: number, publicKey: string): Promise<void> {
+    const { directory, createdMs, log } = this.#options;
+    const path = join(directory, name);
+    const twinMs = (await exists(`${path}.age`)) ? (await stat(`${path}.age`)).mtimeMs : undefined;
+    // Of two backups of one day the newer is enough, unless one is of a former cluster.
+    const areBothKept = twinMs !== undefined && Math.min(twinMs, madeMs) < createdMs;
+    if (twinMs === undefined || twinMs < madeMs || areBothKept) {
+      const target = join(directory, `${areBothKept ? lastingName(name, madeMs) : name}.age`);
+      const options = { publicKey, madeMs, mayReplace: true };
+      await reading(path, (file) => writeBackupFile(target, file, options));
+      await syncDirectory(directory);
+    }
+    await rm(path, { force: true });
+    log.info({ path }, 'replaced a backup with an encrypted one');
+  }
+
+  async #strip(path: string, madeMs: number): Promise<void> {
+    if (!(await reading(path, hasPushKeys))) return;
+    const options = { publicKey: undefined, madeMs, mayReplace: true };
+    await reading(path, (file) =>
+      writeBackupFile(path, copyBackup(file, [RESTORED_PUSH_KEYS_KEY, null]), options),
+    );
+    this.#options.log.info({ path }, 'removed the keys for pushes from an unencrypted backup');
+  }
+}
+
+/** A reader that gives up does not close its source, so this does. */
+async function reading<T>(path: string, use: (file: ReadStream) => Promise<T>): Promise<T> {
+  const handle = await open(path);
+  const file = handle.createReadStream();
+  try {
+    return await use(file);
+  } finally {
+    file.destroy();
+  }
+}
+
+/** Reads only the first group, which has the rows of META. */
+async function hasPushKeys(file: ReadStream): Promise<boolean> {
+  for await (const part of readBackup(file)) {
+    if (part.kind === 'groupEnd') break;
+    const rows = part.kind === 'rows' ? applicationRows(part.rows) : [];
+    if (rows.some(([key]) => equalBytes(key, RESTORED_PUSH_KEYS_KEY))) return true;
+  }
+  return false;
+}
