@@ -73,7 +73,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The clock of {{ $labels.instance }} differs from the other nodes by more than 5 seconds, so it leads no group
+          summary: The clock of {{ $labels.instance }} differs from the other nodes by more than 5 seconds
           next_step: Let the machine set its clock by NTP (`timedatectl` shows whether it does).
 
       - alert: RockpoolMachineBusy

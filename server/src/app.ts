@@ -271,7 +271,7 @@ async function startServices(
   const { config } = settings;
   signaling.start();
   closers.push(async () => signaling.stop());
-  const background = startBackgroundWork(cluster, app.log);
+  const background = startBackgroundWork(cluster, parts.clock.nowMs, app.log);
   closers.push(() => background.stop());
   const askPeers = () => parts.administration.peers();
   const setting = () => settings.config.backup.publicKey;
@@ -297,7 +297,7 @@ async function startServices(
     presence: () => signaling.presenceCounts(),
     stun: async () => stun?.metrics() ?? askStunCounters(env),
     services: () => parts.watch.services,
-    grace: () => graceStatus(cluster, Date.now()),
+    grace: () => graceStatus(cluster, parts.clock.nowMs()),
     lostChains: () => parts.lost.status()?.chains ?? 0,
     backup: backups.state,
   });
@@ -337,7 +337,7 @@ async function nodeStatus(
   key: ClusterBackupKey,
 ): Promise<NodeStatus> {
   const { cluster, view, gateway, settings, watch } = parts;
-  const grace = await graceStatus(cluster, Date.now());
+  const grace = await graceStatus(cluster, parts.clock.nowMs());
   const lost = parts.lost.status();
   const [unclaimed, ready] = [await view.unclaimed(), await cluster.ready()];
   const status = await cluster.status();

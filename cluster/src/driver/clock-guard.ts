@@ -1,6 +1,6 @@
-// Decides whether this node may use its clock to timestamp entries. Every frame carries the sender's clock; a
-// node whose clock is far from the median of all clocks does not timestamp entries. With fewer than three
-// clocks it is impossible to tell which one is wrong.
+// Tells how wrong this node's clock is. Every frame carries the sender's clock; a node whose clock is far from
+// the median of all clocks timestamps entries with that median. With fewer than three clocks it is impossible to
+// tell which one is wrong.
 
 import type { Clock } from './clock.ts';
 
@@ -44,7 +44,7 @@ export class ClockGuard {
     return Math.abs(aheadMs) > DEVIATION_MS_MAX ? aheadMs : 0;
   }
 
-  /** Whether the clock of a peer is far from the median, so that the peer refuses to lead. */
+  /** Whether the clock of a peer is far from the median. */
   isOff(nodeId: string): boolean {
     const [medianMs, baseMs] = [this.#medianBaseMs, this.#baseMsOf(nodeId)];
     if (medianMs === undefined || baseMs === undefined) return false;

@@ -69,18 +69,6 @@ export interface DriverPorts {
   fatal(error: unknown): void;
 }
 
-/**
- * Messages that a node with a wrong clock does not send. As leader it transfers its groups to followers that
- * have the whole log and stops its heartbeats, so that another node takes over; and it does not campaign. It
- * still votes and follows, because the others may need its vote.
- */
-const WITHHELD_KINDS: ReadonlySet<PeerMessage['kind']> = new Set([
-  'append',
-  'heartbeat',
-  'preVoteRequest',
-  'voteRequest',
-]);
-
 const NO_GROUP: LeaderView = { term: 0, leader: undefined };
 
 export class Driver implements MemberHooks {
@@ -219,9 +207,13 @@ export class Driver implements MemberHooks {
     return this.#members.get(group)?.raft ?? NO_GROUP;
   }
 
+  /** Call this for frames of every kind: by Raft alone, a node that leads nothing would hear only the clocks of leaders. */
+  observeClock({ sender, clockMs }: PeerFrame): void {
+    this.#guard.observe(sender, clockMs);
+  }
+
   received(frame: PeerFrame): void {
     if (this.#stopped) return;
-    this.#guard.observe(frame.sender, frame.clockMs);
     this.#quiescence.heard(frame.sender);
     try {
       this.#receiver.received(frame);
@@ -254,7 +246,6 @@ export class Driver implements MemberHooks {
   }
 
   send(message: PeerMessage): void {
-    if (this.#isClockOff && WITHHELD_KINDS.has(message.kind)) return;
     this.#sendQueue.add(message);
     this.#schedule();
   }
@@ -359,14 +350,12 @@ export class Driver implements MemberHooks {
     const wasClockOff = this.#isClockOff;
     this.#isClockOff = this.#guard.isClockOff();
     if (this.#isClockOff === wasClockOff) return;
-    this.#quiescence.mayLead(!this.#isClockOff);
     const { logger } = this.#ports;
     if (this.#isClockOff) {
       logger.error(
         {},
         'the clock of this node differs from those of the other nodes by seconds; check NTP',
       );
-      this.#handover.transferAll();
     } else logger.info({}, 'the clock of this node agrees with those of the other nodes again');
   }
 
@@ -407,9 +396,8 @@ export class Driver implements MemberHooks {
     const { group, command, ruleVersion, tableEpoch } = proposal;
     const member = this.#members.get(group);
     if (member?.raft.role !== 'leader') return 'notLeader';
-    if (this.#isClockOff || this.#guard.aheadMs !== 0) return 'busy';
     if (this.delay.isOn) return 'busy';
-    const entryTimeMs = this.#ports.clock.nowMs();
+    const entryTimeMs = this.#ports.clock.nowMs() - this.#guard.aheadMs;
     const result = member.raft.propose({ command, entryTimeMs, ruleVersion, tableEpoch });
     this.wake(group);
     if (!result.ok) return result.code === 'NOT_LEADER' ? 'notLeader' : 'busy';

@@ -42,7 +42,6 @@ export class Quiescence {
   readonly #announced = new Map<number, IdleGroup>();
   readonly #peers = new Map<string, IdleGroupExchange>();
   #nowTick = 0;
-  #mayLead = true;
 
   constructor(members: ReadonlyMap<number, GroupMember>, options: QuiescenceOptions) {
     const { heartbeatTicks, electionTicks } = options;
@@ -70,13 +69,6 @@ export class Quiescence {
 
   isQuiescent(group: number): boolean {
     return this.#quiescent.has(group);
-  }
-
-  /** A leader that is suspended because of its clock must keep its groups active. */
-  mayLead(mayLead: boolean): void {
-    this.#mayLead = mayLead;
-    if (mayLead) return;
-    for (const [group, { isLed }] of this.#quiescent) if (isLed) this.resumeGroup(group);
   }
 
   /** Called after the members were ticked. */
@@ -150,7 +142,7 @@ export class Quiescence {
   /** Updates the announcements after each round of ticks. */
   #announceIdle(): void {
     for (const member of this.#active) {
-      const idleGroup = this.#mayLead ? member.raft.idleGroup : undefined;
+      const { idleGroup } = member.raft;
       if (idleGroup === undefined) this.#withdraw(member.group);
       else if (!isSame(this.#announced.get(member.group), idleGroup))
         this.#announce(member.group, idleGroup);

@@ -33,7 +33,7 @@ export interface ReconcilerPorts {
   readonly self: string;
   readonly logger: ClusterLogger;
   readonly isConnected: (node: string) => boolean;
-  /** Such a node would not take the lead. */
+  /** Such a node is not asked to lead. */
   readonly hasWrongClock: (node: string) => boolean;
   readonly places: Pick<Places, 'machineOf' | 'zoneOf'>;
   nodes(): NodesView;

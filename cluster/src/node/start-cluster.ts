@@ -392,6 +392,7 @@ class NodeStart {
       },
       onFrame: (frame) => {
         const { kind, sender, payload } = frame;
+        this.#driver?.observeClock(frame);
         if (kind === FRAME_KIND.introduction) greetings.heardIntroduction(frame);
         else if (kind !== FRAME_KIND.application) this.#driver?.received(frame);
         else if (meta.node(sender) !== undefined) this.#listeners.message.emit(sender, payload);

@@ -20,12 +20,12 @@ export interface BackgroundWork {
 
 export function startBackgroundWork(
   cluster: Cluster,
+  nowMs: () => number,
   log: { debug(fields: object, message: string): void },
 ): BackgroundWork {
   const logRetry = (work: string) => (group: number, reason: unknown) => {
     log.debug({ group, err: reason }, `${work} failed and will be repeated`);
   };
-  const nowMs = () => Date.now();
   const shared = { cluster, timers, nowMs };
   const tasks = [
     createOutboxPump({ ...shared, onRetry: logRetry('the delivery of a message between shards') }),

@@ -8,7 +8,7 @@ const HUNG_DISK_MS = 1_000;
 /** With a longer delay of its event loop a node misses elections. */
 const LATE_LOOP_MS = 1_000;
 
-type KnownState = Pick<ClusterStatus, 'self' | 'peers' | 'isClockOff' | 'loopLagMs' | 'syncs'>;
+type KnownState = Pick<ClusterStatus, 'self' | 'peers' | 'loopLagMs' | 'syncs'>;
 type LeaderlessGroup = Pick<GroupStatus, 'role' | 'term' | 'members' | 'stoodDown'>;
 
 /** What follows the colon in "No leader for shard 3: …". */
@@ -16,7 +16,7 @@ export function whyNoLeader(
   { role, term, members, stoodDown }: LeaderlessGroup,
   node: KnownState,
 ): string {
-  const { self, peers, syncs, isClockOff, loopLagMs } = node;
+  const { self, peers, syncs, loopLagMs } = node;
   const short = tooFewVoters(members, node);
   if (short !== undefined) return short;
   const votes = members.voters.includes(self.id) || members.outgoing.includes(self.id);
@@ -26,9 +26,6 @@ export function whyNoLeader(
   if (!votes) return 'this node is not a voter and does not know yet which node was elected';
   if (syncs.waitingMs >= HUNG_DISK_MS) {
     return `the disk of this node has not confirmed a write for ${secondsOf(syncs.waitingMs)}`;
-  }
-  if (isClockOff) {
-    return 'the clock of this node differs from the others by seconds, so it cannot become leader: check NTP';
   }
   if (loopLagMs >= LATE_LOOP_MS) {
     return `this machine is too slow or too busy: the node was blocked for ${secondsOf(loopLagMs)}`;

@@ -121,7 +121,7 @@ function healthGauges(
   const ready = gauge('rockpool_ready', '1 if the node can serve everything, as /readyz', []);
   const clockOff = gauge(
     'rockpool_clock_off',
-    '1 if the clock differs by more than 5 s from those of the other nodes, so that this node leads no group',
+    '1 if the clock differs by more than 5 s from those of the other nodes',
     [],
   );
   const free = gauge(

@@ -25,6 +25,8 @@ const CALL_MS_MAX = 15_000;
 export class CalmCluster {
   readonly machines: SimMachine[] = [];
   readonly network: StackNetwork;
+  /** The latest time of a command that any node has applied. */
+  newestEntryTimeMs = 0;
   readonly #queue = new EventQueue();
   readonly #coverage = new CoverageCounter();
   readonly #random: Random;
@@ -143,7 +145,9 @@ export class CalmCluster {
         machine: stackMachine,
         touched: () => {},
         started: () => {},
-        applying: () => {},
+        applying: (_machine, _command, { entryTimeMs }) => {
+          this.newestEntryTimeMs = Math.max(this.newestEntryTimeMs, entryTimeMs);
+        },
         died: ({ id }) => this.network.died(id),
         broken: (_, error) => {
           this.#failure ??= error;
