@@ -251,12 +251,6 @@ const SITUATIONS: [string, Partial<GroupStatus>, Partial<ClusterStatus>, string]
     'nodes 2 and 3 cannot be reached, and 2 of 3 are needed',
   ],
   [
-    'a wrong clock',
-    {},
-    { isClockOff: true },
-    'the clock of this node differs from the others by seconds, so it cannot become leader: check NTP',
-  ],
-  [
     'a slow machine',
     {},
     { loopLagMs: 2_300 },
@@ -402,4 +396,20 @@ t.test('after a loss it names the page that fits one machine or several', async 
 
 t.test('a wrong clock is the next step', async (t) => {
   t.match(words(clusterOf({ isClockOff: true })).at(-1), /^Next: the clock differs.*NTP/);
+});
+
+t.test('a machine that is cut off is told to repair the network first', async (t) => {
+  const services = [
+    { kind: 'mailbox', url: '10.0.0.1:7410', state: 'up', isOnlyCopy: true },
+  ] as const;
+  const next = (cluster: ClusterStatus) => {
+    const sockets = { anonymous: 0, device: 0 };
+    const status = { ready: false, pid: 7, unclaimed: false, sockets, cluster, services };
+    return statusText({ status, stun: undefined, nowMs: NOW_MS, everyGroup: false });
+  };
+  const peers = [peer(TWO!, AWAY), peer(THREE!, AWAY)];
+  const cutOff = next(clusterOf({ peers, groups: [groupOf(0)] }));
+  t.match(cutOff, /^Next: nodes 2 and 3 are away.*repair the network/m);
+  t.match(cutOff, /have one copy/);
+  t.match(next(clusterOf({ peers: [peer(TWO!), peer(THREE!, AWAY)] })), /^Next: .*one copy/m);
 });

@@ -104,9 +104,11 @@ function placeText({ machine, zone }: Place): string {
 
 function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
+  // Without a quorum, this node cannot know whether other machines have copies.
+  const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);
   const step =
     [
-      ...copyFindings(status.services ?? []),
+      ...(hasQuorum ? copyFindings(status.services ?? []) : []),
       ...steps,
       ...serviceFindings(status),
       ...clockFindings(status),
