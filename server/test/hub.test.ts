@@ -344,3 +344,36 @@ t.test(
     t.same(two.anchors.all(), []);
   },
 );
+
+t.test('[HUB-2] a list that had to wait does not replace a newer one', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const hub = network.node('1');
+  const [anna, eve] = [new FakeSocket(ANNA, 11), new FakeSocket(EVE, 33)];
+  await network.watch(hub, anna);
+  hub.attach(eve);
+  const caughtUp = Promise.withResolvers<void>();
+  network.caughtUp = () => caughtUp.promise;
+  network.formerMembers.set(toHex(ANNA[1]), new Set([toHex(EVE[1])]));
+  const older = hub.watch(eve, [ANNA]);
+  network.members.get(toHex(POOL[1]))?.add(toHex(EVE[1]));
+  await hub.membersChanged(POOL);
+  t.match(await hub.watch(eve, [POOL]), { ok: true });
+  caughtUp.resolve();
+  t.match(await older, { ok: true });
+  t.same(hub.watchedBy(eve), [POOL]);
+});
+
+t.test('[HUB-1] presence goes on after the clock of the node was set back', async (t) => {
+  const network = new HubNetwork();
+  t.teardown(() => network.close());
+  const hub = network.node('1');
+  const anna = new FakeSocket(ANNA, 11);
+  network.nowMs = 3_600_000;
+  await network.watch(hub, anna);
+  await network.watch(hub, new FakeSocket(BELA, 22));
+  network.nowMs = 0;
+  await network.watch(hub, new FakeSocket(BELA, 23));
+  await turnUntil(() => anna.online.size === 3);
+  t.ok(anna.online.has(toHex(id(23))));
+});

@@ -64,6 +64,9 @@ export class SignalingHub {
   /** By user id in hex. */
   readonly #byUser = new Map<string, Set<HubSocket>>();
   readonly #changes = new Uint32Array(CHANGE_COUNTERS);
+  /** Lists are numbered as they arrive, because a later one may be checked sooner. */
+  #listsReceived = 0;
+  readonly #listNumbers = new WeakMap<HubSocket, number>();
 
   constructor(ports: HubPorts, exchange: PresenceExchange) {
     this.#ports = ports;
@@ -105,6 +108,7 @@ export class SignalingHub {
    * skipped, because the client may not know yet that it left.
    */
   async watch(socket: HubSocket, refs: readonly Ref[]): Promise<Result<void>> {
+    const number = ++this.#listsReceived;
     const held: WatchedPool[] = [];
     const watched: WatchedPool[] = [];
     try {
@@ -119,7 +123,10 @@ export class SignalingHub {
         if (await this.#mayWatch(socket, pool)) watched.push(pool);
         else if (!(await this.#ports.directory.wasMember(ref, socket.user))) return unknown;
       }
-      this.#replaceWatched(socket, watched);
+      if (number > (this.#listNumbers.get(socket) ?? 0)) {
+        this.#listNumbers.set(socket, number);
+        this.#replaceWatched(socket, watched);
+      }
       return accept(undefined);
     } finally {
       for (const pool of held) this.#release(pool);

@@ -95,7 +95,8 @@ export class WatchedPool {
   schedule(nowMs: number, push: () => void): void {
     if (this.#push !== undefined) return;
     const gapMs = Math.min(PUSH_GAP_MAX_MS, this.online.size * PUSH_GAP_MS_PER_DEVICE);
-    const waitMs = Math.max(0, this.#pushedAtMs + gapMs - nowMs);
+    // The clock may have been set back since the last push.
+    const waitMs = Math.max(0, Math.min(gapMs, this.#pushedAtMs + gapMs - nowMs));
     this.#push = setTimeout(() => {
       this.#pushedAtMs = nowMs + waitMs;
       push();

@@ -88,7 +88,7 @@ export class HubNetwork {
   nowMs = 0;
   monotonicMs = () => 0;
   lookups = 0;
-  caughtUp: () => void = () => {};
+  caughtUp: () => void | Promise<void> = () => {};
 
   node(name: string) {
     const send = (to: string, message: Uint8Array) => {
