@@ -324,7 +324,7 @@ const CHECKS = {
   good: 'This network is fine',
   empty: 'No other device is online',
   strict: 'A strict router',
-  blocked: 'This network lets no direct connections out',
+  blocked: 'This network or the server may block direct connections',
   offline: 'The servers are out of reach',
   failing: 'The servers cannot agree',
 } as const;

@@ -22,14 +22,20 @@ t.test('--stun tests the network without an agent', async (t) => {
   t.match(JSON.parse(json.out), { event: 'network', tone: 'good', router: 'none', peers: [] });
 });
 
-t.test('a network without outgoing UDP is reported as a problem, with exit code 1', async (t) => {
-  const server = await startStunServer({ port: 0, addresses: ['127.0.0.1'] });
-  await server.close();
-  const stun = `stun:127.0.0.1:${server.port}`;
-  const found = await runCommand(['doctor', '--network', '--stun', stun]);
-  t.match(found, { code: 1, out: /^problem +This network lets no direct connections out\./ });
-  t.match(found.out, /let UDP through/);
-});
+t.test(
+  'a silent STUN server is a problem of the network or the server, with exit code 1',
+  async (t) => {
+    const server = await startStunServer({ port: 0, addresses: ['127.0.0.1'] });
+    await server.close();
+    const stun = `stun:127.0.0.1:${server.port}`;
+    const found = await runCommand(['doctor', '--network', '--stun', stun]);
+    t.match(found, {
+      code: 1,
+      out: /^problem +No address server answers\. This network or the server may /,
+    });
+    t.match(found.out, /another network.*the server to open its UDP\s+ports/s);
+  },
+);
 
 t.test('wrong options and a missing agent have their own exit codes', async (t) => {
   t.match(await runCommand(['doctor', '--stun', 'stun:x:1']), { code: 2, errors: /--network/ });

@@ -57,8 +57,9 @@ const unreachable: MeasuredPeer = {
   path: 'unreachable',
   trouble: {
     code: 'ownBlocked',
-    reason: 'Your network lets no direct connections out.',
-    help: 'Use another network, such as a phone’s hotspot, or let UDP through the firewall of this one.',
+    reason:
+      'Your device reaches no address server. Its network or the server may block direct connections.',
+    help: 'Try another network, such as a phone’s hotspot. If that does not help, ask whoever runs the server to open its UDP ports.',
   },
   elapsedMs: 3_000,
 };

@@ -11,10 +11,12 @@ export const say = textsOf({
   nodeBack: 'Node {node} is back',
   cannotConnect:
     'This device hides its network address, and your server does not pass its data on. So it cannot connect to any other device. Ask whoever runs the server to turn that on, or stop hiding the address.',
-  'ownBlocked.reason': 'Your network lets no direct connections out.',
+  'ownBlocked.reason':
+    'Your device reaches no address server. Its network or the server may block direct connections.',
   'ownBlocked.help':
-    'Use another network, such as a phone’s hotspot, or let UDP through the firewall of this one.',
-  'otherBlocked.reason': 'The other device’s network lets no direct connections out.',
+    'Try another network, such as a phone’s hotspot. If that does not help, ask whoever runs the server to open its UDP ports.',
+  'otherBlocked.reason':
+    'The other device reaches no address server. Its network may block direct connections.',
   'otherBlocked.help': 'The other device has to use another network, such as a phone’s hotspot.',
   'noAnswer.reason': 'The other device does not answer.',
   'noAnswer.help': 'It may be asleep. Rockpool tries again by itself.',

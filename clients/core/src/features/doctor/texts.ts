@@ -7,7 +7,8 @@ export const say = textsOf({
   'summary.suspended':
     'Your account is suspended. Open connections go on; ask whoever runs the servers.',
   'summary.offline': 'The servers are out of reach. Open connections go on; new ones have to wait.',
-  'summary.blocked': 'This network lets no direct connections out.',
+  'summary.blocked':
+    'No address server answers. This network or the server may block direct connections.',
   'summary.oneLost': 'One device cannot be reached from here.',
   'summary.severalLost': '{count} devices cannot be reached from here.',
   'summary.relayFails': 'The relay of your server does not work.',
@@ -45,11 +46,11 @@ export const say = textsOf({
   'wayOut.open.title': 'Direct connections get out',
   'wayOut.open.words':
     'This network lets through the traffic (UDP) that devices exchange directly.',
-  'wayOut.blocked.title': 'Direct connections do not get out',
+  'wayOut.blocked.title': 'Direct connections may be blocked',
   'wayOut.blocked.words':
-    'No address server answered: this network blocks direct connections, or has no way to the internet. Devices on the same network can still be reached.',
+    'No address server answered. Either this network lets no UDP out, or the server’s UDP ports are closed. Devices on the same network can still be reached.',
   'wayOut.blocked.help':
-    'Use another network, such as a phone’s hotspot, or let UDP through the firewall of this one.',
+    'Try another network, such as a phone’s hotspot. If that does not help, ask whoever runs the server to open its UDP ports.',
   'ipv6.works.title': 'Newer addresses (IPv6) work',
   'ipv6.works.words': 'If both devices have one, their routers need not translate addresses.',
   'ipv6.address.title': 'This device has a newer address (IPv6)',
