@@ -142,7 +142,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       onOnline: () => this.#onOnline(),
       onNodeStopped: () => this.#onNodeStopped(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
-      isForgotten: (ask) => this.#follower.lost.isForgotten(ask),
+      whyUnknown: (ask) => this.#follower.lost.whyUnknown(ask),
       // What happens during the start is read when it has ended.
       onPush: (frame) => this.isStarting || this.#frames.add(frame),
       onServerTime: () => this.isStarting || this.#onServerTime(),

@@ -7,6 +7,7 @@ import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostLinks } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
+import type { WhyUnknown } from '../net/session/refusals.ts';
 import type { EngineContext } from './context.ts';
 import type { Retries, Tried } from './retries.ts';
 
@@ -99,27 +100,27 @@ export class LostLinks {
    * [CLI-31] Servers refuse a device that they have lost like one that was shut out. But they have the link that added the latter.
    * Undefined if they did not say.
    */
-  async isForgotten(ask: Ask): Promise<boolean | undefined> {
+  async whyUnknown(ask: Ask): Promise<WhyUnknown | undefined> {
     const { chains, platform } = this.#engine;
     const account = this.#engine.account();
     const chain = account && chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
     const link = entry && chain.links[entry.addedSeq];
-    if (link === undefined || chain === undefined || entry?.ended !== undefined) return false;
+    if (link === undefined || chain === undefined || entry?.ended !== undefined) return 'device';
     const pools = chains.poolRefs().map((ref) => ({ name: 'pool', ref }) as const);
-    // Servers drop an account that an invite has admitted, if it joins no pool.
-    if (isJustMade(chain) && pools.length === 0) return false;
     const { ref } = chain;
     const answer = await ask({ type: 'offer', chain: 'user', ref, links: [link], evidence: [] });
     if (answer === 'offline' || answer.ok) return undefined;
     // With these two answers the servers turn the offer down, and do not say that they lack the account.
-    if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return false;
+    if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return 'device';
     if (answer.code !== 'CHAIN_UNKNOWN') return undefined;
+    // Servers drop an account that joins no pool, and only a membership can bring back one that they have lost.
+    if (isJustMade(chain) && pools.length === 0) return 'account';
     const { clock } = platform;
-    if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return true;
+    if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return 'forgotten';
     this.#shownUnknownMs = clock.nowMs();
     for (const target of [{ name: 'user', ref } as const, ...pools])
       await showLostLinks({ chains, ask, clock, isUnknownDevice: true }, target);
-    return true;
+    return 'forgotten';
   }
 }

@@ -58,6 +58,8 @@ export interface ServerView {
   readonly isOtherCluster?: true;
   /** The servers do not accept this device any more: it was signed out elsewhere, or its account was deleted. */
   readonly isDeviceUnknown?: true;
+  /** They have dropped the account because it joined no pool, or have lost it. `isDeviceUnknown` is set too. */
+  readonly isAccountUnknown?: true;
   /** The servers lack changes that this device has, perhaps the device itself. Their operator can bring them back from it. */
   readonly isBehind?: true;
   /** Whoever runs the servers has suspended this account. Devices that are connected with each other stay so. */

@@ -124,6 +124,33 @@ t.test(
   },
 );
 
+t.test('[CLI-31] the only device of a lost account without a pool is not signed out', async (t) => {
+  const world = new TestWorld();
+  const putBack = copyOf(world);
+  const a = world.device().open(world.adminFragment);
+  await a.succeeds(a.rockpool.createAccount());
+  putBack();
+  await a.until('it is refused', () => a.view.server.isDeviceUnknown === true);
+  t.equal(a.view.server.isAccountUnknown, true);
+  await stopped(a);
+});
+
+t.test('[CLI-31] a first device that another one has shut out is signed out', async (t) => {
+  const world = new TestWorld();
+  const place = world.device();
+  const a = place.open(world.adminFragment);
+  await a.succeeds(a.rockpool.createAccount());
+  const { deviceId } = a.view.me!;
+  await stopped(a);
+  const phone = world.device(place.authenticator).open();
+  await phone.succeeds(phone.rockpool.signIn());
+  await phone.succeeds(phone.rockpool.shutOutDevice(deviceId));
+  const again = place.open();
+  await again.until('it is refused', () => again.view.server.isDeviceUnknown === true);
+  t.equal(again.view.server.isAccountUnknown, undefined);
+  await stopped(again, phone);
+});
+
 t.test('[CLI-30] nodes of an earlier release are seen to be behind too', async (t) => {
   const world = new TestWorld();
   const { a, n } = await withAccount(world);

@@ -411,7 +411,7 @@ t.test('[CLI-46] after a lost answer, the same paper makes no second account', a
   await stop(a, b);
 });
 
-t.test('[CLI-31] an account that the servers have dropped counts as signed out', async (t) => {
+t.test('[CLI-31] an account that the servers have dropped counts as unknown', async (t) => {
   const { world, a, invite } = await invited();
   const place = withoutPasskeys(world);
   const b = place.open(invite);
@@ -420,7 +420,10 @@ t.test('[CLI-31] an account that the servers have dropped counts as signed out',
   await b.failureOf(b.rockpool.createPaperAccount(await newPaper(b), 'Ben'));
   world.cluster.users.delete(b.view.me?.userId ?? '');
   await stop(a, b);
-  t.equal(await visit(place, ({ view }) => view.server.isDeviceUnknown), true);
+  t.match(await visit(place, ({ view }) => view.server), {
+    isDeviceUnknown: true,
+    isAccountUnknown: true,
+  });
 });
 
 t.test('the welcome of an invite outlasts somebody who joins with a paper key', async (t) => {

@@ -90,7 +90,7 @@ export const AGENT_ERRORS = {
     'Run `rockpool agent` in a terminal and add this device to your account again. Its messages and files stay.',
   ),
   AGENT_REMOVED: entry(
-    'This device was removed from your account.',
+    'This device was removed from your account, or the servers no longer know the account.',
     'Run `rockpool agent --sign-out` to delete its data. After that, `rockpool agent` can add it again.',
   ),
   AGENT_STOPPED: entry(

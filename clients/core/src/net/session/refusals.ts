@@ -15,14 +15,18 @@ import type { RequestOutcome } from './node-connection.ts';
 export const REFUSED_VIEWS = {
   cluster: { isOtherCluster: true },
   device: { isDeviceUnknown: true },
+  account: { isDeviceUnknown: true, isAccountUnknown: true },
   forgotten: { isBehind: true },
   suspended: { isSuspended: true },
   deleted: { isSuspended: true, isDeleted: true },
 } as const;
 
+/** Why the servers do not know a device: it was signed out, they lack its account for good, or its links can be brought back. */
+export type WhyUnknown = 'device' | 'account' | 'forgotten';
+
 export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined): number {
   if (refused === 'forgotten') return FORGOTTEN_DEVICE_RECONNECT_MAX_MS;
-  return refused === 'device' || refused === 'deleted'
+  return refused === 'device' || refused === 'account' || refused === 'deleted'
     ? UNKNOWN_DEVICE_RECONNECT_MAX_MS
     : RECONNECT_MAX_MS;
 }

@@ -36,7 +36,13 @@ import {
   type NodeStatuses,
   nodeViews,
 } from './node-status.ts';
-import { REFUSED_VIEWS, reconnectMaxMs, refusalMessage, refusedAs } from './refusals.ts';
+import {
+  REFUSED_VIEWS,
+  reconnectMaxMs,
+  refusalMessage,
+  refusedAs,
+  type WhyUnknown,
+} from './refusals.ts';
 import { ServerClock } from './server-clock.ts';
 
 export interface SessionHost {
@@ -45,8 +51,8 @@ export interface SessionHost {
   onOnline(): void;
   /** The servers were restored from an older state without this device. Send them the stored links with `ask`. */
   onDeviceUnknown(ask: Ask): Promise<void>;
-  /** Whether the servers refuse this device because they have lost it. Undefined if they did not say. */
-  isForgotten(ask: Ask): Promise<boolean | undefined>;
+  /** Undefined if the servers did not say. */
+  whyUnknown(ask: Ask): Promise<WhyUnknown | undefined>;
   onPush(frame: ServerFrame): void;
   /** This device's clock was compared with the servers' for the first time, or after it was set. */
   onServerTime(): void;
@@ -457,9 +463,9 @@ export class Session {
     }
     // A device that counts as signed out is offered to delete its data, so in doubt the next attempt decides.
     const mayBeLost = refused === 'device' && this.#refused !== 'device';
-    const isForgotten = mayBeLost && (await this.#host.isForgotten(askOver(connection)));
-    if (isForgotten === undefined || this.#isAuthenticated) return;
-    this.#refused = isForgotten ? 'forgotten' : refused;
+    const why = mayBeLost ? await this.#host.whyUnknown(askOver(connection)) : refused;
+    if (why === undefined || this.#isAuthenticated) return;
+    this.#refused = why;
     this.#settleWaiters('auth');
   }
 

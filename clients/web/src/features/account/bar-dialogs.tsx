@@ -18,7 +18,7 @@ import { useAccountChange } from './use-account-change.tsx';
 
 const t = texts('account-bars', english);
 
-export type RefusalReason = 'otherCluster' | 'unknownDevice' | 'deleted';
+export type RefusalReason = 'otherCluster' | 'unknownDevice' | 'unknownAccount' | 'deleted';
 
 export function StartAnewDialog(props: {
   readonly reason: RefusalReason;

@@ -88,7 +88,7 @@ function AccountBars() {
       topic="refused"
       text={t(`${reason}.state`)}
       button={t('startAnew')}
-      hasContact={reason === 'deleted'}
+      hasContact={reason === 'deleted' || reason === 'unknownAccount'}
       dialog={(onClose) => <StartAnewDialog reason={reason} onClose={onClose} />}
     />
   );
@@ -135,7 +135,8 @@ function AccountBars() {
         <Bar topic="refused" text={rich(t, 'suspended', { accountId: me.accountId })} hasContact />
       )}
       {me?.copyWarning !== undefined && <Bar topic="copied" text={fromEngine(me, 'copyWarning')} />}
-      {(server.isDeviceUnknown || me?.isRemoved) && startAnew('unknownDevice')}
+      {(server.isDeviceUnknown || me?.isRemoved) &&
+        startAnew(server.isAccountUnknown ? 'unknownAccount' : 'unknownDevice')}
     </>
   );
 }

@@ -42,6 +42,7 @@ function troubleOf(server: ServerView) {
   const bad = (text: string) => ({ tone: 'bad', text });
   if (server.versionError) return bad(fromEngine(server.versionError, 'message'));
   if (server.isOtherCluster) return bad(t('otherCluster'));
+  if (server.isAccountUnknown) return bad(t('unknownAccount'));
   if (server.isDeviceUnknown) return bad(t('signedOut'));
   if (server.isBehind) return bad(t('behind'));
   if (server.isDeleted) return bad(t('deleted'));
