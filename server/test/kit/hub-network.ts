@@ -88,7 +88,7 @@ export class HubNetwork {
   nowMs = 0;
   monotonicMs = () => 0;
   lookups = 0;
-  caughtUp: () => void | Promise<void> = () => {};
+  caughtUp: () => unknown = () => {};
 
   node(name: string) {
     const send = (to: string, message: Uint8Array) => {
@@ -123,7 +123,7 @@ export class HubNetwork {
         return this.devices.has(toHex(device));
       },
       deviceActive: async (user, device) => this.devices.get(toHex(device))?.[1] === user[1],
-      catchUp: async () => this.caughtUp(),
+      catchUp: async () => void (await this.caughtUp()),
       page: async (_chain, [, chain], from) => {
         const links = this.chains.get(toHex(chain));
         return links && { links: links.slice(from), more: false };
