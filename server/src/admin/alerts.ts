@@ -160,7 +160,7 @@ function notIn(list: readonly Finding[]): (one: Finding) => boolean {
 
 /** A problem stays the same while its measured figure changes. */
 function keyOf({ words }: Finding): string {
-  return words.replace(/[\d.]+ (MB|ms)\b|made .* ago/g, '');
+  return words.replace(/[\d.]+ (MB|ms)\b|made .* ago|replaced: \d+/g, '');
 }
 
 function wordsOf({ words }: Finding): readonly string[] {

@@ -29,18 +29,36 @@ const PARTS: Partial<Record<ServiceHealth['kind'], string>> = {
 const STANDBY_FAULTS = {
   silent: ['does not answer', 'Start it, or read its log.'],
   cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
-  behind: [
-    'cannot copy the mail and backups',
-    'Its log says why. Its disk must have more free than ROCKPOOL_MAILBOX_FREE_MIN, by default 1 GB.',
+  behind: ['cannot copy the mail and backups', 'Its log says why.'],
+} as const;
+
+const FREE_SPACE =
+  'Free space on its disk: it needs more than ROCKPOOL_MAILBOX_FREE_MIN, by default 1 GB.';
+const TROUBLES = {
+  full: ['takes nothing, because its disk is full', FREE_SPACE],
+  noFiles: ['takes no files, because its disk is nearly full', FREE_SPACE],
+  cannotWrite: [
+    'cannot write to its disk',
+    'Repair the disk, or mount it for writing. Its log has the error.',
+  ],
+  noStore: [
+    'cannot use the store of its backups',
+    'Read its log, and check ROCKPOOL_MAILBOX_BACKUP_STORE.',
+  ],
+  quota: [
+    'has nearly used the quota for backups, which take no files from 90 % on',
+    'Raise ROCKPOOL_MAILBOX_BACKUP_QUOTA.',
   ],
 } as const;
 
 export function serviceFindings({
   services = [],
 }: Pick<NodeStatus, 'services'>): readonly Finding[] {
-  const findings = services.map((service): Finding => {
+  const findings = services.flatMap((service): Finding | readonly Finding[] => {
     const { kind, url, state, endMs, copiedPercent = 100 } = service;
     const check = CHECKS[kind];
+    // The trouble is the reason why it does not work, and has the better remedy.
+    if (state === 'down' && service.trouble && service.fault !== 'cutOff') return [];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (copiedPercent < 100)
       return { check, tone: 'good', words: `${NAMES.standby}${url} has copied ${copiedPercent} %` };
@@ -62,7 +80,7 @@ export function serviceFindings({
         'The node may have no way there. Check it from another network (docs/operating/operations.md).',
     };
   });
-  const all = [...findings, ...copyFindings(services)];
+  const all = [...findings, ...services.flatMap(healthFindings), ...copyFindings(services)];
   // A relay has several URLs.
   return [...new Map(all.map((finding) => [finding.words, finding])).values()];
 }
@@ -88,6 +106,19 @@ export function copyFindings(services: readonly ServiceHealth[]): readonly Findi
   });
 }
 
+function healthFindings({ kind, url, trouble, damaged }: ServiceHealth): readonly Finding[] {
+  const said: (readonly [string, string])[] = trouble ? [TROUBLES[trouble]] : [];
+  if (damaged)
+    said.push([
+      `has damaged items that no copy has replaced: ${damaged}`,
+      'Devices upload them again if they can. Check its disk (docs/operating/mailbox-server.md).',
+    ]);
+  return said.map(([words, remedy]) => ({
+    ...{ check: 'mailbox', tone: 'bad', remedy },
+    words: `${NAMES[kind]}${url} ${words}`,
+  }));
+}
+
 function faultOf({
   kind,
   url,
@@ -102,6 +133,12 @@ function faultOf({
       remedy: 'The other machines serve meanwhile. If this one stays away, take it out of DNS.',
     };
   }
+  if (fault === 'vacant')
+    return {
+      words: 'no mailbox is active, so people who are away get nothing',
+      remedy:
+        'Start the machines that are away. With a majority of the nodes, a standby takes over within a minute.',
+    };
   switch (kind) {
     case 'mailbox':
       return {

@@ -6,7 +6,12 @@ import { createConnection, isIPv4 } from 'node:net';
 import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { probeStun } from '@rockpool/stun';
 import type { Config } from '../config.ts';
-import { INSTANCE_HEADER, type ServiceHealth } from '../observability/service-health.ts';
+import {
+  HEALTH_HEADER,
+  INSTANCE_HEADER,
+  readHealthHeader,
+  type ServiceHealth,
+} from '../observability/service-health.ts';
 import {
   askFrontDoor,
   askPlainFrontDoor,
@@ -203,7 +208,8 @@ async function checkMailbox(origin: string, door: Door): Promise<readonly Servic
   answer?.destroy();
   const isUp = answer?.headers[INSTANCE_HEADER] !== undefined;
   if (!isUp && (answer?.statusCode ?? 502) < 500) return [];
-  return [{ kind: 'mailbox', url: origin + MAILBOX_PATH, state: isUp ? 'up' : 'down' }];
+  const health = readHealthHeader(answer?.headers[HEALTH_HEADER]);
+  return [{ kind: 'mailbox', url: origin + MAILBOX_PATH, state: isUp ? 'up' : 'down', ...health }];
 }
 
 /** The issuer is not judged: people's devices may trust a private authority that this node does not know. */

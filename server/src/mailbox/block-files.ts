@@ -1,7 +1,9 @@
 // The items of files, one file each. In LevelDB, compactions would copy them several times, and free their space late.
+// A file ends with the CRC-32 of the item.
 
-import { mkdir, open, opendir, rm, writeFile } from 'node:fs/promises';
+import { access, constants, mkdir, open, opendir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { syncDirectory } from '@rockpool/storage';
 import { keepOthersOut } from '@rockpool/system/directories';
@@ -9,10 +11,15 @@ import { keepOthersOut } from '@rockpool/system/directories';
 const NAME = /^(\d{1,16})\.block$/;
 /** Node has four threads for all files. A message should not wait for them behind an upload. */
 const CHANGES_AT_ONCE_MAX = 3;
+const CRC_BYTES = 4;
+const UNREADABLE: readonly unknown[] = ['ENOENT', 'EIO'];
+/** No item has this id, except by a chance of 2^-52. */
+const PROBE = { id: 0, data: Uint8Array.of(0) };
 
 export class BlockFiles {
   readonly #dir: string;
   readonly #changes = new ConcurrencyLimit(CHANGES_AT_ONCE_MAX);
+  #hasFailed = false;
 
   constructor(dir: string) {
     this.#dir = dir;
@@ -36,22 +43,35 @@ export class BlockFiles {
   ): Promise<void> {
     const how = { flag: 'wx', mode: 0o600, flush: true };
     const writes = blocks.map(({ id, data }) =>
-      this.#changes.run(() => writeFile(this.#path(id), data, how)),
+      this.#changes.run(() => writeFile(this.#path(id), [data, crcOf(data)], how)),
     );
-    await Promise.allSettled(writes);
+    this.#hasFailed = (await Promise.allSettled(writes)).some(
+      ({ status }) => status === 'rejected',
+    );
     await Promise.all(writes);
     await syncDirectory(this.#dir);
   }
 
-  /** Undefined if the file is missing or cut short. Its reader notices other damage, because the item is sealed. */
+  /** Rejects unless files can be written. It writes one only after a failure, so that an idle disk can rest. */
+  async probe(): Promise<void> {
+    await mkdir(this.#dir, { recursive: true, mode: 0o700 });
+    await access(this.#dir, constants.W_OK);
+    if (this.#hasFailed) await this.write([PROBE]).finally(() => this.remove([PROBE.id]));
+  }
+
+  /** Undefined if the file is missing or damaged. Those of 0.5.0 and earlier have no checksum, and expire within 30 days. */
   async read(id: number, bytes: number): Promise<Uint8Array | undefined> {
     try {
       const file = await open(this.#path(id));
-      const reading = file.read(Buffer.allocUnsafe(bytes), 0, bytes, 0);
+      const reading = file.read(Buffer.allocUnsafe(bytes + CRC_BYTES), { position: 0 });
       const { bytesRead, buffer } = await reading.finally(() => file.close());
-      return bytesRead === bytes ? buffer : undefined;
+      const data = buffer.subarray(0, bytes);
+      return bytesRead === bytes || crcOf(data).equals(buffer.subarray(bytes, bytesRead))
+        ? data
+        : undefined;
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+      if (error instanceof Error && 'code' in error && UNREADABLE.includes(error.code))
+        return undefined;
       throw error;
     }
   }
@@ -63,4 +83,10 @@ export class BlockFiles {
   #path(id: number): string {
     return join(this.#dir, `${id}.block`);
   }
+}
+
+function crcOf(data: Uint8Array): Buffer {
+  const crc = Buffer.alloc(CRC_BYTES);
+  crc.writeUInt32BE(crc32(data));
+  return crc;
 }

@@ -28,7 +28,7 @@ export class DatabaseFailure extends Error {
 }
 
 export class Database {
-  readonly level: LevelStore;
+  readonly #level: LevelStore;
   hasFailed = false;
   #next: { readonly operations: Operation[]; readonly written: Promise<void> } | undefined;
   #last: Promise<void> = Promise.resolve();
@@ -37,15 +37,18 @@ export class Database {
   #lockId: bigint | undefined;
 
   private constructor(level: LevelStore, dir: string) {
-    this.level = level;
+    this.#level = level;
     this.#dir = dir;
   }
 
-  /** Rejects with a DatabaseFailure. */
-  static async open(dir: string): Promise<Database> {
+  /** Rejects with a DatabaseFailure. `damaged` is called whenever LevelDB meets a damaged file of its own. */
+  static async open(dir: string, damaged: () => void): Promise<Database> {
     await mkdir(dir, { recursive: true, mode: 0o700 });
     await keepOthersOut(dir);
-    const level = await openLevelStore(dir, (...failure) => new DatabaseFailure(...failure));
+    const level = await openLevelStore(dir, (...failure) => {
+      if (failure[0] === 'STORE_DAMAGED') damaged();
+      return new DatabaseFailure(...failure);
+    });
     const database = new Database(level, dir);
     try {
       database.#lockId = await lockIdIn(dir);
@@ -72,7 +75,7 @@ export class Database {
 
   /** A damaged row counts as missing, and so do all if one is in a table that cannot be read. */
   async get(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    const values = await this.level.getMany(keys).catch((error: unknown) => {
+    const values = await this.#level.getMany(keys).catch((error: unknown) => {
       if (error instanceof DatabaseFailure && error.code === 'STORE_DAMAGED') return [];
       throw error;
     });
@@ -84,7 +87,7 @@ export class Database {
     range: KeyRange,
     visit: (key: Buffer, payload: Buffer | undefined) => void,
   ): Promise<void> {
-    const cursor = this.level.cursor(range);
+    const cursor = this.#level.cursor(range);
     try {
       let rows = await cursor.next(ROWS_PER_READ);
       for (; rows.length > 0; rows = await cursor.next(ROWS_PER_READ)) {
@@ -101,7 +104,7 @@ export class Database {
   /** The first keys of a range, after all writes so far. */
   async keys(range: KeyRange, max: number): Promise<readonly Uint8Array[]> {
     await this.#last;
-    const [cursor, keys] = [this.level.cursor(range), [] as Uint8Array[]];
+    const [cursor, keys] = [this.#level.cursor(range), [] as Uint8Array[]];
     try {
       while (keys.length < max) {
         const rows = await cursor.next(max - keys.length);
@@ -122,7 +125,7 @@ export class Database {
         this.#next = undefined;
       });
       this.#last = before.then(async () => {
-        await this.level.write(batch.map(stored));
+        await this.#level.write(batch.map(stored));
         if (LEVELDB_LEAVES_DRIVE_CACHE) await syncDirectory(this.#dir);
       });
       this.#last.catch(() => {
@@ -138,16 +141,20 @@ export class Database {
   async erase({ from, to }: KeyRange): Promise<void> {
     await this.#last;
     // Compacting an empty range only replaces the log by a table.
-    await this.level.compact(from, from);
+    await this.#level.compact(from, from);
     // A row and its deletion may now share a table of the deepest level, which LevelDB compacts only if a table above
     // overlaps it (google/leveldb#454). Deleting the ends of the range makes such a table.
     await this.write([from, to].map((key) => ({ key, payload: null })));
-    await this.level.compact(from, to);
+    await this.#level.compact(from, to);
+  }
+
+  tableBytes(range: KeyRange): Promise<number> {
+    return this.#level.tableBytes(range);
   }
 
   async close(): Promise<void> {
     await Promise.allSettled([this.#last]);
-    await this.level.close();
+    await this.#level.close();
   }
 }
 

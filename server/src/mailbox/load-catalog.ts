@@ -1,41 +1,51 @@
 // Fills the catalog from the disk, and removes what a crash, damage or a partial restore has left incomplete.
 
+import type { Operation } from '@rockpool/storage';
 import type { BlockFiles } from './block-files.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import type { Database } from './database.ts';
-import { dataKeyIn, decodeItem, decodeSwitch, rowRange } from './rows.ts';
+import type { Drops } from './drops.ts';
+import { dataKeyIn, decodeItem, decodeSwitch, rowRange, tableOf } from './rows.ts';
 
 export interface Loaded {
   readonly lastOrder: number;
-  /** Items whose row was damaged, or whose file was missing. */
-  readonly lost: number;
+  /** The keys of rows that were damaged, and of items whose file was missing. */
+  readonly lost: readonly Buffer[];
   /** Files without a row. */
   readonly orphans: number;
 }
 
 export async function loadCatalog(
   catalog: Catalog,
-  database: Database,
-  blocks: BlockFiles,
+  drops: Drops,
+  database: Pick<Database, 'each' | 'write'>,
+  blocks: Pick<BlockFiles, 'list' | 'remove'>,
 ): Promise<Loaded> {
   const orphans = await blocks.list();
-  const deleted: Uint8Array[] = [];
-  let [lastOrder, lost] = [0, 0];
+  const [lost, dropped, deletions]: [Buffer[], Buffer[], Operation[]] = [[], [], []];
+  let lastOrder = 0;
+  await database.each(rowRange('g'), (key, payload) => {
+    if (payload === undefined) lost.push(key);
+    else deletions.push(...drops.load(key));
+  });
   await database.each(rowRange('i'), (key, payload) => {
     const row = payload && decodeItem(key, payload);
-    if (row !== undefined && (row.kind !== 'file' || orphans.delete(row.id))) {
+    // A standby keeps its surplus while the active mailbox has no room for it, and so misses its drop.
+    if (row !== undefined && drops.ends(row)) dropped.push(key);
+    else if (row !== undefined && (row.kind !== 'file' || orphans.delete(row.id))) {
       catalog.add(row);
       lastOrder = row.order;
-    } else {
-      deleted.push(key, dataKeyIn(key));
-      lost += 1;
-    }
+    } else lost.push(key);
   });
   await database.each(rowRange('s'), (key, payload) => {
-    if (payload === undefined) deleted.push(key);
+    if (payload === undefined) lost.push(key);
     else catalog.setSwitch(...decodeSwitch(key, payload));
   });
-  if (deleted.length > 0) await database.write(deleted.map((key) => ({ key, payload: null })));
+  for (const key of [...lost, ...dropped]) {
+    deletions.push({ key, payload: null });
+    if (tableOf(key) === 'i') deletions.push({ key: dataKeyIn(key), payload: null });
+  }
+  if (deletions.length > 0) await database.write(deletions);
   await blocks.remove(orphans);
-  return { lastOrder, lost, orphans: orphans.size };
+  return { lastOrder: Math.max(lastOrder, drops.lastOrder), lost, orphans: orphans.size };
 }

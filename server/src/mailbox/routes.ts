@@ -1,6 +1,7 @@
 // [BOX-2] [BOX-4] The mailbox's requests over HTTP. All that can be refused without the body is refused before it is read.
 
 import { randomUUID } from 'node:crypto';
+import { stringify } from 'node:querystring';
 import { decodeKnownFields, encodeCbor, fromBase64url, type Shape } from '@rockpool/protocol';
 import { MAILBOX_TICKETS_MAX } from '@rockpool/protocol/limits';
 import {
@@ -18,7 +19,12 @@ import {
 } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
-import { INSTANCE_HEADER, VERSIONS_HEADER } from '../observability/service-health.ts';
+import {
+  HEALTH_HEADER,
+  INSTANCE_HEADER,
+  type MailboxHealth,
+  VERSIONS_HEADER,
+} from '../observability/service-health.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
 import type { Backups } from './backup/backups.ts';
@@ -44,6 +50,7 @@ export interface RouteParts {
   readonly waits: Waits;
   readonly limits: RateLimits;
   readonly fileBytesMax: number;
+  health(): MailboxHealth;
   /** The key of a request in the limits by address. */
   addressOf(request: FastifyRequest): string;
   /** `withCopy`: a standby must also have copied all that it can. */
@@ -174,6 +181,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
     const info = { v: 1, fileBytesMax, usedPercent, ...(backup && { backup }) };
     if (backups?.keepsVersions) reply.header(VERSIONS_HEADER, 'kept');
+    reply.header(HEALTH_HEADER, stringify({ ...parts.health() }));
     return send(reply.header(INSTANCE_HEADER, instance), info);
   });
   if (backups) backupRoutes(app, parts, backups);

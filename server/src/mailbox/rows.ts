@@ -12,14 +12,33 @@ export const FORMAT_KEY = Buffer.from('f');
 /** Of a mailbox with standbys. */
 export const POSITION_KEY = Buffer.from('p');
 
-/** `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `e`: the erasure of a backup's object. */
-type Table = 'i' | 'd' | 's' | 'e';
+/** The payload of a row whose key says it all. */
+export const MARK = Uint8Array.of(1);
+/** In a drop, this stands for the hash of a stream's name. */
+export const WHOLE_BOX = '0'.repeat(32);
+
+/**
+ * `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `g`: a drop.
+ * `e`: the erasure of a backup's object.
+ */
+type Table = 'i' | 'd' | 's' | 'g' | 'e';
+
+/** It ends the items of a stream that overlap its range, and whose order is not above its own. */
+export interface Drop {
+  readonly pool: string;
+  readonly stream: string;
+  readonly from: number;
+  readonly to: number;
+  readonly order: number;
+  readonly endMs: number;
+}
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
 /** An item's key has its order, so that a start gets the oldest first, and then the key of its bytes. */
 const DATA_KEY_AT = 9;
 const POOL_END = 33;
 const DATA_KEY_BYTES = POOL_END + 8;
+const DROP_NUMBERS_AT = POOL_END + WHOLE_BOX.length / 2;
 /** An item's row has four numbers, its kind, whether it has a reader, the account, the reader, and the name. */
 const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 
@@ -49,7 +68,7 @@ export function idIn(key: Buffer): number {
   return key.readDoubleBE(DATA_KEY_AT + POOL_END);
 }
 
-/** The key of an item's bytes has its pool. */
+/** The pool of a drop, or of the key of an item's bytes. */
 export function poolIn(key: Buffer): string {
   return key.toString('hex', 1, POOL_END);
 }
@@ -59,6 +78,20 @@ export function erasureKey(period: number, hash: Buffer): Buffer {
   const start = Buffer.alloc(5, 'e');
   start.writeUInt32BE(period, 1);
   return Buffer.concat([start, hash]);
+}
+
+export function dropKey({ pool, stream, from, to, order, endMs }: Drop): Buffer {
+  const key = poolKey('g', pool, DROP_NUMBERS_AT + 32);
+  key.write(stream, POOL_END, 'hex');
+  for (const [place, value] of [from, to, order, endMs].entries())
+    key.writeDoubleBE(value, DROP_NUMBERS_AT + 8 * place);
+  return key;
+}
+
+export function decodeDrop(key: Buffer): Drop {
+  const at = (place: number) => key.readDoubleBE(DROP_NUMBERS_AT + 8 * place);
+  const [pool, stream] = [poolIn(key), key.toString('hex', POOL_END, DROP_NUMBERS_AT)];
+  return { pool, stream, from: at(0), to: at(1), order: at(2), endMs: at(3) };
 }
 
 /** Undefined for a row that stands alone. */

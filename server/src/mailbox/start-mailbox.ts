@@ -9,9 +9,11 @@ import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.t
 import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-addresses.ts';
 import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
+import type { MailboxHealth } from '../observability/service-health.ts';
 import { Backups } from './backup/backups.ts';
 import { watchEndings } from './backup/ended.ts';
 import { Mirror } from './backup/mirror.ts';
+import { healthOf } from './health.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { COUNTS_MAX } from './requests.ts';
 import { mailboxRoutes } from './routes.ts';
@@ -72,6 +74,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
       wasDamaged = true;
       role?.noteLoss();
     },
+    discarded: () => role?.compareAgain(),
     ended: (reason, items) => metrics.ended.inc({ reason }, items),
   });
   const tickets = new TicketChecker({ nodes, log, nowMs });
@@ -80,7 +83,8 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const visitorOf = watchVisitors(app, options.machinesHost);
-  if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log }, roleFile);
+  const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
+  if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);
   if (wasDamaged) role?.noteLoss();
   await app.register(mailboxRoutes, {
     addressOf: (request) => addressKey(visitorOf(request)),
@@ -89,6 +93,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     passOn: role && passOn(role, visitorOf),
     ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
     tickets,
+    health,
     limits: new RateLimits(options.allowances),
   });
   if (role) await app.register(peerRoutes, { role });
@@ -125,7 +130,12 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
 function makeRole(
   { dataDir, nodes, nowMs = Date.now }: MailboxOptions,
   { address, secret }: NonNullable<MailboxOptions['peer']>,
-  parts: { keeper: StoreKeeper; backups: Backups | undefined; log: FastifyBaseLogger },
+  parts: {
+    keeper: StoreKeeper;
+    backups: Backups | undefined;
+    log: FastifyBaseLogger;
+    health(): MailboxHealth;
+  },
   file: RoleFile,
 ): Role<PeerLink> {
   const { keeper, backups } = parts;

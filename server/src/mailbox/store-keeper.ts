@@ -1,37 +1,68 @@
-// Keeps the store of a mailbox usable: it opens it anew after a failed write or a lost directory, sweeps it, and watches the free space of its disk.
+// Keeps the store of a mailbox usable: it opens it anew after a failed write or a lost directory, sweeps and scrubs it, and watches its disk.
 
 import { freeBytesAt } from '@rockpool/cluster';
+import { MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
 import { shortageOf } from '@rockpool/storage';
+import { Losses } from './losses.ts';
+import { type OpenOptions, openEmptyStore, openStore } from './open-store.ts';
 import { Refusal } from './refusal.ts';
+import { Scrub } from './scrub.ts';
 import type { FreeMin } from './settings.ts';
+import type { OfferAnswer, StoredRow } from './standby/changes.ts';
 import type { Replica } from './standby/replica.ts';
-import { Store, type StoreOptions } from './store.ts';
+import type { Store } from './store.ts';
 
 const SWEEP_EVERY_MS = 1000;
 const WARN_EVERY_MS = 60_000;
 
-export interface KeeperOptions extends StoreOptions {
+export interface KeeperOptions extends Omit<OpenOptions, 'discarded' | 'lost' | 'corrupted'> {
   readonly freeMin: FreeMin;
   /** The store was opened anew, so that no cursor fits any more. */
   reopened(): void;
+  /** Single rows were damaged, which another mailbox may have. */
+  discarded(): void;
+  /** The store has lost more than a comparison should bring back while it serves. */
+  damaged(): void;
 }
 
 export class StoreKeeper {
   /** As of the last sweep, less what has been accepted since. */
   freeBytes = 0;
   readonly #options: KeeperOptions;
-  #store: Store;
+  readonly #opening: OpenOptions;
+  readonly #losses = new Losses();
+  readonly #scrub: Scrub;
+  #store!: Store;
+  #isCorrupt = false;
+  #isWritable = true;
   #timer: NodeJS.Timeout | undefined;
   #sweeping: Promise<void> | undefined;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
-  private constructor(options: KeeperOptions, store: Store) {
+  private constructor(options: KeeperOptions) {
+    const { log, nowMs } = options;
     this.#options = options;
-    this.#store = store;
+    this.#scrub = new Scrub(nowMs);
+    this.#opening = {
+      ...options,
+      discarded: (keys) => {
+        if (this.#losses.count === 0) log.warn({}, 'damaged mail is discarded');
+        this.#losses.add(keys, nowMs());
+        options.discarded();
+      },
+      lost: (keys) => {
+        this.#losses.add(keys, nowMs());
+        options.damaged();
+      },
+      corrupted: () => {
+        this.#isCorrupt = true;
+      },
+    };
   }
 
   static async open(options: KeeperOptions): Promise<StoreKeeper> {
-    const keeper = new StoreKeeper(options, await Store.open(options));
+    const keeper = new StoreKeeper(options);
+    keeper.#store = await openStore(keeper.#opening);
     await keeper.#sweep();
     keeper.#timer = setInterval(() => void keeper.#tick(), SWEEP_EVERY_MS);
     return keeper;
@@ -39,6 +70,15 @@ export class StoreKeeper {
 
   get hasFailed(): boolean {
     return this.#store.hasFailed;
+  }
+
+  get cannotWrite(): boolean {
+    return this.#store.hasFailed || !this.#isWritable;
+  }
+
+  /** How many rows it has lost, and not got back. A standby fetches again all that the active mailbox has. */
+  get damaged(): number {
+    return this.#store.isCopy ? 0 : this.#losses.count || Number(this.#isCorrupt);
   }
 
   get replica(): Replica {
@@ -84,15 +124,29 @@ export class StoreKeeper {
     return fits;
   }
 
+  /** Whether it would refuse a full upload. */
+  lacksRoomFor(kind: keyof FreeMin): boolean {
+    return this.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin[kind];
+  }
+
+  /** [STBY-9] Throws a Refusal. */
+  adopt(rows: readonly StoredRow[]): Promise<OfferAnswer> {
+    const bytes = rows.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
+    if (bytes > 0) this.takeSpace(bytes, false);
+    return this.use(true, (store) => store.adopt(rows, this.#losses.has));
+  }
+
   async standBy(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
     this.#store.becomeCopy();
+    this.#losses.clear();
     return this.replica;
   }
 
   /** Loads the catalog of a copy. */
   async serve(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
+    if (this.#store.isCopy) this.#losses.clear();
     this.#store.hasFailed ||= this.#store.isCopy;
     const opening = this.#reopenIfNeeded();
     this.#sweeping = opening.catch((err) => this.#warn(err));
@@ -118,8 +172,11 @@ export class StoreKeeper {
 
   async #sweep(): Promise<void> {
     try {
+      if (this.#isCorrupt) await this.#mendDatabase();
       await this.#reopenIfNeeded().finally(() => this.#measure());
       await this.#store.sweep();
+      await this.#losses.review(this.replica, this.#options.nowMs());
+      await this.#scrub.step(this.replica);
     } catch (err) {
       this.#warn(err);
     }
@@ -128,17 +185,30 @@ export class StoreKeeper {
   async #reopenIfNeeded(): Promise<void> {
     if (!this.#store.hasFailed && (await this.#store.isGone())) {
       this.#options.log.warn({}, 'the directory was emptied or replaced, so it is opened anew');
-      this.#options.damaged?.();
+      this.#opening.lost(undefined);
       this.#store.hasFailed = true;
     }
     if (!this.#store.hasFailed) return;
     await this.#store.close();
-    this.#store = await Store.open(this.#options);
+    this.#store = await openStore(this.#opening);
     this.#options.reopened();
+  }
+
+  /** The active mailbox serves what it can still read until a standby takes over. A standby begins anew. */
+  async #mendDatabase(): Promise<void> {
+    if (!this.#store.isCopy) return this.#options.damaged();
+    this.#options.log.warn({}, 'the database is damaged, so it is copied anew');
+    this.#store.hasFailed = true;
+    await this.#store.close();
+    this.#store = await openEmptyStore(this.#opening);
+    this.#isCorrupt = false;
   }
 
   async #measure(): Promise<void> {
     this.freeBytes = await freeBytesAt(this.#options.dataDir);
+    const [probe] = await Promise.allSettled([this.#store.probe()]);
+    this.#isWritable = probe.status === 'fulfilled';
+    if (probe.status === 'rejected') this.#warn(probe.reason);
   }
 
   /** Not each time, because a full disk fails each request. */

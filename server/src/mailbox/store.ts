@@ -2,7 +2,7 @@
 // it before it is durable. After a failed write the catalog is ahead of the disk, so the store must be opened anew.
 
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
+import { ConcurrencyLimit } from '@rockpool/cluster';
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type {
   MailboxAnswer,
@@ -11,11 +11,12 @@ import type {
   MailboxRequest,
 } from '@rockpool/protocol/mailbox';
 import type { KeyRange, Operation } from '@rockpool/storage';
-import { BlockFiles } from './block-files.ts';
+import type { BlockFiles } from './block-files.ts';
 import { Catalog, type PutPlan } from './catalog/catalog.ts';
-import type { Item } from './catalog/entries.ts';
+import type { Item, ItemRow, Switch } from './catalog/entries.ts';
 import type { Quotas } from './catalog/make-room.ts';
-import { Database, DatabaseFailure } from './database.ts';
+import type { Database } from './database.ts';
+import { Drops } from './drops.ts';
 import { loadCatalog } from './load-catalog.ts';
 import { Refusal } from './refusal.ts';
 import {
@@ -29,7 +30,23 @@ import {
   partOf,
   rowOf,
 } from './requests.ts';
-import { dataKey, encodeItem, encodeSwitch, itemKey, poolIn, rowRange, switchKey } from './rows.ts';
+import {
+  asBuffer,
+  dataKey,
+  dataKeyIn,
+  decodeDrop,
+  decodeItem,
+  decodeSwitch,
+  encodeItem,
+  encodeSwitch,
+  idIn,
+  itemKey,
+  poolIn,
+  rowRange,
+  switchKey,
+  tableOf,
+} from './rows.ts';
+import type { OfferAnswer, StoredRow } from './standby/changes.ts';
 import { type Block, Replica } from './standby/replica.ts';
 
 /** Switches never expire, so their number needs a limit of its own. */
@@ -41,25 +58,28 @@ const GARBAGE_BYTES_MIN = 64_000_000;
 /** Deleted items are erased from LevelDB's files this often. A large database is given longer, so that it takes a twentieth of the time. */
 export const ERASE_EVERY_MS = 60_000;
 const PAUSES_PER_ERASING = 20;
+const EXPIRE_DROPS_EVERY_MS = 3600_000;
 /** About what the row of an item and its deletion take. */
 const ROW_BYTES = 300;
+/** [STBY-9] Each term has this many orders, and those of 0.5.0, which recorded no drops, lie before all of them. */
+const ORDERS_PER_TERM = 2 ** 32;
 
 export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
 
 export interface StoreOptions {
-  readonly dataDir: string;
   readonly quotas: Quotas;
   readonly log: Record<'info' | 'warn', (details: object, message: string) => void>;
   nowMs(): number;
   /** A change of this pool's box has become durable. The pool is in hex. */
   changed(pool: string): void;
   ended(why: Ending, items: number): void;
-  /** Items are lost by damage. It is called before their rows are deleted, which no standby must repeat. */
-  damaged?(): void;
+  /** Damaged rows have been deleted here, which no standby repeats. */
+  discarded(keys: readonly Buffer[]): void;
 }
 
-export function databaseIn(dataDir: string): string {
-  return join(dataDir, 'mailbox.leveldb');
+export interface StoreDisk {
+  readonly rows: Pick<Database, keyof Database>;
+  readonly blocks: Pick<BlockFiles, keyof BlockFiles>;
 }
 
 export class Store {
@@ -69,8 +89,11 @@ export class Store {
   /** It is a standby's, which changes only through `replica` and has no catalog. To serve, it must be opened anew. */
   isCopy = false;
   readonly #options: StoreOptions;
-  readonly #database: Database;
-  readonly #blocks: BlockFiles;
+  readonly #database: StoreDisk['rows'];
+  readonly #blocks: StoreDisk['blocks'];
+  /** Two standbys may offer the same item at once. */
+  readonly #adoptions = new ConcurrencyLimit(1);
+  #drops = new Drops();
   /** By pool: its newest write, until that is durable. */
   readonly #writes = new Map<string, Promise<void>>();
   #lastOrder = 0;
@@ -78,67 +101,42 @@ export class Store {
   /** The keys among which deleted items may still be in the files. Nothing tells what was left before the start. */
   #unerased: KeyRange | undefined = rowRange('d');
   #eraseAtMs: number;
+  #expireDropsAtMs = 0;
 
-  private constructor(
-    options: StoreOptions,
-    database: Database,
-    blocks: BlockFiles,
-    replica: Replica,
-  ) {
+  private constructor(options: StoreOptions, { rows, blocks }: StoreDisk, replica: Replica) {
     this.#options = options;
-    this.#database = database;
+    this.#database = rows;
     this.#eraseAtMs = options.nowMs() + ERASE_EVERY_MS;
     this.#blocks = blocks;
     this.replica = replica;
     this.catalog = new Catalog(options.quotas, newId);
   }
 
-  /** A damaged database is replaced by an empty one: devices upload again what is missing. */
-  static async open(options: StoreOptions): Promise<Store> {
-    const dir = databaseIn(options.dataDir);
-    try {
-      return await Store.#load(options, dir);
-    } catch (err) {
-      if (!(err instanceof DatabaseFailure && err.code === 'STORE_DAMAGED')) throw err;
-      options.log.warn({ err }, 'the database is damaged, so the mailbox starts empty');
-      options.damaged?.();
-      await Database.destroy(dir);
-      return Store.#load(options, dir);
-    }
-  }
-
-  static async #load(options: StoreOptions, dir: string): Promise<Store> {
-    const [rows, blocks] = [
-      await Database.open(dir),
-      new BlockFiles(join(options.dataDir, 'blocks')),
-    ];
-    try {
-      const deleted = (key: Buffer) => {
-        store.#garbageBytes += ROW_BYTES;
-        store.#eraseLater(rowRange('d', poolIn(key)));
-      };
-      const store: Store = new Store(
-        options,
-        rows,
-        blocks,
-        await Replica.open({ rows, blocks, deleted }),
-      );
-      const { catalog } = store;
-      const { lastOrder, ...removed } = await loadCatalog(catalog, rows, blocks);
-      store.#lastOrder = lastOrder;
-      if (removed.lost > 0) options.damaged?.();
-      options.ended('lost', removed.lost);
-      options.log.info({ ...catalog.all.total, ...removed }, 'the items are loaded');
-      return store;
-    } catch (error) {
-      await rows.close();
-      throw error;
-    }
+  /** `lost`: the keys of the rows that it could not load. */
+  static async load(options: StoreOptions, disk: StoreDisk) {
+    const deleted = (key: Buffer) => {
+      store.#garbageBytes += ROW_BYTES;
+      store.#eraseLater(rowRange('d', poolIn(key)));
+    };
+    const replica = await Replica.open({ ...disk, deleted, discard: (key) => store.#discard(key) });
+    const store: Store = new Store(options, disk, replica);
+    const { catalog } = store;
+    const { lastOrder, lost, orphans } = await loadCatalog(
+      catalog,
+      store.#drops,
+      disk.rows,
+      disk.blocks,
+    );
+    store.#lastOrder = lastOrder;
+    options.ended('lost', lost.length);
+    options.log.info({ ...catalog.all.total, lost: lost.length, orphans }, 'the items are loaded');
+    return { store, lost };
   }
 
   becomeCopy(): void {
     this.isCopy = true;
     this.catalog = new Catalog(this.#options.quotas, newId);
+    this.#drops = new Drops();
   }
 
   async look(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
@@ -173,12 +171,9 @@ export class Store {
         return found === undefined ? [] : [[place, item.from, item.to, found] as const];
       });
       if (items.length === chosen.length) return { v: 1, items, more };
-      const lost = [...data.keys()].filter((item) => !data.get(item) && this.catalog.has(item));
-      if (lost.length > 0) {
-        this.#options.log.warn({ items: lost.length }, 'items were damaged');
-        this.#options.damaged?.();
-      }
-      await this.#remove('lost', lost);
+      // One damaged table fails the read of all items, so each is read alone before it is discarded.
+      for (const [item, found] of data)
+        if (!found && this.catalog.has(item)) await this.replica.read(itemKey(pool, item));
       if (tries === READ_TRIES_MAX) return { v: 1, items, more: 1 };
     }
   }
@@ -202,16 +197,19 @@ export class Store {
         throw error;
       }
     }
-    await this.#apply(hex(asker.pool), planned);
+    const ordered = planned.rows.map((row) => ({ ...row, order: this.#nextOrder() }));
+    await this.#apply(hex(asker.pool), { ...planned, rows: ordered });
   }
 
   async drop(asker: Asker, parts: readonly MailboxPart[]): Promise<void> {
     const [pool, user, named] = [this.#current(asker), hex(asker.user), parts.map(partOf)];
     if (!asker.owner && named.some(({ account }) => account !== user))
       throw new Refusal('forbidden');
-    await this.#remove('dropped', [...this.catalog.findAll(pool, user, named)]);
-    // Another request may have dropped the same items a moment ago.
-    await this.#writes.get(pool);
+    const [order, nowMs] = [this.#nextOrder(), this.#options.nowMs()];
+    const records = named
+      .filter((part) => this.catalog.isOpenTo(pool, user, part))
+      .flatMap((part) => this.#drops.record(pool, part, order, nowMs));
+    await this.#drop(pool, [...this.catalog.findAll(pool, user, named)], records);
   }
 
   async switch(asker: Asker, { on, setting }: MailboxRequest<'switch'>): Promise<void> {
@@ -219,23 +217,48 @@ export class Store {
     const { boxes } = this.catalog;
     if (!asker.owner) throw new Refusal('forbidden');
     if (!boxes.has(pool) && boxes.size >= BOXES_MAX) throw new Refusal('full');
-    const value = { on, setting: new Uint8Array(setting) };
-    this.catalog.setSwitch(pool, value);
-    const gone = on ? [] : this.catalog.itemsOf(pool);
-    this.catalog.remove(gone);
-    this.#options.ended('dropped', gone.length);
-    await this.#commit(gone, [{ key: switchKey(pool), payload: encodeSwitch(value) }], pool);
-    if (gone.length > 0) this.#inBackground(this.#erase(rowRange('d', pool)));
+    await this.#switch(pool, { on, setting: new Uint8Array(setting) });
+  }
+
+  /** [STBY-9] Takes the rows that only a standby has. `wasLost` tells of those that this mailbox has discarded. */
+  adopt(rows: readonly StoredRow[], wasLost: (key: Buffer) => boolean): Promise<OfferAnswer> {
+    return this.#adoptions.run(() => this.#adopt(rows, wasLost));
+  }
+
+  async #adopt(rows: readonly StoredRow[], wasLost: (key: Buffer) => boolean) {
+    const answer = { wanted: [] as Uint8Array[], unwanted: [] as Uint8Array[] };
+    for (const row of rows) {
+      if (this.isCopy) throw new Refusal('noActive');
+      const [key, payload] = [asBuffer(row.key), asBuffer(row.payload)];
+      if (tableOf(key) === 'g') await this.#adoptDrop(key);
+      else if (tableOf(key) === 's') {
+        const [pool, theirs] = decodeSwitch(key, payload);
+        await this.#switch(pool, this.catalog.boxes.get(pool)?.switch ?? theirs);
+      } else {
+        const item = tableOf(key) === 'i' ? decodeItem(key, payload) : undefined;
+        const verdict =
+          item && (isMergeable(item) || wasLost(key))
+            ? await this.#adoptItem(item, row.data)
+            : 'unwanted';
+        if (verdict !== 'known') answer[verdict].push(key);
+      }
+    }
+    return answer;
   }
 
   /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
   async sweep(): Promise<void> {
     for (const pool of [...this.catalog.boxes.keys()]) this.#expire(pool);
+    if (this.#options.nowMs() >= this.#expireDropsAtMs) {
+      this.#expireDropsAtMs = this.#options.nowMs() + EXPIRE_DROPS_EVERY_MS;
+      const ended = this.#drops.expire(this.#options.nowMs());
+      if (ended.length > 0) await this.#commit([], ended);
+    }
     // The writes of a copy do not pass here.
     this.hasFailed ||= this.#database.hasFailed;
     await this.#eraseIfDue();
     if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
-    if (this.#garbageBytes < (await this.#database.level.tableBytes(rowRange('d'))) / 4) return;
+    if (this.#garbageBytes < (await this.#database.tableBytes(rowRange('d'))) / 4) return;
     this.#garbageBytes = 0;
     for (const table of ['d', 'i'] as const) await this.#erase(rowRange(table));
   }
@@ -271,6 +294,11 @@ export class Store {
     return this.#database.isGone();
   }
 
+  /** Rejects unless block files can be written. */
+  probe(): Promise<void> {
+    return this.#blocks.probe();
+  }
+
   close(): Promise<void> {
     return this.#database.close();
   }
@@ -304,9 +332,7 @@ export class Store {
 
   #apply(pool: string, plan: PutPlan<NewRow>): Promise<void> {
     const operations: Operation[] = [];
-    for (const given of plan.rows) {
-      this.#lastOrder += 1;
-      const row = { ...given, order: this.#lastOrder };
+    for (const row of plan.rows) {
       this.catalog.add(row);
       operations.push({ key: itemKey(pool, row), payload: encodeItem(row) });
       if (row.kind !== 'file') operations.push({ key: dataKey(pool, row.id), payload: row.data });
@@ -320,11 +346,70 @@ export class Store {
     return this.#commit(gone, operations, pool, blocks);
   }
 
-  async #remove(why: Ending, items: readonly Item[]): Promise<void> {
-    if (items.length === 0) return;
+  async #drop(pool: string, items: readonly Item[], operations: Operation[]): Promise<void> {
     this.catalog.remove(items);
-    this.#options.ended(why, items.length);
-    await this.#commit(items);
+    this.#options.ended('dropped', items.length);
+    await this.#commit(items, operations, pool);
+  }
+
+  async #switch(pool: string, value: Switch): Promise<void> {
+    this.catalog.setSwitch(pool, value);
+    const row = { key: switchKey(pool), payload: encodeSwitch(value) };
+    if (value.on) return this.#commit([], [row], pool);
+    const gone = this.catalog.itemsOf(pool);
+    const records = this.#drops.record(pool, undefined, this.#nextOrder(), this.#options.nowMs());
+    await this.#drop(pool, gone, [row, ...records]);
+    if (gone.length > 0) this.#inBackground(this.#erase(rowRange('d', pool)));
+  }
+
+  #adoptDrop(key: Buffer): Promise<void> {
+    const drop = decodeDrop(key);
+    const { pool } = drop;
+    const records = this.#drops.add(drop);
+    this.#lastOrder = Math.max(this.#lastOrder, drop.order);
+    const gone = this.catalog
+      .itemsOf(pool)
+      .filter(
+        (item) => item.order <= drop.order && this.#drops.ends({ ...item.stream, ...item, pool }),
+      );
+    return this.#drop(pool, gone, records);
+  }
+
+  async #adoptItem(item: ItemRow, data: Uint8Array | undefined) {
+    const plan = () =>
+      this.isCopy || item.expiryMs <= this.#options.nowMs() || this.#drops.mayEnd(item)
+        ? 'unwanted'
+        : this.catalog.planAdoption(item);
+    let replaced = plan();
+    if (typeof replaced === 'string') return replaced;
+    if (data === undefined) return 'wanted';
+    if (item.kind === 'file') {
+      await this.#blocks.remove([item.id]);
+      await this.#blocks.write([{ id: item.id, data }]);
+      // Devices may have changed the box meanwhile.
+      replaced = plan();
+      if (this.isCopy) throw new Refusal('noActive');
+      if (replaced === 'unwanted') await this.#blocks.remove([item.id]);
+      if (typeof replaced === 'string') return replaced;
+    }
+    this.#lastOrder = Math.max(this.#lastOrder, item.order);
+    await this.#apply(item.pool, { rows: [{ ...item, data }], replaced, evicted: [] });
+    return 'known';
+  }
+
+  async #discard(key: Buffer): Promise<void> {
+    const pool = tableOf(key) === 'i' ? poolIn(dataKeyIn(key)) : undefined;
+    const items = pool ? this.catalog.itemsOf(pool).filter(({ id }) => id === idIn(key)) : [];
+    this.catalog.remove(items);
+    this.#options.ended('lost', 1);
+    await this.replica.prune([key]);
+    this.#options.discarded([key]);
+  }
+
+  #nextOrder(): number {
+    const first = (this.replica.position.term + 1) * ORDERS_PER_TERM;
+    this.#lastOrder = Math.max(this.#lastOrder + 1, first);
+    return this.#lastOrder;
   }
 
   /** Writes what the catalog has just been told: `gone` was removed, and the `operations` and `blocks` are of the box of `pool`. */
@@ -366,6 +451,11 @@ export class Store {
   #inBackground(work: Promise<void>): void {
     work.catch((err: unknown) => this.#options.log.warn({ err }, 'items could not be deleted'));
   }
+}
+
+/** An old status would undo a receipt, and 0.5.0 may have dropped an item of its own without a record. */
+function isMergeable({ kind, order }: ItemRow): boolean {
+  return kind !== 'status' && order >= ORDERS_PER_TERM;
 }
 
 /** 52 random bits. */

@@ -2,6 +2,7 @@
 
 import { createHmac } from 'node:crypto';
 import { array, map, oneOf, type ShapeType, text, uint } from '@rockpool/protocol';
+import { mailboxHealthFields } from '../observability/service-health.ts';
 
 export const HEARTBEAT_PATH = '/mailbox-heartbeat';
 export const HEARTBEAT_EVERY_MS = 2_000;
@@ -39,11 +40,18 @@ export type Holders = ShapeType<typeof holdersShape>;
 
 /**
  * `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered.
- * `hasSurplus`: whether it has objects for which the active mailbox had no room; absent until it has compared.
+ * `hasSurplus`: whether it has mail or objects for which the active mailbox had no room; absent until it has compared.
+ * `isInDoubt`: it compares again, because it or the active mailbox has found damage. `isRefused`: the active mailbox's port is closed.
  */
 const copyShape = map(
   { position: positionShape, percent: uint(100) },
-  { holders: holdersShape, needsLeader: oneOf(1), hasSurplus: uint(1) },
+  {
+    holders: holdersShape,
+    needsLeader: oneOf(1),
+    hasSurplus: uint(1),
+    isInDoubt: oneOf(1),
+    isRefused: oneOf(1),
+  },
 );
 
 export const heartbeatShape = map(
@@ -55,7 +63,7 @@ export const heartbeatShape = map(
     copiedMs: uint(),
   },
   /** [STBY-8] A node of 0.5.0 may pass a heartbeat on without `copy`. */
-  { choice: choiceShape, copy: copyShape },
+  { choice: choiceShape, copy: copyShape, ...mailboxHealthFields },
 );
 export type Heartbeat = ShapeType<typeof heartbeatShape>;
 

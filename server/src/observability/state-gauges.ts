@@ -182,7 +182,13 @@ function serviceGauges(gauge: MakeGauge): (services: readonly ServiceHealth[]) =
     'Mailboxes with mail or backups that no other machine of the cluster has',
     [],
   );
+  const ailing = gauge(
+    'rockpool_ailing_mailboxes',
+    'Mailboxes that lack room, cannot write, or have lost data; also 1 while none is active',
+    [],
+  );
   return (services) => {
+    ailing.set(services.filter((it) => it.trouble || it.damaged || it.fault === 'vacant').length);
     onlyCopies.set(services.filter(({ isOnlyCopy }) => isOnlyCopy).length);
     up.reset();
     end.reset();

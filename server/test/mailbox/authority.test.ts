@@ -2,9 +2,9 @@
 
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
+import { openStore } from '../../src/mailbox/open-store.ts';
 import { Refusal } from '../../src/mailbox/refusal.ts';
 import { COUNTS_MAX } from '../../src/mailbox/requests.ts';
-import { Store } from '../../src/mailbox/store.ts';
 import { Caller, id, item, KeyServer, part, testMailbox } from './kit.ts';
 
 const setting = Uint8Array.of(9);
@@ -34,10 +34,11 @@ t.test('[BOX-2] only an owner drops the items of others, or turns the switch', a
 });
 
 t.test("[BOX-2] the store itself refuses a member's switch", async (t) => {
-  const store = await Store.open({
+  const store = await openStore({
     dataDir: t.testdir(),
     quotas: { ...COUNTS_MAX, diskBytes: 1e9, boxBytes: 1e9, accountBytes: 1e9 },
     ...{ log: { info() {}, warn() {} }, nowMs: Date.now, ended() {}, changed() {} },
+    ...{ discarded() {}, lost() {}, corrupted() {} },
   });
   const member = { pool: id(100), user: id(2), owner: 0 } as const;
   await t.rejects(store.switch(member, { v: 1, on: 0, setting }), new Refusal('forbidden'));

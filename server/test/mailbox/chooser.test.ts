@@ -92,7 +92,7 @@ t.test('[STBY-7] the standby of a removed machine is not missed once it stops', 
   nowMs += 1_000;
   for (const beat of [STANDBY, { ...STANDBY, id: '3', address: 'three:7410' }])
     chooser.receive('node', { beat });
-  t.equal(chooser.services.length, 2);
+  t.match(chooser.services, [{ fault: 'vacant' }, { kind: 'standby' }, { kind: 'standby' }]);
   nowMs += 10_000;
   t.strictSame(chooser.services, [{ kind: 'standby', url: 'three:7410', state: 'down' }]);
   t.end();

@@ -10,7 +10,7 @@ function node() {
     for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000) {
       for (const [id, more] of Object.entries(beats)) {
         roster.hear({ id, address: `${id}:7410`, state: 'well', copiedMs: 1, ...more }, nowMs);
-        roster.decide(isLeader, nowMs);
+        roster.decide(isLeader, 3, nowMs);
       }
     }
     return roster.choice?.id;
@@ -82,3 +82,33 @@ t.test(
     t.equal(run(60, { a: { choice }, b, c }), 'a');
   },
 );
+
+t.test(
+  '[STBY-2] a mailbox that lacks room hands over to a standby in step that has more',
+  async (t) => {
+    const run = node();
+    const [nearlyFull, full] = [{ trouble: 'noFiles' }, { trouble: 'full' }] as const;
+    run(4, { a: inStep(1, 'a', 'b'), b, c });
+    t.equal(run(60, { a: nearlyFull, b: nearlyFull, c }), 'a', 'c is not in step, and b no better');
+    t.equal(run(60, { a: { trouble: 'quota' }, b, c }), 'a', 'a quota is the same everywhere');
+    t.equal(run(4, { a: { ...inStep(2, 'a', 'b', 'c'), ...full }, b: nearlyFull, c }), 'c');
+    t.equal(run(4, { a, b, c: { ...inStep(3, 'c', 'b'), trouble: 'cannotWrite' } }), 'b');
+  },
+);
+
+t.test('[STBY-2] a closed port is not waited for, if all standbys find it closed', async (t) => {
+  const run = node();
+  run(4, { a: inStep(1, 'a', 'b', 'c'), b, c });
+  const choice = { term: TERMS.first, id: 'a', address: 'a:7410' };
+  const copy = { position: { term: 1, index: 1 }, percent: 99, isRefused: 1 } as const;
+  const refused = { choice, copy };
+  t.equal(run(60, { a, b: refused, c }), 'a');
+  t.equal(run(2, { b: refused, c: refused }), 'b');
+});
+
+t.test('[STBY-2] nobody waits for a lost disk once every machine is back', async (t) => {
+  const choice = { term: 7, id: 'a', address: 'a:7410' };
+  const [standby, emptied] = [{ choice }, { address: 'a:7410', copiedMs: 0 }];
+  t.equal(node()(30, { b: standby, emptied }), 'a', 'the third machine may have more');
+  t.equal(node()(5, { b: standby, c: standby, emptied }), 'b');
+});

@@ -6,8 +6,9 @@ import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/prot
 import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
 import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
+import { openStore } from '../../src/mailbox/open-store.ts';
 import { type Asker, COUNTS_MAX } from '../../src/mailbox/requests.ts';
-import { ERASE_EVERY_MS, Store } from '../../src/mailbox/store.ts';
+import { ERASE_EVERY_MS, type Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
@@ -20,10 +21,11 @@ const as = (user: number, pool = 100): Asker => ({
   owner: user === 1 ? 1 : 0,
 });
 
-async function openStore(t: Test, quotas: Partial<Quotas> = {}) {
+async function testStore(t: Test, quotas: Partial<Quotas> = {}) {
   const dataDir = t.testdir();
   const options = {
     ...{ dataDir, quotas: { ...ROOMY, ...quotas }, log: { info() {}, warn() {} }, ended() {} },
+    ...{ discarded() {}, lost() {}, corrupted() {} },
     nowMs: () => made.nowMs,
     changed: (pool: string) => void made.woken.add(Number.parseInt(pool.slice(0, 2), 16)),
   };
@@ -36,14 +38,14 @@ async function openStore(t: Test, quotas: Partial<Quotas> = {}) {
     async restart(meanwhile = () => {}) {
       await made.store.close();
       meanwhile();
-      made.store = await Store.open(options);
+      made.store = await openStore(options);
     },
     /** Each stream as "user kind name: ranges". */
     async listed(pool = 100) {
       return (await made.store.look(as(1, pool))).streams.map(textOf).sort();
     },
   };
-  made.store = await Store.open(options);
+  made.store = await openStore(options);
   t.teardown(() => made.store.close());
   return made;
 }
@@ -64,7 +66,7 @@ type Held = MailboxItem & { pool: number; account: Uint8Array; endMs: number };
 
 for (const seed of [1, 2, 3]) {
   t.test(`[BOX-2] random requests give what a list of items would (seed ${seed})`, async (t) => {
-    const box = await openStore(t);
+    const box = await testStore(t);
     let state = seed;
     const below = (end: number) => {
       state = (state * 48_271) % 2_147_483_647;
@@ -183,7 +185,7 @@ for (const seed of [1, 2, 3]) {
 }
 
 t.test('[BOX-3] an item ends after its life, at most 30 days, or 61 for a key', async (t) => {
-  const box = await openStore(t);
+  const box = await testStore(t);
   const lifeMs = 100 * DAY_MS;
   await box.store.put(as(1), [item(0, 1, { lifeMs }), item(0, 1, { lifeMs, kind: 'key' })]);
   const countAt = async (nowMs: number) => {
@@ -198,7 +200,7 @@ t.test('[BOX-3] an item ends after its life, at most 30 days, or 61 for a key', 
 });
 
 t.test('[BOX-3] an account loses files first, keys last, and the oldest first', async (t) => {
-  const box = await openStore(t, { accountBytes: 50_000 });
+  const box = await testStore(t, { accountBytes: 50_000 });
   for (const put of [unit('key', 0), unit('records', 7), unit('records', 3), unit('file', 0)])
     await box.store.put(as(1), [put]);
   await box.restart();
@@ -218,7 +220,7 @@ for (const [name, quotas, pool] of [
   ['all items', { items: 10 }, 101],
 ] as const) {
   t.test(`[BOX-3] the quota for ${name} evicts from whoever is over their share`, async (t) => {
-    const box = await openStore(t, quotas);
+    const box = await testStore(t, quotas);
     const all = async () =>
       [...new Set([...(await box.listed()), ...(await box.listed(pool))])].sort();
     await box.store.put(as(1), units('file', 2));
@@ -238,7 +240,7 @@ for (const [name, quotas, pool] of [
 }
 
 t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t) => {
-  const box = await openStore(t, { boxStreams: 4 });
+  const box = await testStore(t, { boxStreams: 4 });
   await box.store.put(as(1), units('records', 9));
   for (const name of [1, 2, 3, 4, 5]) await box.store.put(as(2), units('records', 2, name));
   await box.store.put(as(3), [unit('key', 0)]);
@@ -264,7 +266,7 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
 t.test(
   'files without a row, rows without a file, and a damaged database are dropped',
   async (t) => {
-    const box = await openStore(t);
+    const box = await testStore(t);
     const path = (name = '') => join(box.dataDir, 'blocks', name);
     await box.store.put(as(1), [...units('file', 3), item(0, 1)]);
     const [missing, cut] = box.blocks();
@@ -284,7 +286,7 @@ t.test(
 );
 
 t.test('the space of deleted items is freed without further requests', async (t) => {
-  const box = await openStore(t);
+  const box = await testStore(t);
   const data = new Uint8Array(300_000);
   for (let from = 0; from < 220; from += 1)
     await box.store.put(as(1), [item(from, from + 1, { data })]);
@@ -301,7 +303,7 @@ t.test('the space of deleted items is freed without further requests', async (t)
 });
 
 t.test('[BOX-3] an item that has ended leaves the files within a minute', async (t) => {
-  const box = await openStore(t);
+  const box = await testStore(t);
   const dir = join(box.dataDir, 'mailbox.leveldb');
   const words = ['dropped', 'replaced', 'expired', 'restarted', 'kept'].map(
     (it) => `the ${it} one`,
@@ -329,7 +331,7 @@ t.test('[BOX-3] an item that has ended leaves the files within a minute', async 
 });
 
 t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
-  const box = await openStore(t);
+  const box = await testStore(t);
   const refused = t.rejects(box.store.put(as(2), units('file', 3)), /switched the mailbox off/);
   await box.store.switch(as(1), { v: 1, on: 0, setting });
   await refused;

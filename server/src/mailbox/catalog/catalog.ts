@@ -89,6 +89,12 @@ export class Catalog {
     return found;
   }
 
+  /** Whether a part names numbers that the viewer may see. */
+  isOpenTo(pool: string, viewer: string, part: Part): boolean {
+    const stream = this.boxes.get(pool)?.streams.get(streamKey(part));
+    return part.from < part.to && (stream === undefined || existsFor(viewer, stream));
+  }
+
   /** All rows are of this pool and account. */
   planPut<Row extends ItemRow>(
     pool: string,
@@ -115,7 +121,19 @@ export class Catalog {
     return evicted === undefined ? 'full' : { rows, replaced, evicted };
   }
 
-  /** Rows must come in their `order`, which is that of eviction. */
+  /** [STBY-9] The items that a standby's row replaces. 'unwanted' if a later item has replaced it, or others would be evicted for it. */
+  planAdoption(row: ItemRow): ReadonlySet<Item> | 'known' | 'unwanted' {
+    const overlapping = [...this.find(row.pool, row.account, row)];
+    if (overlapping.some(({ id }) => id === row.id)) return 'known';
+    const covers = ({ from, to, order }: Item) =>
+      from <= row.from && row.to <= to && order > row.order;
+    const plan = this.planPut(row.pool, row.account, [row]);
+    if (overlapping.some(covers) || typeof plan === 'string' || plan.evicted.length > 0)
+      return 'unwanted';
+    return new Set([...plan.replaced].filter(({ order }) => order < row.order));
+  }
+
+  /** Items are evicted in the order in which they are added. */
   add(row: ItemRow): void {
     const { pool, account, kind, name, reader, id, from, to, bytes, expiryMs, order } = row;
     const box = this.#open(pool);

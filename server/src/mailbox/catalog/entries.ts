@@ -17,7 +17,7 @@ export interface ItemFacts {
   readonly to: number;
   readonly bytes: number;
   readonly expiryMs: number;
-  /** An item that was stored later has a higher number. */
+  /** An item that was stored later has a higher number, also if a later active mailbox has stored it. */
   readonly order: number;
 }
 

@@ -67,6 +67,19 @@ export const followAnswerShape = map(
 );
 export type FollowAnswer = ShapeType<typeof followAnswerShape>;
 
+/** A row, with the bytes of its item if they are read. */
+const storedRowShape = map({ key, payload: content.data }, content);
+export type StoredRow = ShapeType<typeof storedRowShape>;
+
+/** [STBY-9] A standby's surplus. What the answer does not name, the active mailbox has now. */
+export const offerShape = array(storedRowShape, KEYS_PER_PAGE);
+export const offerAnswerShape = map({ wanted: keys, unwanted: keys });
+export type OfferAnswer = ShapeType<typeof offerAnswerShape>;
+
+export function bytesOfRow({ payload, data }: StoredRow): number {
+  return 128 + payload.length + (data?.length ?? 0);
+}
+
 export function bytesOf(change: Change): number {
   const parts = change.type === 'rows' ? change.rows : [change];
   return parts.reduce((sum, { data }) => sum + 64 + (data?.length ?? 0), 0);

@@ -44,37 +44,47 @@ export class MailboxChooser {
     cluster.nodes.onPeerChange(({ connected }) => {
       if (connected) this.#greet();
     });
-    const hostsOfPeers = () =>
-      new Set(cluster.nodes.peers().map(({ node }) => parseAddress(node.peerAddress)?.host));
-    let hosts = hostsOfPeers();
+    let hosts = this.#hostsOfPeers();
     cluster.nodes.onMembersChange(() => {
       const before = hosts.union(this.#removedHosts);
-      hosts = hostsOfPeers();
+      hosts = this.#hostsOfPeers();
       this.#removedHosts = before.difference(hosts);
       this.#roster.forgetSilent(nowMs());
     });
   }
 
   get services(): readonly ServiceHealth[] {
-    const all = this.#roster.mailboxes(this.#nowMs()).filter(({ address, ...it }) => {
-      const isRemoved = this.#removedHosts.has(parseAddress(address)?.host);
-      return !isRemoved || it.isActive || it.isRunning || it.isStranded;
-    });
+    const all = this.#mailboxes;
     const active = all.find(({ isActive, isRunning }) => isActive && isRunning);
     const hasCopy = all.some((it) => it.isHolder && it.isRunning && !it.isActive);
     const needsCopy = all.length > 1 || this.#cluster.nodes.peers().length > 0;
-    return all.map(({ address, state, choice, copy, isActive, isRunning, ...it }) => {
-      // A standby is not at fault for missing a mailbox that is dead or replaced.
-      const follows = isRunning && active !== undefined && choice?.id === active.id;
-      const fault = follows && (state === 'cutOff' || state === 'behind') && { fault: state };
-      const copiedPercent = it.isHolder ? 100 : copy?.percent;
-      const isCopying = !isActive && isRunning && active?.copy && copiedPercent !== undefined;
-      return {
-        ...{ kind: isActive ? 'mailbox' : 'standby', url: address },
-        ...{ state: isRunning && !fault ? 'up' : 'down', ...fault },
-        ...(isCopying && { copiedPercent }),
-        ...((isActive ? needsCopy && !hasCopy : it.isStranded) && { isOnlyCopy: true }),
-      };
+    const services = all.map(
+      ({ address, state, choice, copy, isActive, isRunning, ...it }): ServiceHealth => {
+        // A standby is not at fault for missing a mailbox that is dead or replaced.
+        const follows = isRunning && active !== undefined && choice?.id === active.id;
+        const fault = follows && (state === 'cutOff' || state === 'behind') && { fault: state };
+        const copiedPercent = it.isHolder && !copy?.isInDoubt ? 100 : copy?.percent;
+        const isCopying = !isActive && isRunning && active?.copy && copiedPercent !== undefined;
+        return {
+          ...{ kind: isActive ? 'mailbox' : 'standby', url: address },
+          ...{ state: isRunning && !fault ? 'up' : 'down', ...fault },
+          ...(isCopying && { copiedPercent }),
+          ...((isActive ? needsCopy && !hasCopy : it.isStranded) && { isOnlyCopy: true }),
+          ...(it.isHeard && it.trouble && { trouble: it.trouble }),
+          ...(it.isHeard && it.damaged && { damaged: it.damaged }),
+        };
+      },
+    );
+    const waiting = all.find(({ isRunning }) => isRunning);
+    if (waiting === undefined || all.some(({ isActive }) => isActive)) return services;
+    const url = this.#roster.choice?.address ?? waiting.address;
+    return [{ kind: 'mailbox', url, state: 'down', fault: 'vacant' }, ...services];
+  }
+
+  get #mailboxes() {
+    return this.#roster.mailboxes(this.#nowMs()).filter(({ address, ...it }) => {
+      const isRemoved = this.#removedHosts.has(parseAddress(address)?.host);
+      return !isRemoved || it.isActive || it.isRunning || it.isStranded;
     });
   }
 
@@ -96,7 +106,9 @@ export class MailboxChooser {
     }
     if (!(await this.#cluster.ready())) return undefined;
     const { choice } = this.#roster;
-    const others = this.services.map(({ url }) => url).filter((it) => it !== beat.address);
+    const others = this.#mailboxes
+      .map(({ address }) => address)
+      .filter((it) => it !== beat.address);
     return { others, ...(choice && { choice }) };
   }
 
@@ -117,11 +129,21 @@ export class MailboxChooser {
     });
   };
 
+  /** This node's own machine is counted on its own, which at worst makes a successor wait. */
+  get #machines(): number {
+    return 1 + this.#hostsOfPeers().size;
+  }
+
+  #hostsOfPeers() {
+    const peers = this.#cluster.nodes.peers();
+    return new Set(peers.map(({ node }) => parseAddress(node.peerAddress)?.host));
+  }
+
   #hear({ beat, choice, holders }: Told): void {
     this.#roster.learn(choice, holders);
     if (beat) this.#roster.hear(beat, this.#nowMs());
     const isLeader = this.#cluster.isLeader(this.#cluster.groupOf(META));
-    const chosen = this.#roster.decide(isLeader, this.#nowMs());
+    const chosen = this.#roster.decide(isLeader, this.#machines, this.#nowMs());
     if (chosen === undefined) return;
     this.#log.info({ address: chosen.address }, 'a mailbox is chosen to be the active one');
     this.#tell();

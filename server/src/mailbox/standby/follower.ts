@@ -16,7 +16,8 @@ import {
   type Page,
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
-import { type Link, unlessUnknown } from './link.ts';
+import { handOver } from './hand-over.ts';
+import { type Link, NoRoom, unlessUnknown } from './link.ts';
 import { COMPARED, type Replica } from './replica.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
@@ -46,6 +47,8 @@ export class Follower {
   readonly ended: Promise<void>;
   /** It has all that the active mailbox can give. */
   isWhole = false;
+  /** Damage was found since the last comparison began. */
+  isInDoubt = false;
   /** Nothing is gained by waiting longer for it. */
   isSettled = false;
   readonly #parts: FollowerParts;
@@ -55,6 +58,7 @@ export class Follower {
   #compared = 0;
   #failedAt = 0;
   #mustCompare = false;
+  #hasSurplusMail = false;
   /** When something first found no room here. From then on only files are removed, since the rest may have a replacement that did not fit. */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
@@ -77,7 +81,10 @@ export class Follower {
   }
 
   get hasSurplus(): boolean | undefined {
-    return this.#backups?.hasSurplus;
+    return (
+      this.#hasSurplusMail ||
+      (this.#backups ? this.#backups.hasSurplus : this.isWhole ? false : undefined)
+    );
   }
 
   get isFailing(): boolean {
@@ -87,7 +94,7 @@ export class Follower {
 
   /** It stays in step meanwhile. */
   compareAgain(): void {
-    this.#mustCompare = true;
+    [this.#mustCompare, this.isInDoubt] = [true, true];
   }
 
   stop(): void {
@@ -130,9 +137,9 @@ export class Follower {
       log.info({}, 'mail and backups are copied');
     }
     this.#failingSinceMs = undefined;
-    const againMs = this.hasSurplus ? clock.nowMs() + FULL_PAUSE_MS : Infinity;
+    const againMs = clock.nowMs() + FULL_PAUSE_MS;
     while (this.isWhole) {
-      if (clock.nowMs() > againMs) return;
+      if (this.hasSurplus && clock.nowMs() > againMs) return;
       while (this.#mustCompare) await this.#compare();
       this.isSettled = (await this.#step()).isInStep === 1;
     }
@@ -149,6 +156,7 @@ export class Follower {
     if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
     await this.#compareMail();
     if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
+    this.isInDoubt = this.#mustCompare;
   }
 
   async #compareMail(): Promise<void> {
@@ -163,8 +171,23 @@ export class Follower {
       await this.#progress(compared.items);
       if (this.#fullSinceMs !== undefined) break;
     }
+    await this.#handOver(surplus);
+  }
+
+  async #handOver(surplus: readonly (readonly Uint8Array[])[]): Promise<void> {
+    const { link, replica, log } = this.#parts;
+    const prune = async (keys: readonly Uint8Array[]) =>
+      replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
+    let hasSurplus = false;
     for (const keys of surplus)
-      await replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
+      await handOver({ link, replica, prune, progress: () => this.#progress(0) }, keys).catch(
+        (error: unknown) => {
+          if (!(error instanceof NoRoom)) throw error;
+          hasSurplus = true;
+        },
+      );
+    if (hasSurplus) log.warn({}, 'the active mailbox has no room for mail that only this one has');
+    this.#hasSurplusMail = hasSurplus;
   }
 
   async #progress(count: number): Promise<void> {

@@ -10,6 +10,9 @@ export interface Link {
 /** The other mailbox has no such request: it keeps no backups in a directory. */
 export class UnknownRequest extends Error {}
 
+/** The other machine has refused or reset the connection, as it does when the process has ended. */
+export class PortClosed extends Error {}
+
 /** The other mailbox's disk is full. */
 export class NoRoom extends Error {}
 

@@ -8,10 +8,12 @@ import { TLSSocket } from 'node:tls';
 import { parseAddress } from '@rockpool/cluster';
 import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
-import { type Link, NoRoom, UnknownRequest } from './link.ts';
+import { type Link, NoRoom, PortClosed, UnknownRequest } from './link.ts';
 
 /** OpenSSL binds a key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+/** A proxy for a container's port accepts the connection, and then resets it. */
+const CLOSED_CODES: readonly unknown[] = ['ECONNREFUSED', 'ECONNRESET'];
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** The client closes an idle connection first, so that no upload meets one that is closing. */
 const IDLE_MS = { client: 50_000, server: 70_000 };
@@ -56,7 +58,9 @@ export class PeerLink implements Link {
     const post = body && { method: 'POST', headers: { 'content-type': CBOR_TYPE } };
     const options = { agent: this.agent, signal: AbortSignal.timeout(timeoutMs), ...post };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(`${this.origin}/peer/${path}`, options, resolve).on('error', reject).end(body);
+      const fail = (error: NodeJS.ErrnoException) =>
+        reject(CLOSED_CODES.includes(error.code) ? new PortClosed(error.message) : error);
+      request(`${this.origin}/peer/${path}`, options, resolve).on('error', fail).end(body);
     });
     const content = await buffer(answer);
     if (answer.statusCode === 204) return undefined;

@@ -14,17 +14,24 @@ import {
   encodePosition,
   erasureKey,
   idIn,
+  MARK,
   POSITION_KEY,
   rowRange,
   tableOf,
 } from '../rows.ts';
-import { ANSWER_BYTES, bytesOf, type Change, KEYS_PER_PAGE, type Page } from './changes.ts';
+import {
+  ANSWER_BYTES,
+  bytesOf,
+  type Change,
+  KEYS_PER_PAGE,
+  type Page,
+  type StoredRow,
+} from './changes.ts';
 
 /** The erasure of an object is remembered for at least this long, and at most twice as long. */
 export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
 /** The bytes of items lie before these keys, and go with their items. */
 export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
-const ERASED = Uint8Array.of(1);
 
 export interface Block {
   readonly id: number;
@@ -36,6 +43,8 @@ export interface Disk {
   readonly blocks: Pick<BlockFiles, 'read' | 'remove' | 'write'>;
   /** A standby has deleted the row with the bytes of an item. */
   deleted(key: Buffer): void;
+  /** This row, or the bytes of its item, cannot be read. */
+  discard(key: Buffer): Promise<void>;
 }
 
 export class Replica {
@@ -105,7 +114,7 @@ export class Replica {
     await blocks.remove(gone);
   }
 
-  /** Deletes rows on a standby, and the bytes of those that are items. */
+  /** Deletes rows, and the bytes of those that are items. No standby repeats that. */
   prune(keys: readonly Uint8Array[]): Promise<void> {
     const items = keys.filter((key) => tableOf(key) === 'i').map(asBuffer);
     const rows = [...keys, ...items.map(dataKeyIn)].map((key) => ({ key }));
@@ -117,14 +126,34 @@ export class Replica {
     const rows = await this.#disk.rows.get(items);
     return items.filter((key, at) => {
       const row = rows[at];
-      return row && decodeItem(asBuffer(key), asBuffer(row))?.kind === 'file';
+      return (
+        row && tableOf(key) === 'i' && decodeItem(asBuffer(key), asBuffer(row))?.kind === 'file'
+      );
     });
   }
 
-  async page(from: Uint8Array, to: Uint8Array = COMPARED.to): Promise<Page> {
-    const found = await this.#disk.rows.keys({ from, to }, KEYS_PER_PAGE + 1);
-    const keys = found.slice(0, KEYS_PER_PAGE).filter((key) => tableOf(key) !== undefined);
-    return { from, to: found[KEYS_PER_PAGE] ?? to, keys };
+  async page(from: Uint8Array, to: Uint8Array = COMPARED.to, max = KEYS_PER_PAGE): Promise<Page> {
+    const found = await this.#disk.rows.keys({ from, to }, max + 1);
+    const keys = found.slice(0, max).filter((key) => tableOf(key) !== undefined);
+    return { from, to: found[max] ?? to, keys };
+  }
+
+  /** Those that can be read, without the bytes of items. */
+  async rowsOf(keys: readonly Uint8Array[]): Promise<readonly StoredRow[]> {
+    const payloads = await this.#disk.rows.get(keys);
+    return keys.flatMap((key, place) => (payloads[place] ? { key, payload: payloads[place] } : []));
+  }
+
+  /** Undefined if the row has been deleted meanwhile, or is damaged. Then it is discarded. */
+  async read(key: Buffer): Promise<StoredRow | undefined> {
+    const row = await this.#read(key);
+    if (row !== undefined) return row;
+    const only = { from: key, to: Buffer.concat([key, Buffer.of(0)]) };
+    // The row may have been deleted and written again during the first read.
+    const isListed = async () => (await this.#disk.rows.keys(only, 1)).length > 0;
+    const again = (await isListed()) ? await this.#read(key) : undefined;
+    if (again === undefined && (await isListed())) await this.#disk.discard(key);
+    return again;
   }
 
   /** What a standby with this page lacks. Rows may change meanwhile, since the changes that follow correct that. */
@@ -142,25 +171,24 @@ export class Replica {
       items += Number(tableOf(key) === 'i');
       // Only a switch changes under its key.
       if (others.delete(textOf(key)) && tableOf(key) !== 's') continue;
-      for (const change of await this.#read(asBuffer(key))) {
+      for (const change of changesOf(await this.read(asBuffer(key)))) {
         changes.push(change);
         bytes += bytesOf(change);
       }
     }
     const lacking = [...others.values()].filter((key) => Buffer.compare(key, next) < 0);
-    const [surplus = [], switches = [], adopted = []] = ['i', 's', 'e'].map((table) =>
-      lacking.filter((key) => tableOf(key) === table),
+    const { adopted = [], surplus = [] } = Object.groupBy(lacking, (key) =>
+      tableOf(key) === 'e' ? 'adopted' : 'surplus',
     );
-    changes.push({ type: 'rows', rows: switches.map((key) => ({ key })) });
     // [STBY-5] That mailbox has erased these objects while it served alone.
-    if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: ERASED })));
+    if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: MARK })));
     return { changes, compared: { next, items, surplus } };
   }
 
   /** [STBY-5] Must be durable before the object is removed. */
   async noteErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
-    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: ERASED }]);
+    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: MARK }]);
     if (period === this.#period) return;
     this.#period = period;
     const end = erasureKey(Math.max(0, period - 1), Buffer.of());
@@ -185,23 +213,30 @@ export class Replica {
     this.position = position;
   }
 
-  /** Nothing if a part of it has been deleted meanwhile, or is damaged. */
-  async #read(key: Buffer): Promise<readonly Change[]> {
+  async #read(key: Buffer): Promise<StoredRow | undefined> {
     const { rows, blocks } = this.#disk;
-    const isItem = tableOf(key) === 'i';
-    const [data, bytes] = await rows.get(isItem ? [key, dataKeyIn(key)] : [key]);
-    if (data === undefined) return [];
-    const row = { key, data };
-    if (!isItem) return [{ type: 'rows', rows: [row] }];
-    if (bytes) return [{ type: 'rows', rows: [row, { key: dataKeyIn(key), data: bytes }] }];
-    const item = decodeItem(key, asBuffer(data));
-    const block = item && (await blocks.read(item.id, item.bytes));
-    if (block === undefined) return [];
-    return [
-      { type: 'block', id: idIn(key), data: block },
-      { type: 'rows', rows: [row] },
-    ];
+    const [payload] = await rows.get([key]);
+    if (payload === undefined || tableOf(key) !== 'i') return payload && { key, payload };
+    const item = decodeItem(key, asBuffer(payload));
+    const [data] =
+      item?.kind === 'file'
+        ? [await blocks.read(item.id, item.bytes)]
+        : await rows.get([dataKeyIn(key)]);
+    return item && data && { key, payload, data };
   }
+}
+
+function changesOf(stored: StoredRow | undefined): readonly Change[] {
+  if (stored === undefined) return [];
+  const [key, { payload, data }] = [asBuffer(stored.key), stored];
+  const row = { key, data: payload };
+  if (data === undefined) return [{ type: 'rows', rows: [row] }];
+  if (decodeItem(key, asBuffer(payload))?.kind !== 'file')
+    return [{ type: 'rows', rows: [row, { key: dataKeyIn(key), data }] }];
+  return [
+    { type: 'block', id: idIn(key), data },
+    { type: 'rows', rows: [row] },
+  ];
 }
 
 function hashOf(name: string): Buffer {

@@ -14,7 +14,7 @@ import {
 } from '@rockpool/protocol';
 import { choiceShape, TERMS, termAfter } from '../../node-messages/mailbox-heartbeat.ts';
 import { replaceFile } from '../../replace-file.ts';
-import { databaseIn } from '../store.ts';
+import { databaseIn } from '../open-store.ts';
 
 const FILE = 'standby.json';
 /** `copiedMs` and `joinedMs` are there once nodes that choose have answered. */

@@ -12,15 +12,17 @@ import {
   heartbeatAnswerShape,
   newerChoice,
 } from '../../node-messages/mailbox-heartbeat.ts';
+import type { MailboxHealth } from '../../observability/service-health.ts';
 import type { Backups } from '../backup/backups.ts';
 import { Refusal } from '../refusal.ts';
 import type { StoreOptions } from '../store.ts';
 import type { StoreKeeper } from '../store-keeper.ts';
 import { answerPeer, type PeerRequest } from './answer-peer.ts';
+import { offerShape } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { Feed } from './feed.ts';
 import { Follower } from './follower.ts';
-import type { Link } from './link.ts';
+import { type Link, PortClosed } from './link.ts';
 import { ERASURES_KEPT_MS, type Replica } from './replica.ts';
 import type { RoleFile } from './role-file.ts';
 
@@ -36,12 +38,16 @@ const SAVE_EVERY_MS = 3600_000;
 
 export interface RoleParts<L extends Link> {
   readonly address: string;
-  readonly keeper: Pick<StoreKeeper, 'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom'>;
+  readonly keeper: Pick<
+    StoreKeeper,
+    'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom' | 'adopt'
+  >;
   readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload' | 'resume' | 'pause'> | undefined;
   readonly clock: Clock;
   readonly log: StoreOptions['log'];
   /** Of items and objects. */
   count(): number;
+  health(): MailboxHealth;
   save(file: RoleFile): void;
   connect(address: string): L;
   /** Resolves to the first answer of a node, or to undefined if `mayNotChoose` and they do not. */
@@ -58,6 +64,7 @@ export class Role<L extends Link> {
   /** The id under which it has taken that role. */
   #followed: string | undefined;
   #isReached = false;
+  #isRefused = false;
   #confirmedMs = 0;
   #others: readonly string[] = [];
   #copiedMs: number;
@@ -133,6 +140,11 @@ export class Role<L extends Link> {
       );
     const feed = this.#feed;
     if (this.target !== 'here' || !feed) throw new Refusal('noActive');
+    if (request.path === 'mail') {
+      const rows = decodeKnownFields(request.body ?? Buffer.of(), offerShape, Infinity);
+      if (!rows.ok) throw new Refusal('malformed');
+      return encodeCbor(await keeper.adopt(rows.value));
+    }
     const isErased = (name: string) => keeper.replica.isErased(name, clock.dateMs());
     return answerPeer({ feed, backups, isErased }, request);
   }
@@ -141,8 +153,13 @@ export class Role<L extends Link> {
   async probe(): Promise<void> {
     const link = this.#role?.link;
     if (link === undefined) return;
-    const [{ status }] = await Promise.allSettled([link.ask('active', ASK_TIMEOUT_MS)]);
-    if (link === this.#role?.link) this.#isReached = status === 'fulfilled';
+    const [asked] = await Promise.allSettled([link.ask('active', ASK_TIMEOUT_MS)]);
+    if (link !== this.#role?.link) return;
+    const [wasReached, wasRefused] = [this.#isReached, this.#isRefused];
+    this.#isReached = asked.status === 'fulfilled';
+    this.#isRefused = asked.status === 'rejected' && asked.reason instanceof PortClosed;
+    if (this.#isReached && !wasReached) this.#requests.wake();
+    if (this.#isRefused && !wasRefused) this.#hurry();
   }
 
   /** [STBY-6] This mailbox has lost mail. Under a new id it makes way for a standby that has it, and copies it back. */
@@ -259,8 +276,17 @@ export class Role<L extends Link> {
       holders,
       needsLeader,
       hasSurplus: hasSurplus === undefined ? undefined : Number(hasSurplus),
+      isInDoubt: follower?.isInDoubt ? 1 : undefined,
+      isRefused: this.#isRefused ? 1 : undefined,
     };
-    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs, copy });
+    const beat = encodeCbor({
+      ...this.#file,
+      ...this.#parts.health(),
+      address,
+      state,
+      copiedMs: this.#copiedMs,
+      copy,
+    });
     const askPeer = (peer: string) => {
       const link = connect(peer);
       return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());
@@ -322,7 +348,7 @@ export class Role<L extends Link> {
 
   async #leave(): Promise<void> {
     const [{ backups }, { feed, follower } = {}] = [this.#parts, this.#role];
-    [this.#role, this.#isReached] = [undefined, false];
+    [this.#role, this.#isReached, this.#isRefused] = [undefined, false, false];
     feed?.close();
     follower?.stop();
     await Promise.all([follower?.ended, backups?.pause()]);

@@ -15,6 +15,10 @@ const SILENCE_MAX_MS = 6_000;
 const RESTART_MAX_MS = 60_000;
 /** A leader that was paused or cut off hears the active mailbox again within this time. */
 const DOUBT_MS = 3_000;
+/** An active mailbox that has merely lost its standbys' connections says so within this time. */
+const CLOSED_MS = 400;
+/** How badly a trouble hinders a mailbox. The others would follow it to any machine. */
+const HINDRANCE: Partial<Record<string, number>> = { noFiles: 1, full: 2, cannotWrite: 2 };
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
 type Heard = Heartbeat & { readonly heardMs: number; readonly hasSurplus: number | undefined };
@@ -56,9 +60,9 @@ export class Roster {
     return this.choice && this.holders?.ids.includes(this.choice.id) ? this.holders.ids : undefined;
   }
 
-  /** Returns a new choice, which only the leader makes. */
-  decide(isLeader: boolean, nowMs: number): Choice | undefined {
-    const { next, waitMs = 0 } = isLeader ? this.#successor(nowMs) : {};
+  /** Returns a new choice, which only the leader makes. `machines`: how many the cluster has. */
+  decide(isLeader: boolean, machines: number, nowMs: number): Choice | undefined {
+    const { next, waitMs = 0 } = isLeader ? this.#successor(machines, nowMs) : {};
     this.#vacantSinceMs = next && (this.#vacantSinceMs ?? nowMs);
     if (next === undefined || nowMs - (this.#vacantSinceMs ?? nowMs) < waitMs) return undefined;
     this.learn({ term: termAfter(this.choice), id: next.id, address: next.address });
@@ -79,24 +83,46 @@ export class Roster {
         isActive: heard.id === this.choice?.id,
         isHolder: this.#holders?.includes(heard.id) ?? false,
         isStranded: this.#stranded.has(heard.id) || heard.hasSurplus === 1,
+        isHeard: nowMs - heard.heardMs <= SILENCE_MAX_MS,
         isRunning:
-          !['stopping', 'broken'].includes(heard.state) && nowMs - heard.heardMs <= SILENCE_MAX_MS,
+          !['stopping', 'broken'].includes(heard.state) &&
+          nowMs - heard.heardMs <= SILENCE_MAX_MS &&
+          !this.#isDeposed(heard),
       }))
       .filter(
         (it) => it.isActive || it.isRunning || it.isStranded || it.heardMs > this.#forgottenMs,
       );
   }
 
-  #successor(nowMs: number): { next?: Heard | undefined; waitMs?: number } {
+  /** It was replaced, and has not been heard as a standby since. */
+  #isDeposed({ id, choice }: Heard): boolean {
+    return choice?.id === id && this.choice?.id !== id;
+  }
+
+  #successor(machines: number, nowMs: number): { next?: Heard | undefined; waitMs?: number } {
     const { choice } = this;
     const all = this.mailboxes(nowMs);
     const active = all.find(({ isActive }) => isActive);
-    if (active?.isRunning)
-      return active.address === choice?.address ? {} : { next: active, waitMs: DOUBT_MS };
-    const [next] = all.filter(({ isRunning }) => isRunning).sort(bestFirst);
-    const isBest = choice === undefined || next?.isHolder;
+    const standbys = all.filter((it) => it.isRunning && !it.isActive).sort(bestFirst);
+    const [next] = standbys;
+    const isRefused = (it: Heard) =>
+      it.copy?.isRefused && it.choice?.id === choice?.id && it.heardMs >= (active?.heardMs ?? 0);
+    if (next?.isHolder && standbys.every(isRefused)) return { next, waitMs: CLOSED_MS };
+    if (active?.isRunning) {
+      if (active.address !== choice?.address) return { next: active, waitMs: DOUBT_MS };
+      const [fittest] = standbys
+        .filter((it) => it.isHolder && it.state === 'well' && hindranceOf(it) < hindranceOf(active))
+        .sort((a, b) => hindranceOf(a) - hindranceOf(b));
+      return { next: fittest, waitMs: DOUBT_MS };
+    }
+    const isNobodyAway = standbys.length >= Math.max(machines, all.length);
+    const isBest = choice === undefined || next?.isHolder || isNobodyAway;
     return { next, waitMs: isBest ? DOUBT_MS : RESTART_MAX_MS };
   }
+}
+
+function hindranceOf({ trouble }: Heard): number {
+  return (trouble && HINDRANCE[trouble]) ?? 0;
 }
 
 function isNewer(one: Holders, other: Holders): boolean {

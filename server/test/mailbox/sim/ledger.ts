@@ -1,12 +1,14 @@
 // Devices that put and drop mail and objects, and the ledger of what they were told.
 
 import type { Random } from '@rockpool/cluster/testing';
-import { Refusal } from '../../../src/mailbox/refusal.ts';
-import { dataKey, encodeItem, itemKey } from '../../../src/mailbox/rows.ts';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { partOf } from '../../../src/mailbox/requests.ts';
+import { dataKeyIn, idIn, itemKey } from '../../../src/mailbox/rows.ts';
 import { expectRefusal, inTurn, type Mailbox } from './machine.ts';
 import type { Stored } from './memory-disk.ts';
 
 const POOL = 'ab'.repeat(32);
+const ASKER = { pool: Buffer.from(POOL, 'hex'), user: Buffer.from(POOL, 'hex'), owner: 0 } as const;
 const KEPT_MAX = 25;
 /** A few of these fill an answer to a standby. */
 const LARGE = new Uint8Array(400_000);
@@ -16,6 +18,8 @@ export interface Entry {
   readonly id: number;
   /** Undefined while a request for it is open, or has failed. */
   isThere: boolean | undefined;
+  /** Of the row of an item. */
+  key?: Buffer | undefined;
 }
 
 export class Ledger {
@@ -53,36 +57,29 @@ export class Ledger {
 }
 
 export function agrees({ rows, blocks, objects }: Stored, entry: Entry): boolean {
-  const { kind, id, isThere } = entry;
-  if (kind === 'object') return objects.has(nameOf(id)) === isThere;
-  const hasItem = rows.has(itemKey(POOL, rowOf(entry)).toString('hex'));
-  const hasBytes = kind === 'file' ? blocks.has(id) : rows.has(dataKey(POOL, id).toString('hex'));
+  const { kind, id, isThere, key } = entry;
+  if (key === undefined) return objects.has(nameOf(id)) === isThere;
+  const hasItem = rows.has(key.toString('hex'));
+  const hasBytes =
+    kind === 'file' ? blocks.has(idIn(key)) : rows.has(dataKeyIn(key).toString('hex'));
   return isThere ? hasItem && hasBytes : !hasItem && !hasBytes;
 }
 
-/** Writes as the store and the backups do. */
-async function change({ disk, keeper, journal, turns }: Mailbox, entry: Entry, isPut: boolean) {
+/** Objects are written as the backups do it. */
+async function change(
+  { keeper: { store }, journal, turns }: Mailbox,
+  entry: Entry,
+  isPut: boolean,
+) {
   const { kind, id } = entry;
   if (kind === 'object')
     return inTurn(turns, isPut ? journal.put(nameOf(id), dataOf(id)) : journal.remove(nameOf(id)));
-  const [row, { replica }] = [rowOf(entry), keeper];
-  const operations = [{ key: itemKey(POOL, row), payload: isPut ? encodeItem(row) : null }];
-  const inRow = { key: dataKey(POOL, id), payload: isPut ? dataOf(id) : null };
-  const added = kind === 'file' && isPut ? [{ id, data: dataOf(id) }] : [];
-  const gone = kind === 'file' && !isPut ? [id] : [];
-  await disk.blocks.write(added);
-  if (keeper.isCopy || replica !== keeper.replica) throw new Refusal('noActive');
-  await replica.commit(kind === 'file' ? operations : [...operations, inRow], added, gone);
-  await disk.blocks.remove(gone);
+  const part = { account: ASKER.user, kind, name: Uint8Array.of(id % 3), from: id, to: id + 1 };
+  if (!isPut) return store.drop(ASKER, [part]);
+  await store.put(ASKER, [{ ...part, data: dataOf(id), lifeMs: MAILBOX_ITEM_LIFE_MAX_MS }]);
+  const [item] = store.catalog.find(POOL, POOL, partOf(part));
+  entry.key = item && itemKey(POOL, item);
 }
 
 const nameOf = (id: number) => `v1/${String(id % 3).repeat(64)}/state/${id}`;
 const dataOf = (id: number) => (id % 8 === 0 ? LARGE : Uint8Array.of(1));
-
-function rowOf({ kind, id }: Entry) {
-  return {
-    ...{ pool: POOL, account: POOL, reader: undefined, name: '01', id, order: id },
-    ...{ from: id, to: id + 1, bytes: dataOf(id).length, expiryMs: Infinity },
-    kind: kind === 'file' ? kind : ('records' as const),
-  };
-}

@@ -1,21 +1,25 @@
-// A machine with a node and a mailbox. The mailbox has the real role, feed, follower, replica and journal, over a disk in memory.
+// A machine with a node and a mailbox. The mailbox has the real role, feed, follower, store and journal, over a disk in memory.
 
 import type { Random } from '@rockpool/cluster/testing';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { Journal } from '../../../src/mailbox/backup/journal.ts';
 import { Refusal } from '../../../src/mailbox/refusal.ts';
-import { idIn } from '../../../src/mailbox/rows.ts';
-import type { Link } from '../../../src/mailbox/standby/link.ts';
-import { Replica } from '../../../src/mailbox/standby/replica.ts';
+import { COUNTS_MAX } from '../../../src/mailbox/requests.ts';
+import { dataKeyIn, idIn } from '../../../src/mailbox/rows.ts';
+import type { StoredRow } from '../../../src/mailbox/standby/changes.ts';
+import { type Link, PortClosed } from '../../../src/mailbox/standby/link.ts';
 import { ASK_TIMEOUT_MS, Role } from '../../../src/mailbox/standby/role.ts';
 import type { RoleFile } from '../../../src/mailbox/standby/role-file.ts';
+import { Store } from '../../../src/mailbox/store.ts';
 import { heartbeatShape } from '../../../src/node-messages/mailbox-heartbeat.ts';
+import type { MailboxHealth } from '../../../src/observability/service-health.ts';
 import { MemoryDisk, Stored } from './memory-disk.ts';
 import { Node, type Nodes } from './nodes.ts';
 import { Process, type Time } from './time.ts';
 
 const DATE_MS = 1_800_000_000_000;
 const SKEW_MS = 600_000;
+const QUOTAS = { ...COUNTS_MAX, diskBytes: 1e12, boxBytes: 1e12, accountBytes: 1e12 };
 
 export interface World {
   readonly time: Time;
@@ -29,9 +33,8 @@ export interface World {
 export interface Mailbox {
   readonly process: Process;
   readonly role: Role<Link>;
-  readonly disk: MemoryDisk;
   readonly journal: Journal;
-  readonly keeper: { replica: Replica; isCopy: boolean };
+  readonly keeper: { store: Store };
   /** As in `Backups`, a change of the role waits for these changes of objects. */
   readonly turns: Set<Promise<unknown>>;
 }
@@ -44,6 +47,7 @@ export class Machine {
   mailbox: Mailbox | undefined;
   /** The port of its mailbox is closed. */
   isCut = false;
+  health: MailboxHealth = {};
   readonly #world: World;
   readonly #dateOffsetMs: number;
   #file: RoleFile | undefined;
@@ -92,6 +96,13 @@ export class Machine {
     this.stored.blocks.clear();
   }
 
+  /** The bytes of an item cannot be read any more, and the scrub comes by. */
+  flip(key: Buffer): void {
+    this.stored.blocks.delete(idIn(key));
+    this.stored.rows.delete(dataKeyIn(key).toString('hex'));
+    void this.mailbox?.keeper.store.replica.read(key);
+  }
+
   #startMailbox(): Process {
     const { time, random } = this.#world;
     const process = new Process(time, this.#dateOffsetMs);
@@ -101,17 +112,27 @@ export class Machine {
       this.#world.note(`${this.name}: ${words}`);
       if (words === 'this mailbox is the active one') this.#world.becameActive(this);
     };
-    const open = () => this.#openReplica(disk);
-    void open().then((replica) => {
+    const options = {
+      ...{ quotas: QUOTAS, log: { info() {}, warn() {} }, nowMs: () => process.dateMs() },
+      ...{ changed() {}, ended() {}, discarded: () => this.mailbox?.role.compareAgain() },
+    };
+    const open = async () => (await Store.load(options, disk)).store;
+    void open().then((store) => {
       const keeper = {
-        ...{ replica, isCopy: false, hasFailed: false, hasRoom: () => true },
+        store,
+        get replica() {
+          return keeper.store.replica;
+        },
+        hasFailed: false,
+        hasRoom: () => true,
+        adopt: (rows: readonly StoredRow[]) => keeper.store.adopt(rows, () => false),
         async standBy() {
-          keeper.isCopy = true;
-          return keeper.replica;
+          keeper.store.becomeCopy();
+          return keeper.store.replica;
         },
         async serve() {
-          if (keeper.isCopy) [keeper.replica, keeper.isCopy] = [await open(), false];
-          return keeper.replica;
+          if (keeper.store.isCopy) keeper.store = await open();
+          return keeper.store.replica;
         },
       };
       const [journal, turns] = [new Journal(disk.objects, 0), new Set<Promise<unknown>>()];
@@ -124,6 +145,7 @@ export class Machine {
         {
           ...{ address: this.address, keeper, backups, clock: process, count: () => 100 },
           log: { info: say, warn: say },
+          health: () => this.health,
           save: (file) => {
             this.#file = file;
           },
@@ -132,18 +154,10 @@ export class Machine {
         },
         this.#file!,
       );
-      this.mailbox = { process, role, disk, journal, keeper, turns };
+      this.mailbox = { process, role, journal, keeper, turns };
       role.start();
     });
     return process;
-  }
-
-  /** Like the store, it removes the blocks that no row names. */
-  async #openReplica(disk: MemoryDisk): Promise<Replica> {
-    const keys = await disk.rows.keys({ from: Buffer.from('i'), to: Buffer.from('j') }, Infinity);
-    const named = new Set(keys.map(idIn));
-    await disk.blocks.remove([...disk.stored.blocks.keys()].filter((id) => !named.has(id)));
-    return Replica.open(disk);
   }
 
   #askNode(process: Process, bytes: Uint8Array): Promise<Uint8Array> {
@@ -174,7 +188,7 @@ export class Machine {
         hangUp();
         reject(new Error(words));
       };
-      const reset = () => send(process, () => reject(new Error('the connection is reset')));
+      const reset = () => send(process, () => reject(new PortClosed('the connection is reset')));
       const cancel = process.after(timeoutMs, () => fail('timeout'));
       const peer = other?.mailbox;
       if (closed.signal.aborted) reject(new Error('closed'));

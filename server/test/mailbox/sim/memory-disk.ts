@@ -1,7 +1,8 @@
 // The rows, block files and objects of a mailbox in memory. Each access takes time, in which the process may be killed.
 
 import type { KeyRange, Operation } from '@rockpool/storage';
-import type { Block, Disk } from '../../../src/mailbox/standby/replica.ts';
+import type { Block } from '../../../src/mailbox/standby/replica.ts';
+import type { StoreDisk } from '../../../src/mailbox/store.ts';
 
 const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');
 
@@ -11,7 +12,7 @@ export class Stored {
   readonly objects = new Map<string, Uint8Array>();
 }
 
-export class MemoryDisk implements Disk {
+export class MemoryDisk implements StoreDisk {
   readonly stored: Stored;
   readonly #wait: () => Promise<void>;
   #written: Promise<unknown> = Promise.resolve();
@@ -21,9 +22,13 @@ export class MemoryDisk implements Disk {
     this.#wait = wait;
   }
 
-  deleted(): void {}
-
   readonly rows = {
+    ...{ hasFailed: false, isGone: async () => false, tableBytes: async () => 0 },
+    ...{ erase: async () => {}, close: async () => {} },
+    each: async (range: KeyRange, visit: (key: Buffer, payload: Buffer | undefined) => void) => {
+      for (const key of await this.rows.keys(range, Infinity))
+        visit(key, Buffer.from(this.stored.rows.get(hex(key))!));
+    },
     get: (keys: readonly Uint8Array[]) =>
       this.#access(({ rows }) => keys.map((key) => rows.get(hex(key)))),
     keys: async ({ from, to }: KeyRange, max: number) => {
@@ -46,6 +51,8 @@ export class MemoryDisk implements Disk {
   };
 
   readonly blocks = {
+    probe: async () => {},
+    list: () => this.#access(({ blocks }) => new Set(blocks.keys())),
     read: (id: number) => this.#access(({ blocks }) => blocks.get(id)),
     write: async (added: readonly Block[]) => {
       for (const { id, data } of added) await this.#access(({ blocks }) => blocks.set(id, data));

@@ -8,6 +8,7 @@ import { MailboxChooser } from '../../../src/mailbox/standby/chooser.ts';
 import { decodeNodeMessage } from '../../../src/node-messages/node-messages.ts';
 import { Process, type Time } from './time.ts';
 
+export const NAMES = ['a', 'b', 'c'];
 const TICK_MS = 500;
 const LATENCY_MS = 5;
 /** Ticks without the majority after which a node is no longer ready, and others elect a leader. */
@@ -58,7 +59,11 @@ export class Node {
         if (!this.#hasLeader) throw new Error('no majority');
       },
       nodes: {
-        peers: () => [...this.#connected].map((node) => ({ node, connected: true })),
+        peers: () =>
+          NAMES.filter((name) => name !== id).map((name) => ({
+            node: { id: name, peerAddress: `${name}:7400` },
+            connected: this.#connected.values().some((node) => node.id === name),
+          })),
         onPeerChange: (listener: (peer: object) => void) => {
           this.#peerChanged = listener;
         },

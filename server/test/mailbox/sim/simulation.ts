@@ -1,12 +1,13 @@
 // Three machines go through rounds of faults while devices write. It throws if
 // - an answer is given for one copy although no node says so,
-// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or
+// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute,
+// - a mailbox without room goes on serving although a standby has room, or
 // - after a round the machines differ from the ledger, or do not get in step.
 
 import { Random } from '@rockpool/cluster/testing';
 import { agrees, type Entry, Ledger } from './ledger.ts';
 import { Machine, type World } from './machine.ts';
-import { Nodes } from './nodes.ts';
+import { NAMES, Nodes } from './nodes.ts';
 import { Time } from './time.ts';
 
 const ROUNDS = 6;
@@ -25,7 +26,9 @@ export class Simulation implements World {
   readonly random: Random;
   readonly nodes: Nodes;
   readonly machines: readonly Machine[];
-  readonly counts = { acknowledged: 0, withOneCopy: 0, takeovers: 0, lostWithOneCopy: 0 };
+  readonly counts = { acknowledged: 0, withOneCopy: 0, takeovers: 0, handedOver: 0 };
+  /** Acknowledged changes that only a machine has that is away. They must be back when the round has settled. */
+  readonly #stranded = new Set<Entry>();
   readonly #ledger: Ledger;
   readonly #notes: string[] = [];
   readonly #healedMs = new Map<Machine, number>();
@@ -39,7 +42,7 @@ export class Simulation implements World {
     this.random = new Random(seed);
     this.nodes = new Nodes(this.time, this.random.fork('nodes'));
     this.#ledger = new Ledger(this.random.fork('devices'));
-    this.machines = ['a', 'b', 'c'].map((name) => new Machine(name, this));
+    this.machines = NAMES.map((name) => new Machine(name, this));
   }
 
   async run(): Promise<void> {
@@ -52,6 +55,7 @@ export class Simulation implements World {
     for (let round = 0; round <= ROUNDS && this.#failure === undefined; round += 1) {
       if (round > 0) await this.#round();
       await this.#settle();
+      if (this.random.chance(0.5)) await this.#ail();
     }
     if (this.#failure !== undefined) throw new Error(this.#failure);
   }
@@ -64,7 +68,9 @@ export class Simulation implements World {
     this.counts.takeovers += Number(this.#active !== undefined && this.#active !== machine);
     this.#active = machine;
     // Objects and their erasures come back with the machine that has them.
-    const lost = this.#ledger.lacking(machine.stored).filter(({ kind }) => kind !== 'object');
+    const lost = this.#ledger
+      .lacking(machine.stored)
+      .filter((it) => it.kind !== 'object' && !this.#stranded.has(it));
     if (lost.length === 0) return;
     const isHeard = (it: Machine) => this.time.nowMs - (this.#healedMs.get(it) ?? 0) > HEARD_MS;
     // A machine that is further behind agrees with more drops, because it has never had those items.
@@ -72,8 +78,8 @@ export class Simulation implements World {
     const better = this.machines.filter(isHeard).find(hasMore);
     if (better || this.time.nowMs - this.#struckMs < RESTART_MS)
       this.#fail(`${machine.name} has taken over without`, lost);
-    this.counts.lostWithOneCopy += lost.length;
-    for (const entry of lost) entry.isThere = undefined;
+    this.counts.handedOver += lost.length;
+    for (const entry of lost) this.#stranded.add(entry);
   }
 
   #fail(words: string, entries: readonly Entry[] = []): void {
@@ -135,6 +141,28 @@ export class Simulation implements World {
     await time.pass(Math.max(awayMs, 20_000) + 1);
   }
 
+  /** Bytes flip on up to two machines, or the active one runs out of room. */
+  async #ail(): Promise<void> {
+    const { random, time } = this;
+    const active = this.#active!;
+    const keys = this.#ledger.entries.flatMap(({ key, isThere }) => (key && isThere ? key : []));
+    if (keys.length > 0 && random.chance(0.6)) {
+      const key = random.pick(keys);
+      for (const machine of random.shuffled(this.machines).slice(0, random.between(1, 2))) {
+        this.note(`${machine.name}: flip`);
+        machine.flip(key);
+      }
+      await time.pass(30_000);
+    } else {
+      this.note(`${active.name}: full`);
+      active.health = { trouble: 'noFiles' };
+      await time.pass(2 * HEARD_MS);
+      if (this.#active === active) this.#fail('a full mailbox goes on serving');
+      active.health = {};
+    }
+    await this.#settle();
+  }
+
   /** Returns the function that heals it. */
   #strike(machine: Machine, fault: Fault): () => void {
     const { node, mailbox } = machine;
@@ -180,5 +208,6 @@ export class Simulation implements World {
       String([...stored.rows.keys(), ...stored.objects.keys()].sort()),
     );
     if (new Set(contents).size > 1) this.#fail('the copies differ');
+    this.#stranded.clear();
   }
 }

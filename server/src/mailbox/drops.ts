@@ -1,0 +1,96 @@
+// [STBY-9] Remembers what devices have dropped, so that no mailbox that was away brings it back. Each drop is a row without a payload.
+
+import { createHash } from 'node:crypto';
+import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import type { Operation } from '@rockpool/storage';
+import type { Part } from './catalog/catalog.ts';
+import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
+import { type Drop, decodeDrop, dropKey, MARK, WHOLE_BOX } from './rows.ts';
+
+/** Past these counts, a drop only stops the handover of its box's older items. So no member can fill the disk with drops. */
+const DROPS_MAX = { all: 200_000, ofStream: 256 };
+
+type Named = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order'> & StreamName;
+
+export class Drops {
+  /** The highest that any drop has. */
+  lastOrder = 0;
+  readonly #byPool = new Map<string, Map<string, readonly Drop[]>>();
+  #count = 0;
+
+  /** Without a part, the whole box is dropped. Returns what to write. */
+  record(pool: string, part: Part | undefined, order: number, nowMs: number): Operation[] {
+    const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
+    if (part === undefined) return this.add({ ...when, stream: WHOLE_BOX, from: 0, to: Infinity });
+    const stream = hashOf(part);
+    const hasRoom =
+      this.#count < DROPS_MAX.all && this.#of(pool, stream).length < DROPS_MAX.ofStream;
+    const where = hasRoom
+      ? { stream, from: part.from, to: part.to }
+      : { stream: WHOLE_BOX, from: 0, to: 0 };
+    return this.add({ ...when, ...where });
+  }
+
+  /** Returns what to write: the drop, and the deletion of those that it includes. */
+  add(drop: Drop): Operation[] {
+    const { pool, stream } = drop;
+    const before = this.#of(pool, stream);
+    const included = before.filter(
+      ({ from, to, order }) => drop.from <= from && to <= drop.to && order <= drop.order,
+    );
+    this.#set(pool, stream, [...before.filter((it) => !included.includes(it)), drop]);
+    this.lastOrder = Math.max(this.lastOrder, drop.order);
+    return [...included.map(deletionOf), { key: dropKey(drop), payload: MARK }];
+  }
+
+  /** Returns the rows to delete. */
+  load(key: Buffer): Operation[] {
+    return this.add(decodeDrop(key)).slice(0, -1);
+  }
+
+  ends(item: Named): boolean {
+    if (!this.#byPool.has(item.pool)) return false;
+    return [WHOLE_BOX, hashOf(item)]
+      .flatMap((stream) => this.#of(item.pool, stream))
+      .some(({ from, to, order }) => item.order <= order && from < item.to && item.from < to);
+  }
+
+  mayEnd(item: Named): boolean {
+    return this.ends(item) || this.#of(item.pool, WHOLE_BOX).some((it) => item.order <= it.order);
+  }
+
+  /** No item outlives these drops. Returns the rows to delete. */
+  expire(nowMs: number): Operation[] {
+    const ended: Drop[] = [];
+    for (const [pool, streams] of this.#byPool)
+      for (const [stream, drops] of streams) {
+        const { over = [], kept = [] } = Object.groupBy(drops, ({ endMs }) =>
+          endMs <= nowMs ? 'over' : 'kept',
+        );
+        if (over.length > 0) this.#set(pool, stream, kept);
+        ended.push(...over);
+      }
+    return ended.map(deletionOf);
+  }
+
+  #of(pool: string, stream: string): readonly Drop[] {
+    return this.#byPool.get(pool)?.get(stream) ?? [];
+  }
+
+  #set(pool: string, stream: string, drops: readonly Drop[]): void {
+    this.#count += drops.length - this.#of(pool, stream).length;
+    const streams = this.#byPool.get(pool) ?? new Map<string, readonly Drop[]>();
+    if (drops.length > 0) streams.set(stream, drops);
+    else streams.delete(stream);
+    if (streams.size > 0) this.#byPool.set(pool, streams);
+    else this.#byPool.delete(pool);
+  }
+}
+
+function deletionOf(drop: Drop): Operation {
+  return { key: dropKey(drop), payload: null };
+}
+
+function hashOf(stream: StreamName): string {
+  return createHash('sha256').update(streamKey(stream)).digest('hex').slice(0, WHOLE_BOX.length);
+}

@@ -1,0 +1,25 @@
+// [STBY-2] What keeps a mailbox that answers from doing its job.
+
+import type { MailboxHealth } from '../observability/service-health.ts';
+import type { Backups } from './backup/backups.ts';
+import type { StoreKeeper } from './store-keeper.ts';
+
+/** The backups take no files from 90 % of their quota on, and the operator should hear of it before. */
+const QUOTA_SHARE_MAX = 0.8;
+
+export function healthOf(
+  keeper: StoreKeeper,
+  backups: Backups | undefined,
+  quotaBytes = Infinity,
+): MailboxHealth {
+  const troubles = [
+    ['full', keeper.lacksRoomFor('all')],
+    ['cannotWrite', keeper.cannotWrite],
+    ['noFiles', keeper.lacksRoomFor('files')],
+    ['noStore', backups?.isUp === false],
+    ['quota', (backups?.usage.of('bytes') ?? 0) >= QUOTA_SHARE_MAX * quotaBytes],
+  ] as const;
+  const trouble = troubles.find(([, applies]) => applies)?.[0];
+  const damaged = keeper.damaged;
+  return { ...(trouble && { trouble }), ...(damaged > 0 && { damaged }) };
+}

@@ -1,0 +1,37 @@
+// [STBY-6] Reads all rows and block files again and again, so that damage is found while another mailbox still has a good copy.
+
+import { asBuffer } from './rows.ts';
+import { COMPARED, type Replica } from './standby/replica.ts';
+
+/** A step is made each second. */
+const STEP = { bytes: 2 * 1024 * 1024, rows: 256 };
+/** A large store rests longer, so that the scrub runs for a twentieth of the time. */
+const PAUSE = { minMs: 60_000, perPassMs: 20 };
+
+export class Scrub {
+  readonly #nowMs: () => number;
+  #from: Uint8Array = COMPARED.from;
+  #beginMs: number;
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+    this.#beginMs = nowMs();
+  }
+
+  /** `replica` discards what it finds damaged. */
+  async step(replica: Replica): Promise<void> {
+    if (this.#nowMs() < this.#beginMs) return;
+    const { keys, to } = await replica.page(this.#from, COMPARED.to, STEP.rows);
+    let bytes = 0;
+    for (const key of keys) {
+      this.#from = key;
+      if (bytes >= STEP.bytes) return;
+      bytes += (await replica.read(asBuffer(key)))?.data?.length ?? 0;
+    }
+    this.#from = to;
+    if (Buffer.compare(to, COMPARED.to) < 0) return;
+    const passMs = this.#nowMs() - this.#beginMs;
+    this.#from = COMPARED.from;
+    this.#beginMs = this.#nowMs() + Math.max(PAUSE.minMs, PAUSE.perPassMs * passMs);
+  }
+}

@@ -1,0 +1,47 @@
+// [STBY-9] A standby offers the active mailbox the rows that only it has, and deletes those that are not wanted.
+
+import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
+import { asBuffer } from '../rows.ts';
+import { ANSWER_BYTES, bytesOfRow, offerAnswerShape, type StoredRow } from './changes.ts';
+import { type Link, UnknownRequest } from './link.ts';
+import type { Replica } from './replica.ts';
+
+const TIMEOUT_MS = 120_000;
+
+interface Parts {
+  readonly link: Link;
+  readonly replica: Replica;
+  /** Must be called before any further change of the active mailbox is repeated. */
+  prune(keys: readonly Uint8Array[]): Promise<void>;
+  progress(): Promise<void>;
+}
+
+/** Rejects with NoRoom if the active mailbox is full. Most surplus has merely ended, so bytes are sent only on request. */
+export async function handOver(parts: Parts, keys: readonly Uint8Array[]): Promise<void> {
+  const { replica } = parts;
+  const wanted = await offer(parts, await replica.rowsOf(keys));
+  let [rows, bytes] = [[] as StoredRow[], 0];
+  for (const [place, key] of wanted.entries()) {
+    const row = await replica.read(asBuffer(key));
+    if (row) rows.push(row);
+    bytes += row ? bytesOfRow(row) : 0;
+    if (bytes < ANSWER_BYTES && place < wanted.length - 1) continue;
+    await offer(parts, rows);
+    [rows, bytes] = [[], 0];
+  }
+}
+
+/** Resolves to the keys of the items whose bytes are wanted. */
+async function offer({ link, prune, progress }: Parts, rows: readonly StoredRow[]) {
+  if (rows.length === 0) return [];
+  const body = await link.ask('mail', TIMEOUT_MS, encodeCbor(rows)).catch((error: unknown) => {
+    // [STBY-8] A mailbox of 0.5.0 takes no mail.
+    if (!(error instanceof UnknownRequest)) throw error;
+    return encodeCbor({ wanted: [], unwanted: rows.map(({ key }) => key) });
+  });
+  const answer = decodeKnownFields(body ?? Buffer.of(), offerAnswerShape, Infinity);
+  if (!answer.ok) throw new Error('the answer of the active mailbox cannot be read');
+  await prune(answer.value.unwanted);
+  await progress();
+  return answer.value.wanted;
+}
