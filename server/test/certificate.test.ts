@@ -1,8 +1,9 @@
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { Certificate } from '../src/launcher/certificate.ts';
@@ -17,7 +18,46 @@ const limited: RequestListener = (_request, response) => {
   response.end(JSON.stringify({ detail: 'too many certificates' }));
 };
 
-async function machine(t: Test, answer: RequestListener, files: Record<string, string> = {}) {
+/** An authority that issues `cert` for any order, and cannot reach the names in `lapsed`. `issued` has the names of each. */
+function authorityOf(cert: string, lapsed: readonly string[] = []) {
+  const issued: string[][] = [];
+  const answer: RequestListener = async (request, response) => {
+    const base = `http://${request.headers.host}`;
+    const [, step = '', name = ''] = request.url!.split('/');
+    const { payload = '' } = JSON.parse((await text(request)) || '{}');
+    const { identifiers = [] } = JSON.parse(String(Buffer.from(payload, 'base64url')) || '{}');
+    const names: string[] = identifiers.map(({ value }: { value: string }) => value);
+    const challenge = { type: 'http-01', token: name, url: `${base}/challenge/${name}` };
+    if (step === 'finalize') issued.push(name.split(','));
+    const bodies: Record<string, object> = {
+      directory: {
+        newNonce: `${base}/nonce`,
+        newAccount: `${base}/account`,
+        newOrder: `${base}/order`,
+      },
+      order: {
+        authorizations: names.map((each) => `${base}/authorization/${each}`),
+        finalize: `${base}/finalize/${names}`,
+      },
+      authorization: { status: 'pending', identifier: { value: name }, challenges: [challenge] },
+      challenge: lapsed.includes(name)
+        ? { status: 'invalid', error: { detail: 'no answer' } }
+        : { status: 'valid' },
+      finalize: { status: 'valid', certificate: `${base}/certificate` },
+    };
+    const status = step === 'account' || step === 'order' ? 201 : 200;
+    response.writeHead(status, { 'replay-nonce': 'nonce', location: `${base}/made` });
+    response.end(step === 'certificate' ? cert : JSON.stringify(bodies[step] ?? {}));
+  };
+  return { answer, issued };
+}
+
+async function machine(
+  t: Test,
+  answer: RequestListener,
+  files: Record<string, string> = {},
+  formerHosts: readonly string[] = [],
+) {
   const server = createServer(answer).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const requests: unknown[] = [];
@@ -26,7 +66,7 @@ async function machine(t: Test, answer: RequestListener, files: Record<string, s
   const dataDir = t.testdir({ certificate: files });
   const [lines, used]: [string[], string[]] = [[], []];
   const say = (words: string) => void lines.push(words);
-  const certificate = new Certificate({ host: HOST, authority, dataDir, say });
+  const certificate = new Certificate({ host: HOST, formerHosts, authority, dataDir, say });
   t.teardown(() => {
     certificate.close();
     server.close().closeAllConnections();
@@ -107,4 +147,75 @@ t.test('a failed renewal is noted, and the certificate stays in use', async (t) 
   await until(() => found().length > 0);
   t.match(found(), [{ words: /not renewed/, remedy: /too many certificates.*34 h,/ }]);
   t.ok(certificate.isInUse);
+});
+
+t.test(
+  'a certificate that cannot be stored is served, and only its write is repeated',
+  async (t) => {
+    const { key, cert } = await certificateOf(HOST);
+    const { answer, issued } = authorityOf(cert);
+    const { certificate, dataDir, used, start, found } = await machine(t, answer, {
+      'key.pem': key,
+    });
+    const path = join(dataDir, 'certificate', 'certificate.pem');
+    mkdirSync(path);
+    const timers = t.capture(globalThis, 'setTimeout', setTimeout);
+    await start();
+    t.same([used, certificate.isInUse], [[cert], true]);
+    t.match(found(), [{ words: /only in its memory/, remedy: /cannot be stored/ }]);
+    await start();
+    rmdirSync(path);
+    const [storeAgain] = timers().find(({ args }) => args[1] === 60_000)!.args;
+    storeAgain();
+    await until(() => found().length === 0);
+    t.equal(readFileSync(path, 'utf8'), cert);
+    t.same(issued, [[HOST]]);
+  },
+);
+
+t.test('a former name that has lapsed', async (t) => {
+  const [kept, lapsed] = ['kept.example', 'lapsed.example'];
+  const blame = { words: /former host name/, remedy: /former name lapsed\.example: no answer/ };
+  const day = (days: number) => new Date(Date.now() + days * DAY_MS);
+
+  await t.test('is left out and named, and causes no further certificates', async (t) => {
+    const { key, cert } = await certificateOf(HOST, {}, [kept]);
+    const { answer, issued } = authorityOf(cert, [lapsed]);
+    const { lines, used, start, found } = await machine(t, answer, { 'key.pem': key }, [
+      kept,
+      lapsed,
+    ]);
+    await start();
+    t.same(used, [cert]);
+    t.match(found(), [blame]);
+    await start();
+    await until(() => lines.filter((line) => line.includes(lapsed)).length === 2);
+    await until(() => used.length === 4);
+    t.same(issued, [[HOST, kept]]);
+  });
+
+  for (const [daysLeft, orders] of [
+    [20, []],
+    [10, [[HOST]]],
+  ] as const) {
+    await t.test(`${daysLeft} days before its certificate ends`, async (t) => {
+      const dates = { notBeforeDate: day(daysLeft - 90), notAfterDate: day(daysLeft) };
+      const { key, cert } = await certificateOf(HOST, dates, [lapsed]);
+      const { answer, issued } = authorityOf(cert, [lapsed]);
+      const files = { 'key.pem': key, 'certificate.pem': cert };
+      const { start, found } = await machine(t, answer, files, [lapsed]);
+      await start();
+      await until(() => found().length > 0);
+      t.match(found(), [blame]);
+      t.same(issued, orders);
+    });
+  }
+
+  await t.test('is not blamed for a failure of the present name', async (t) => {
+    const { answer, issued } = authorityOf('', [lapsed, HOST]);
+    const { lines, start } = await machine(t, answer, {}, [lapsed]);
+    await start();
+    t.match(lines.at(-1), /no certificate for localhost: no answer\nCheck that the DNS/);
+    t.same(issued, []);
+  });
 });

@@ -54,9 +54,16 @@ export function fakeAuthority(
       this.#accountKey = accountKey;
     }
 
+    /** Releases up to 0.5.0 call only this. */
     auto({ csr }: { csr: Buffer }) {
       return issue({ csr: String(csr), accountKey: this.#accountKey });
     }
+
+    createAccount = async () => ({});
+    createOrder = async () => ({});
+    getAuthorizations = async () => [];
+    finalizeOrder = async (_order: object, csr: Buffer) => ({ csr });
+    getCertificate = this.auto;
   };
 }
 

@@ -8,6 +8,8 @@ import type { Finding } from '../findings/finding.ts';
 const NOTES = {
   missing: 'this machine has no certificate',
   'not-renewed': 'the certificate of this machine was not renewed',
+  'not-stored': 'the certificate of this machine is only in its memory',
+  'former-name': 'a former host name gets no certificate',
 };
 
 export interface CertificateNote {

@@ -8,6 +8,7 @@ import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { syncDirectory } from '@rockpool/system/files';
+import type { Authorization, Client } from 'acme-client';
 import { OperatorFailure } from '../operator-errors.ts';
 import { durationOf } from '../phrases.ts';
 import { replaceFile } from '../replace-file.ts';
@@ -16,6 +17,9 @@ import { noteCertificate } from './certificate-notes.ts';
 const RENEWAL_CHECK_MS = 3600 * 1000;
 /** The share of its lifetime that a certificate has left when it is renewed, as Let's Encrypt recommends. */
 const RENEWAL_SHARE = 1 / 3;
+/** Down to this share, a certificate is kept rather than replaced by one that lacks a former name, whose failure may pass. */
+const LAST_SHARE = 1 / 6;
+const STORE_AGAIN_MS = 60_000;
 /** The authority is asked for its answer for about a minute. */
 const POLLING = { backoffAttempts: 15, backoffMin: 1000, backoffMax: 5000 };
 /** The words of acme-client. */
@@ -52,6 +56,9 @@ class AuthorityUnavailable extends Error {
   }
 }
 
+/** The authority has tried to reach this machine under a name, and failed. */
+class ChallengeFailed extends Error {}
+
 export class Certificate {
   readonly #options: CertificateOptions;
   readonly #directory: string;
@@ -60,8 +67,12 @@ export class Certificate {
   readonly #hosts: string[];
   #timer: NodeJS.Timeout | undefined;
   #isInUse = false;
-  /** Whether the last order came so far that the authority tried to reach this machine. */
-  #wasChallenged = false;
+  /** Authorities issue few certificates a week, so one that cannot be written is served from here. */
+  #unstored: KeyAndCertificate | undefined;
+  #storeTimer: NodeJS.Timeout | undefined;
+  #storeFailure: string | undefined;
+  /** Why the last order left out former names. */
+  #lapses: string | undefined;
   #isClosed = false;
 
   constructor(options: CertificateOptions) {
@@ -89,14 +100,15 @@ export class Certificate {
   /** Calls `use` with the certificate, and again after each renewal. Rejects with an OperatorFailure if there is none. */
   async open(use: (certificate: KeyAndCertificate) => void): Promise<void> {
     const { host, dataDir, say } = this.#options;
-    if (this.#isDue(Date.now(), 0)) {
+    const isMissing = !this.#serves();
+    if (isMissing) {
       const path = this.#path('certificate.pem');
       if (existsSync(path) && !this.#read()) say(`${path} or its key is damaged.`);
       say(`Getting a certificate for ${host} …`);
       try {
         await this.#obtain();
       } catch (cause) {
-        const words = explain(this.#options, this.#wasChallenged, cause);
+        const words = explain(this.#options, cause);
         throw new OperatorFailure('LAUNCHER_NO_CERTIFICATE', words, { cause });
       }
     }
@@ -110,13 +122,14 @@ export class Certificate {
         }
       } catch (error) {
         pauseMs = pauseAfter(error, pauseMs);
-        const words = `${explain(this.#options, this.#wasChallenged, error)}\n${againIn(pauseMs)}`;
+        const words = `${explain(this.#options, error)}\n${againIn(pauseMs)}`;
         say(`The certificate was not renewed. ${words}`);
         noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
       }
       this.#later(renew, pauseMs);
     };
-    void renew();
+    if (isMissing) this.#later(renew, RENEWAL_CHECK_MS);
+    else void renew();
   }
 
   /** Like `open`, for a machine that nobody watches: a failure is logged, and its other parts keep running. */
@@ -150,6 +163,7 @@ export class Certificate {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    clearTimeout(this.#storeTimer);
   }
 
   #later(run: () => Promise<void>, afterMs: number): void {
@@ -161,7 +175,14 @@ export class Certificate {
     if (kept === undefined) return;
     this.#isInUse = this.#serves();
     use(kept);
-    if (this.#isInUse) noteCertificate(this.#options.dataDir);
+    this.#noteInUse();
+  }
+
+  #noteInUse(): void {
+    if (!this.#isInUse) return;
+    const words = this.#storeFailure ?? this.#lapses;
+    const kind = this.#storeFailure === undefined ? 'former-name' : 'not-stored';
+    noteCertificate(this.#options.dataDir, words === undefined ? undefined : { kind, words });
   }
 
   #serves(): boolean {
@@ -181,30 +202,92 @@ export class Certificate {
 
   async #obtain(): Promise<void> {
     const { host, authority } = this.#options;
-    this.#wasChallenged = false;
     // Authorities allow few failures an hour, so do not ask in vain.
     await lookup(host);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const [accountKey, key] = [await this.#keyIn('account.pem'), await this.#keyIn('key.pem')];
     const acme = await loadAcme();
     const client = new acme.Client({ directoryUrl: authority, accountKey, ...POLLING });
-    const [, csr] = await acme.crypto.createCsr({ altNames: this.#hosts }, key);
-    const certificate = await client.auto({
-      csr,
-      termsOfServiceAgreed: true,
-      challengePriority: ['http-01'],
-      // Behind many routers a machine cannot reach its own public address.
-      skipChallengeVerification: true,
-      challengeCreateFn: async (_authorization, { token }, answer) => {
-        this.#wasChallenged = true;
-        this.#answers.set(`${CHALLENGE_PATH}${token}`, answer);
-      },
-      challengeRemoveFn: async (_authorization, { token }) => {
-        this.#answers.delete(`${CHALLENGE_PATH}${token}`);
-      },
-    });
-    await this.#write('certificate.pem', certificate);
-    if (this.#read() === undefined) throw new Error('what it sent does not fit the key');
+    await client.createAccount({ termsOfServiceAgreed: true });
+    const { order, names } = await this.#provenOrder(client);
+    if (order === undefined) return;
+    const [, csr] = await acme.crypto.createCsr({ altNames: names }, key);
+    const cert = await client.getCertificate(await client.finalizeOrder(order, csr));
+    if (!fits({ key, cert })) throw new Error('what it sent does not fit the key');
+    this.#unstored = { key, cert };
+    await this.#store();
+  }
+
+  /** Leaves out the former names that fail. There is no order if the present certificate serves the other names long enough. */
+  async #provenOrder(client: Client) {
+    const { host, authority, say } = this.#options;
+    const lapses: string[] = [];
+    this.#lapses = undefined;
+    for (let names = this.#hosts; ; ) {
+      const identifiers = names.map((value) => ({ type: 'dns', value }));
+      const order = await client.createOrder({ identifiers });
+      const authorizations = await client.getAuthorizations(order);
+      const proofs = await Promise.allSettled(
+        authorizations.map((each) => this.#prove(client, each)),
+      );
+      const failed = new Map<string, unknown>();
+      for (const [place, { identifier }] of authorizations.entries()) {
+        const proof = proofs[place];
+        if (proof?.status === 'rejected') failed.set(identifier.value, proof.reason);
+      }
+      if (failed.size === 0) return { order, names };
+      for (const [name, error] of failed) {
+        if (name === host || !names.includes(name) || !(error instanceof ChallengeFailed))
+          throw error;
+      }
+      for (const [name, error] of failed) {
+        const words = `${new URL(authority).host} gave no certificate for the former name ${name}: ${reasonOf(error)}\nLet its DNS records lead to this machine again, because passkeys may be bound to it. ${host} keeps its certificate.`;
+        say(words);
+        lapses.push(words);
+      }
+      this.#lapses = lapses.join('\n');
+      names = names.filter((name) => !failed.has(name));
+      if (!this.#isDue(Date.now(), LAST_SHARE, names)) return { order: undefined, names };
+    }
+  }
+
+  /** It does not first try the name itself, because behind many routers a machine cannot reach its own public address. */
+  async #prove(client: Client, { status, challenges }: Authorization): Promise<void> {
+    if (status === 'valid') return;
+    const challenge = challenges.find(({ type }) => type === 'http-01');
+    if (challenge === undefined) throw new Error('it does not offer the challenge HTTP-01');
+    const path = `${CHALLENGE_PATH}${challenge.token}`;
+    this.#answers.set(path, await client.getChallengeKeyAuthorization(challenge));
+    try {
+      await client.completeChallenge(challenge);
+      await client.waitForValidStatus(challenge);
+    } catch (cause) {
+      throw cause instanceof AuthorityUnavailable
+        ? cause
+        : new ChallengeFailed(reasonOf(cause), { cause });
+    } finally {
+      this.#answers.delete(path);
+    }
+  }
+
+  /** Says why it fails, and tries again by itself. */
+  async #store(): Promise<void> {
+    const { host, say } = this.#options;
+    const unstored = this.#unstored;
+    clearTimeout(this.#storeTimer);
+    if (unstored === undefined) return;
+    try {
+      await this.#write('certificate.pem', unstored.cert);
+      if (this.#storeFailure !== undefined) say(`The certificate for ${host} is now stored.`);
+      if (this.#unstored === unstored) this.#unstored = undefined;
+      this.#storeFailure = undefined;
+    } catch (error) {
+      const words = `${cannotStore(host, error)} It is in use, but a restart would order another one.`;
+      if (this.#storeFailure === undefined) say(words);
+      this.#storeFailure = words;
+      const again = () => void this.#store().then(() => this.#noteInUse());
+      if (!this.#isClosed) this.#storeTimer = setTimeout(again, STORE_AGAIN_MS).unref();
+    }
   }
 
   async #keyIn(name: string): Promise<string> {
@@ -221,13 +304,11 @@ export class Certificate {
   }
 
   #read(): KeyAndCertificate | undefined {
+    if (this.#unstored !== undefined) return this.#unstored;
     const read = (name: string) => readFileSync(this.#path(name), 'utf8');
     try {
       const kept = { key: read('key.pem'), cert: read('certificate.pem') };
-      // Only this reads the whole chain, but it accepts empty texts.
-      createSecureContext(kept);
-      const fits = new X509Certificate(kept.cert).checkPrivateKey(createPrivateKey(kept.key));
-      return fits ? kept : undefined;
+      return fits(kept) ? kept : undefined;
     } catch {
       // Damaged files are replaced like missing ones.
       return undefined;
@@ -242,6 +323,13 @@ export class Certificate {
   #path(name: string): string {
     return join(this.#directory, name);
   }
+}
+
+/** Throws if one of them is damaged. */
+function fits(pair: KeyAndCertificate): boolean {
+  // Only this reads the whole chain, but it accepts empty texts.
+  createSecureContext(pair);
+  return new X509Certificate(pair.cert).checkPrivateKey(createPrivateKey(pair.key));
 }
 
 /** It is large, and most starts do not need it. */
@@ -284,22 +372,25 @@ function againIn(pauseMs: number): string {
   return `It is tried again in ${durationOf(pauseMs)}, at ${at}Z.`;
 }
 
-function explain(
-  { host, authority }: CertificateOptions,
-  wasChallenged: boolean,
-  error: unknown,
-): string {
+function reasonOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message === STILL_PENDING ? 'it could not confirm the name in time' : message;
+}
+
+function cannotStore(host: string, error: unknown): string {
+  return `The certificate for ${host} cannot be stored: ${reasonOf(error)}. Its folder needs space, and must belong to user ${process.getuid?.()}.`;
+}
+
+function explain({ host, authority }: CertificateOptions, error: unknown): string {
   if (error instanceof Error && 'hostname' in error && error.hostname === host) {
     return `${host} has no address. Create a DNS record that leads to this machine, and start again when it is known.`;
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = reasonOf(error);
   if (error instanceof AuthorityUnavailable)
     return `There is no new certificate for ${host}, because ${new URL(authority).host} ${message}.`;
-  if (error instanceof Error && 'path' in error)
-    return `The certificate for ${host} cannot be stored: ${message}. Its folder needs space, and must belong to user ${process.getuid?.()}.`;
-  const reason = message === STILL_PENDING ? 'it could not confirm the name in time' : message;
-  const refusal = `${new URL(authority).host} gave no certificate for ${host}: ${reason}`;
-  if (!wasChallenged) return refusal;
+  if (error instanceof Error && 'syscall' in error) return cannotStore(host, error);
+  const refusal = `${new URL(authority).host} gave no certificate for ${host}: ${message}`;
+  if (!(error instanceof ChallengeFailed)) return refusal;
   return [
     refusal,
     `Check that the DNS records of ${host} (A and AAAA) lead to this machine, and that port 80 is open to the internet; a container with a network of its own must publish it (--publish 80:80). Then start again.`,
