@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { requirePrograms } from '@rockpool/system/testing';
 import t from 'tap';
 import { parseAllDocuments } from 'yaml';
@@ -28,15 +29,18 @@ function mailboxWith(values: string) {
   );
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error) throw error;
-  const { spec } = documents
-    .map((document) => document.toJS())
-    .find((it) => it?.kind === 'StatefulSet' && it.metadata.name === 'rockpool-mailbox');
+  const specOf = (kind: string) =>
+    documents
+      .map((document) => document.toJS())
+      .find((it) => it?.kind === kind && it.metadata.name === 'rockpool-mailbox')?.spec;
+  const [spec, budget] = [specOf('StatefulSet'), specOf('PodDisruptionBudget')];
   const { containers, volumes = [] } = spec.template.spec;
   const [{ env, startupProbe, volumeMounts }] = containers;
   const byName = (list: readonly { readonly name: string }[]) =>
     Object.fromEntries(list.map(({ name, ...rest }) => [name, rest]));
   return {
     claims: spec.volumeClaimTemplates,
+    evictedAtOnce: isDeepStrictEqual(budget?.selector, spec.selector) && budget.maxUnavailable,
     probe: startupProbe?.httpGet.path,
     hasSecret: 'cluster' in byName(volumes) && 'cluster' in byName(volumeMounts),
     copy: [
@@ -53,6 +57,7 @@ for (const replicas of [1, 3]) {
       mailboxWith([`mailbox.replicas=${replicas}`, ...values].join());
     const plain = {
       claims: CLAIMS,
+      evictedAtOnce: 1,
       probe: replicas > 1 ? '/readyz?copy' : undefined,
       hasSecret: replicas > 1,
       copy: [undefined, undefined, undefined],

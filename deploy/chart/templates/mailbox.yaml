@@ -90,4 +90,15 @@ metadata:
 spec:
   selector: {{- include "rockpool.selector" $mailbox | nindent 4 }}
   ports: [{ name: http, port: 8060 }]
+---
+# Evictions heed no startup probe by themselves. With this, the next pod may go only once the last one has its copy again.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}-mailbox
+  labels: {{- include "rockpool.labels" $mailbox | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "rockpool.selector" $mailbox | nindent 6 }}
 {{- end }}
