@@ -245,27 +245,41 @@ t.test('an HTTP/2 body without a length stays the body of its request', async (t
   session.close();
 });
 
-t.test('an oversized body gets 413, although its server has hung up', async (t) => {
-  const port = await listen(
-    t,
-    createServer((socket) => socket.once('data', () => socket.destroy())),
-  );
-  const opened = await openFrontDoor({
-    port: 0,
-    upstreams: [{ name: 'own', port }],
-    mailboxPort: port,
-  });
-  t.teardown(() => opened.close());
-  const statusOf = async (path: string, bytes: number) => {
-    // A stream has no length, like most bodies of HTTP/2.
-    const body = new Blob([new Uint8Array(bytes)]).stream();
-    return (await fetch(opened.origin + path, { method: 'POST', body, duplex: 'half' })).status;
-  };
-  t.equal(await statusOf('/mailbox/put', 4_000_000), 413);
-  t.equal(await statusOf('/notify', 4_000_000), 413);
-  t.equal(await statusOf('/mailbox/put', 1_000_000), 502);
-  t.equal(await statusOf('/notify', 100), 503);
-});
+t.test(
+  'an oversized body gets 413 and a stalled one 408, although its server has hung up',
+  async (t) => {
+    const port = await listen(
+      t,
+      createServer((socket) => socket.once('data', () => socket.destroy())),
+    );
+    const opened = await openFrontDoor({
+      port: 0,
+      upstreams: [{ name: 'own', port }],
+      mailboxPort: port,
+    });
+    t.teardown(() => opened.close());
+    const statusOf = async (path: string, bytes: number) => {
+      // A stream has no length, like most bodies of HTTP/2.
+      const body = new Blob([new Uint8Array(bytes)]).stream();
+      return (await fetch(opened.origin + path, { method: 'POST', body, duplex: 'half' })).status;
+    };
+    t.equal(await statusOf('/mailbox/put', 4_000_000), 413);
+    t.equal(await statusOf('/notify', 4_000_000), 413);
+    t.equal(await statusOf('/mailbox/put', 1_000_000), 502);
+    t.equal(await statusOf('/notify', 100_000), 503);
+    for (const path of ['/mailbox/read', '/notify', '/n/own/notify', '/'])
+      t.equal(await statusOf(path, 1_000_000), 413, path);
+    const stalled = [
+      'content-length: 9\r\n\r\nhalf',
+      'transfer-encoding: chunked\r\n\r\n4\r\nhalf\r\n',
+    ].map((rest) => {
+      const socket = connect(opened.port, '127.0.0.1');
+      socket.write(`POST /mailbox/put HTTP/1.1\r\nhost: localhost\r\n${rest}`);
+      return text(socket);
+    });
+    t.match(await Promise.all(stalled), [/^HTTP.1.1 408 .*stalled/s, /^HTTP.1.1 408 /]);
+  },
+);
 
 t.test('open requests are limited for each address, and in all', async (t) => {
   const open = new OpenRequests({ all: 3, ofAddress: 1 });

@@ -7,9 +7,8 @@ import Fastify, { LogController } from 'fastify';
 import { type Config, pageOrigins } from '../config.ts';
 import { pinoFormat } from '../observability/log-format.ts';
 import { sendError } from './error-answer.ts';
+import { USUAL_BODY_BYTES_MAX } from './short-body.ts';
 
-/** Only /notify accepts a body, with a limit of its own. This limits what a client can send before it is refused. */
-const BODY_BYTES_MAX = 1024;
 const REQUEST_TIMEOUT_MS = 10_000;
 
 export type LogSink = (line: string) => void;
@@ -33,7 +32,7 @@ export function createApp(
     },
     logController: new LogController({ disableRequestLogging: true }),
     trustProxy: [...config.trustedProxies],
-    bodyLimit: BODY_BYTES_MAX,
+    bodyLimit: USUAL_BODY_BYTES_MAX,
     requestTimeout: REQUEST_TIMEOUT_MS,
     // By default a plugin or hook that needs 10 s ends the start, as on a busy disk.
     pluginTimeout: 0,

@@ -14,3 +14,6 @@ export async function readShortBody(
   }
   return new Uint8Array(Buffer.concat(chunks));
 }
+
+/** The limit of requests to a route without one of its own. The front door must know each other limit: see bodyBytesMaxOf. */
+export const USUAL_BODY_BYTES_MAX = 1024;

@@ -1,6 +1,10 @@
 // Decides where the front door (the proxy of `rockpool up`) sends a request. Pure.
 
+import { NOTIFY_PATH, NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
 import { isLocalhost } from '../host-name.ts';
+import { USUAL_BODY_BYTES_MAX } from '../http/short-body.ts';
+import { BODY_BYTES_MAX } from '../mailbox/requests.ts';
+import { ENDED_BYTES_MAX, ENDED_PATH } from '../node-messages/ended-backups.ts';
 
 export type FrontDoorRoute =
   /** WebAuthn works with the name localhost only, so requests to an IP address are redirected to it. */
@@ -36,6 +40,15 @@ export function routeRequest(
 
 export function isMailboxPath(path: string): boolean {
   return /^\/mailbox([/?]|$)/.test(path);
+}
+
+/** The largest body that a node or the mailbox takes at this URL, which may begin with /n/NAME. */
+export function bodyBytesMaxOf(url: string): number {
+  const [path = ''] = (NODE_PATH.exec(url)?.[2] ?? url).split('?', 1);
+  if (path === NOTIFY_PATH) return NOTIFY_REQUEST_BYTES_MAX;
+  if (path === ENDED_PATH) return ENDED_BYTES_MAX;
+  const named = Object.entries(BODY_BYTES_MAX).find(([name]) => path.endsWith(`/${name}`));
+  return isMailboxPath(path) && named ? named[1] : USUAL_BODY_BYTES_MAX;
 }
 
 export function hostName(host: string): string {

@@ -15,16 +15,21 @@ import { createServer as createTlsServer } from 'node:https';
 import { createConnection, type Server, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import { DISCARDED_BYTES_MAX, Refusal } from '../mailbox/refusal.ts';
-import { BODY_BYTES_MAX } from '../mailbox/requests.ts';
 import {
   type OtherMachines,
   type RemoteNode,
   VISITOR_HEADER,
 } from '../neighbours/other-machines.ts';
-import { frameBody, measureBody, OpenRequests } from '../neighbours/proxied-requests.ts';
+import {
+  type BodyFault,
+  frameBody,
+  measureBody,
+  OpenRequests,
+} from '../neighbours/proxied-requests.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import {
   AUTHORITY_PATH,
+  bodyBytesMaxOf,
   type FrontDoorRoute,
   hostName,
   isMailboxPath,
@@ -43,8 +48,6 @@ const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
 /** Each WebSocket takes one of about 28,000 local ports. */
 const CONNECTIONS_MAX = 25_000;
-/** No route of a node or of the mailbox takes more. */
-const LARGEST_BODY_BYTES = BODY_BYTES_MAX.put;
 const UPGRADE_TIMEOUT_MS = 5000;
 /** After Node's own 5 seconds, almost every message would wait two round trips for a new connection. */
 const IDLE_CONNECTION_MS = 120_000;
@@ -251,11 +254,12 @@ class NodeProxy implements FrontDoor {
     response: ServerResponse,
     { origin, agent }: RemoteNode,
   ): Promise<void> {
-    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
+    const bodyFault = measureBody(request, bodyBytesMaxOf(request.url ?? '/'));
     try {
       await this.#proxy.web(request, response, { target: origin, agent });
     } catch {
-      if (await isTooLarge()) return answerTooLarge(response);
+      const fault = await bodyFault();
+      if (fault) return refuseBody(request, response, fault);
       // That machine has just stopped. The client tries again.
       this.#options.machine?.others?.forget();
       answerNotReady(response);
@@ -284,7 +288,7 @@ class NodeProxy implements FrontDoor {
     if (remote) return this.#passOn(request, response, remote);
     if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
       return this.#serveMailbox(request, response, mailboxPort);
-    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
+    const bodyFault = measureBody(request, bodyBytesMaxOf(request.url ?? '/'));
     for (const upstream of this.#candidates(route)) {
       try {
         const target = `http://127.0.0.1:${upstream.port}`;
@@ -298,7 +302,8 @@ class NodeProxy implements FrontDoor {
         if (response.headersSent || !isRepeatable(request)) break;
       }
     }
-    if (await isTooLarge()) answerTooLarge(response);
+    const fault = await bodyFault();
+    if (fault) refuseBody(request, response, fault);
     else answerNotReady(response);
   }
 
@@ -312,14 +317,15 @@ class NodeProxy implements FrontDoor {
       if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
       return answerTooLarge(response);
     }
-    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
+    const bodyFault = measureBody(request, bodyBytesMaxOf(request.url ?? '/'));
     try {
       await this.#proxy.web(request, response, {
         target: `http://127.0.0.1:${port}`,
         agent: this.#agent,
       });
     } catch {
-      if (await isTooLarge()) return answerTooLarge(response);
+      const fault = await bodyFault();
+      if (fault) return refuseBody(request, response, fault);
       // The mailbox is down, which the launcher shows. Its devices are told by the status.
       if (response.headersSent) response.destroy();
       else response.writeHead(502, { 'content-type': 'text/plain' }).end('The mailbox is down.\n');
@@ -428,6 +434,17 @@ function acceptsConnection(port: number): Promise<boolean> {
 /** A request body can be forwarded only once. Rockpool's own requests have none, but other clients may send one. */
 function isRepeatable(request: IncomingMessage): boolean {
   return request.method === 'GET' || request.method === 'HEAD';
+}
+
+function refuseBody(request: IncomingMessage, response: ServerResponse, fault: BodyFault): void {
+  if (fault === 'tooLarge') answerTooLarge(response);
+  else if (response.headersSent) response.destroy();
+  else {
+    if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
+    response
+      .writeHead(408, { 'content-type': 'text/plain' })
+      .end('The upload has stalled. Send it again.\n');
+  }
 }
 
 function answerTooLarge(response: ServerResponse): void {

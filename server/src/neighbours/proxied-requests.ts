@@ -6,6 +6,8 @@ import { addressKey } from '../limits/rate-limits.ts';
 
 /** Each takes one of about 28,000 local ports. A device keeps one open while it waits for mail. */
 const REQUESTS_MAX = { all: 12_000, ofAddress: 1_000 };
+/** A body that stays silent this long after its server has hung up is taken for the cause. */
+const STALLED_MS = 1000;
 
 /** Makes sure that HTTP/1.1 can tell where its body ends. */
 export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
@@ -16,26 +18,36 @@ export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
   if (hasBody && headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
 }
 
+export type BodyFault = 'tooLarge' | 'stalled';
+
 /**
- * A server hangs up on a body that is too large, and its refusal is then often lost. After such a failure, the returned
- * function discards the rest of the body, and tells whether it has more than `bytesMax`.
+ * A server hangs up on a body that is too large or has stalled, and its refusal is then often lost. After a failure, the
+ * returned function discards the rest of the body, and tells whether the body was at fault.
  */
-export function measureBody(request: IncomingMessage, bytesMax: number): () => Promise<boolean> {
+export function measureBody(
+  request: IncomingMessage,
+  bytesMax: number,
+): () => Promise<BodyFault | undefined> {
   const { 'content-length': length = 0, 'transfer-encoding': chunked } = request.headers;
-  const { promise, resolve } = Promise.withResolvers<boolean>();
-  if (chunked === undefined) resolve(Number(length) > bytesMax);
-  else {
+  const { promise, resolve } = Promise.withResolvers<BodyFault | undefined>();
+  if (chunked !== undefined) {
     let bytes = 0;
     // Without the pause, the listener would take the first chunks before the proxy reads.
     request.pause().on('data', (chunk: Buffer) => {
       bytes += chunk.length;
-      if (bytes > bytesMax) resolve(true);
+      if (bytes > bytesMax) resolve('tooLarge');
     });
-    for (const event of ['end', 'close']) request.once(event, () => resolve(false));
-  }
+  } else if (Number(length) > bytesMax) resolve('tooLarge');
+  else if (Number(length) === 0) resolve(undefined);
+  for (const event of ['end', 'close']) request.once(event, () => resolve(undefined));
   return () => {
-    request.unpipe().resume();
-    return promise;
+    const silence = setTimeout(() => resolve('stalled'), STALLED_MS);
+    const goesOn = () => (chunked === undefined ? resolve(undefined) : silence.refresh());
+    request.unpipe().on('data', goesOn).resume();
+    return promise.finally(() => {
+      request.off('data', goesOn);
+      clearTimeout(silence);
+    });
   };
 }
 
