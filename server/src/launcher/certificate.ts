@@ -241,7 +241,10 @@ export class Certificate {
           throw error;
       }
       for (const [name, error] of failed) {
-        const words = `${new URL(authority).host} gave no certificate for the former name ${name}: ${reasonOf(error)}\nLet its DNS records lead to this machine again, because passkeys may be bound to it. ${host} keeps its certificate.`;
+        const words = [
+          `${new URL(authority).host} gave no certificate for the former name ${name}: ${reasonOf(error).replace(/\.?$/, '.')}`,
+          `Let its DNS records lead to this machine again, because passkeys may be bound to it. ${host} is not affected.`,
+        ].join('\n');
         say(words);
         lapses.push(words);
       }
