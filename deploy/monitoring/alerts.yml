@@ -18,7 +18,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Node {{ $labels.peer }} is away; the cluster may not survive the loss of another one
-          next_step: Start the node, or read its log. If its disk is lost, replace the node (docs/operating/operations.md, "Changing nodes").
+          next_step: Start the node, or read its log. If its disk is lost, replace the node (docs/operating/machines.md, "Lost data").
 
       - alert: RockpoolNodeNotReady
         expr: rockpool_ready == 0 and on () sum(rockpool_ready) > 0
@@ -42,7 +42,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Node {{ $labels.peer }} lost data that it had confirmed, and is not counted any more
-          next_step: Replace the node and its disk (docs/operating/operations.md, "A disk died").
+          next_step: Replace the node and its disk (docs/operating/machines.md, "Lost data").
 
       - alert: RockpoolChangesLost
         expr: max(rockpool_lost_chains) > 0
