@@ -88,6 +88,7 @@ export class HubNetwork {
   nowMs = 0;
   monotonicMs = () => 0;
   lookups = 0;
+  #boots = 0;
   caughtUp: () => unknown = () => {};
 
   node(name: string) {
@@ -98,7 +99,7 @@ export class HubNetwork {
       return true;
     };
     const exchange = new PresenceExchange({
-      self: { node: name, incarnation: new Uint8Array(16), boot: 1 },
+      self: { node: name, incarnation: new Uint8Array(16), boot: ++this.#boots },
       send,
       connected: () => [...this.hubs.keys()].filter((other) => other !== name),
       touched: (pools) => hub.presenceTouched(pools),
@@ -161,10 +162,14 @@ export class HubNetwork {
     for (const { exchange } of this.hubs.values()) exchange.tick();
   }
 
+  /** The other nodes are not told. */
+  kill(name: string) {
+    this.hubs.get(name)?.hub.stop();
+    this.hubs.get(name)?.exchange.stop();
+    this.hubs.delete(name);
+  }
+
   close() {
-    for (const { hub, exchange } of this.hubs.values()) {
-      hub.stop();
-      exchange.stop();
-    }
+    for (const name of this.hubs.keys()) this.kill(name);
   }
 }

@@ -12,6 +12,11 @@ export const SIGNALS_PENDING_MAX = 2_048;
 /** A socket without a hello by then is closed. */
 export const HELLO_TIMEOUT_MS = 5_000;
 /**
+ * The same after several failed attempts. A browser begins each socket at the first address of the host name, and if that
+ * machine is dead, it tries the next only after a router has reported that, which takes seconds.
+ */
+export const SLOW_HELLO_TIMEOUT_MS = 15_000;
+/**
  * This timeout is long: when thousands of devices reconnect at once, `auth` waits in a queue, and a new socket would start at the
  * end of that queue. Heartbeats notice a dead node.
  */

@@ -64,10 +64,16 @@ export class NodeConnection {
   readonly #endListeners = new Set<() => void>();
   #cancelHeartbeat: () => void;
 
-  constructor(sockets: SocketPort, clock: Clock, path: string, events: NodeConnectionEvents) {
+  constructor(
+    sockets: SocketPort,
+    clock: Clock,
+    path: string,
+    events: NodeConnectionEvents,
+    helloTimeoutMs = HELLO_TIMEOUT_MS,
+  ) {
     this.#clock = clock;
     this.#events = events;
-    this.#cancelHeartbeat = clock.after(HELLO_TIMEOUT_MS, () => this.close());
+    this.#cancelHeartbeat = clock.after(helloTimeoutMs, () => this.close());
     this.#socket = sockets.open(`${path}?version=${WIRE_VERSION}`, {
       onOpen: () => {},
       onFrame: (frame) => this.#receive(frame),

@@ -15,18 +15,20 @@ import { type ActionError, failed } from '../../base/result.ts';
 import type { Text } from '../../base/text/wording.ts';
 import type { Notice, ServerView } from '../../view/client.ts';
 import {
+  HELLO_TIMEOUT_MS,
   NODE_BACK_SHOWN_MS,
   NODE_SUSPECT_MS,
   RECONNECT_FIRST_MS,
   REQUEST_TIMEOUT_MS,
   REQUEST_TRIES_MAX,
   RESTING_AFTER_MS,
+  SLOW_HELLO_TIMEOUT_MS,
 } from '../limits.ts';
 import { say } from '../texts.ts';
 import { askOver, authenticateDevice, type SessionDevice } from './authenticate-device.ts';
 import { helloView } from './hello-view.ts';
 import { nextPath, nextTry, otherNodes } from './next-try.ts';
-import { isCrash, NodeConnection } from './node-connection.ts';
+import { isCrash, NodeConnection, type NodeConnectionEvents } from './node-connection.ts';
 import type { Ask, NodeRequest, NodeResponse, Refused } from './node-request.ts';
 import {
   applyNodeList,
@@ -280,13 +282,15 @@ export class Session {
     if (this.#stopped) return;
     const { sockets, clock } = this.#platform;
     this.#usedMs = clock.nowMs();
-    const connection: NodeConnection = new NodeConnection(sockets, clock, path, {
+    const events: NodeConnectionEvents = {
       onHello: (hello) => void this.#onHello(connection, hello),
       onOtherVersion: (version, hello) => this.#onOtherVersion(version, hello),
       onPush: (frame) => this.#onPush(connection, frame),
       onEnd: (code) => this.#onEnd(connection, code),
       mayRest: () => this.#mayRest,
-    });
+    };
+    const helloMs = this.#attempt < SILENT_ATTEMPTS_MAX ? HELLO_TIMEOUT_MS : SLOW_HELLO_TIMEOUT_MS;
+    const connection = new NodeConnection(sockets, clock, path, events, helloMs);
     // The socket may have ended while it was opened.
     if (!connection.ended) this.#connection = connection;
     this.#host.onChange();
