@@ -38,6 +38,11 @@ export function isPlainBackupOf(realm: string, name: string): boolean {
   return PLAIN_NAME.exec(name)?.[1] === realm.slice(0, REALM_DIGITS);
 }
 
+/** Whether this is a finished daily or lasting backup of any realm. */
+export function isBackupName(name: string): boolean {
+  return PLAIN_NAME.test(name.replace(/\.age$/, ''));
+}
+
 /** The daily backups of this realm among the names of a folder, newest first. */
 export function dailyBackupsOf(realm: string, names: readonly string[]): readonly DailyBackup[] {
   const found = names.flatMap((name) => {

@@ -17,7 +17,7 @@ const KEPT_VERSIONS: Finding = {
   tone: 'bad',
   words: 'the bucket of the backups keeps versions, so what people delete stays there',
   remedy:
-    'Suspend its versioning, and delete the former versions (docs/operating/pool-backups.md).',
+    'Allow its key to list and delete versions, or suspend its versioning. Then delete the former versions (docs/operating/pool-backups.md).',
 };
 
 interface Answer {

@@ -4,8 +4,10 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Environment, Terminal } from '@rockpool/cli';
 import { MIRROR_FOLDER, mirrorFault } from '../backup/mirror-names.ts';
-import { isIntact, putIfRoom } from '../mailbox/backup/mirror.ts';
+import { Manifest } from '../mailbox/backup/manifest.ts';
+import { putIfRoom } from '../mailbox/backup/mirror.ts';
 import { parseName, ROOT, withoutNames } from '../mailbox/backup/names.ts';
+import { isIntact } from '../mailbox/backup/notes.ts';
 import { DirectoryObjects } from '../mailbox/backup/objects.ts';
 import { readMailboxSizes } from '../mailbox/settings.ts';
 import { operatorMessage } from '../operator-errors.ts';
@@ -24,7 +26,7 @@ const KIND_WORDS = {
 } as const;
 
 export function isMirror(path: string): boolean {
-  return existsSync(join(path, ROOT));
+  return existsSync(join(path, ROOT)) || new Manifest(path).exists;
 }
 
 /** The first mirror in these folders of backups. */
@@ -38,6 +40,8 @@ export async function verifyMirror(terminal: Terminal, mirror: string): Promise<
   const count = async (name: string) => sizes.add(name);
   const { contents, faults } = await readMirror(terminal, mirror, 'verifying', count);
   terminal.out([`${mirror} has ${contents}`, ...sizes.lines()].join('\n'));
+  if (!new Manifest(mirror).exists)
+    terminal.error(`${mirror} has no manifest, so a missing object would not be noticed.`);
   if (faults.length === 0) return 0;
   terminal.error(operatorMessage('CLI_BACKUP_POOLS', faults.join('\n')));
   return 1;
@@ -120,12 +124,15 @@ async function readMirror(
 ) {
   const [objects, progress] = [new DirectoryObjects(mirror), new BackupProgress(terminal)];
   const named: string[] = [];
+  const manifest = new Manifest(mirror);
+  const unseen = await manifest.read();
   let [count, bytes, damaged] = [0, 0, 0];
   try {
     for await (const name of objects.list(ROOT)) {
       // A running mailbox may have erased it since it was listed.
       const data = parseName(name) && (await objects.get(name));
       if (data === undefined) continue;
+      unseen.delete(Manifest.entryOf(name));
       if (isIntact(name, data)) {
         await take?.(name, data);
         [count, bytes] = [count + 1, bytes + data.length];
@@ -135,11 +142,13 @@ async function readMirror(
   } finally {
     progress.clear();
   }
+  const missing = unseen.intersection(await manifest.read()).size;
   const fault = await mirrorFault(dirname(mirror));
   return {
     contents: `${count} ${count === 1 ? 'object' : 'objects'} (${sizeOf(bytes)}) of the backups of pools`,
     faults: [
       ...(fault === undefined ? [] : [`${mirror} is not complete. ${fault}`]),
+      ...(missing === 0 ? [] : [`Missing objects: ${missing}. Copy the folder again.`]),
       ...(damaged === 0 ? [] : [`Damaged objects: ${damaged}, such as`, ...named]),
     ],
   };

@@ -1,11 +1,12 @@
 // `rockpool verify`: checks a backup for damage.
 
-import { stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { readdir, stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { command, UsageError } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
 import { contentsText, readContents } from '../backup/backup-contents.ts';
 import { codeOf } from '../backup/backup-file.ts';
+import { isBackupName } from '../backup/backup-names.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
@@ -23,17 +24,18 @@ export const verifyCommand = command({
     key: KEY_OPTION,
   },
   notes:
-    'It also checks the folder pool-backups beside FILE, and says what takes its space.\nFILE may be that folder itself, or the folder backup of a mailbox.',
+    'It also checks the folder pool-backups beside FILE, and says what takes its space.\nFILE may be a folder of backups, whose newest is checked. It may also be pool-backups itself,\nor the folder backup of a mailbox.',
   async run({ terminal, options: values, positionals }) {
     const [name, ...more] = positionals;
     if (name === undefined || more.length > 0)
       throw new UsageError('give one FILE, the backup to check');
-    const path = resolve(name);
+    let path = resolve(name);
     const progress = new BackupProgress(terminal);
     try {
       // Loaded here because the other commands do not need it.
       const { isMirror, mirrorIn, verifyMirror } = await import('./mirrored-backups.ts');
       if (isMirror(path)) return await verifyMirror(terminal, path);
+      if ((await stat(path)).isDirectory()) path = await newestIn(path);
       const { size } = await stat(path);
       const { read } = await openBackup(path, { file: values.key, input: terminal.input });
       const { head, rows, bytes, ...counts } = await readContents(read(), (done) => {
@@ -59,6 +61,15 @@ export const verifyCommand = command({
     }
   },
 });
+
+/** By the dates in the names, which copying does not change. */
+async function newestIn(folder: string): Promise<string> {
+  const dateOf = (name: string) => name.replace(/^rockpool-\w+-/, '');
+  const names = (await readdir(folder)).filter(isBackupName);
+  const newest = names.sort((a, b) => (dateOf(a) < dateOf(b) ? -1 : 1)).at(-1);
+  if (newest === undefined) throw new Error('this folder has no daily backup');
+  return join(folder, newest);
+}
 
 /** The message to print when a backup cannot be read. */
 export function readFailure(error: unknown, path: string): string {

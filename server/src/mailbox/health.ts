@@ -14,12 +14,12 @@ export function healthOf(
 ): MailboxHealth {
   const troubles = [
     ['full', keeper.lacksRoomFor('all')],
-    ['cannotWrite', keeper.cannotWrite],
-    ['noFiles', keeper.lacksRoomFor('files')],
+    ['cannotWrite', keeper.cannotWrite || backups?.cannotWrite === true],
+    ['noFiles', keeper.lacksRoomFor('files') || backups?.lacksRoom === true],
     ['noStore', backups?.isUp === false],
     ['quota', (backups?.usage.of('bytes') ?? 0) >= QUOTA_SHARE_MAX * quotaBytes],
   ] as const;
   const trouble = troubles.find(([, applies]) => applies)?.[0];
-  const damaged = keeper.damaged;
+  const damaged = keeper.damaged + (backups?.damaged ?? 0);
   return { ...(trouble && { trouble }), ...(damaged > 0 && { damaged }) };
 }

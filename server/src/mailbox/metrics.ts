@@ -72,7 +72,7 @@ export class MailboxMetrics {
     );
     gauge(
       'rockpool_mailbox_backup_damaged',
-      'Objects found missing or damaged since the start',
+      'Objects that are missing or damaged, and not yet replaced',
       () => backups.damaged,
     );
   }

@@ -79,7 +79,10 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   });
   const tickets = new TicketChecker({ nodes, log, nowMs });
   metrics.observe({ keeper, waits, tickets }, diskBytes);
-  const backups = await startBackups(options, app, metrics);
+  const backups = await startBackups(options, app, metrics, {
+    compareAgain: () => role?.compareAgain(),
+    isErased: async (name) => peer !== undefined && keeper.replica.isErased(name, nowMs()),
+  });
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const visitorOf = watchVisitors(app, options.machinesHost);
@@ -166,12 +169,22 @@ async function startBackups(
   options: MailboxOptions,
   { log }: FastifyInstance,
   metrics: MailboxMetrics,
+  peers: { compareAgain(): void; isErased(name: string): Promise<boolean> },
 ) {
-  const { backup, freeMin, nowMs = Date.now } = options;
+  const { backup, dataDir, freeMin, nowMs = Date.now } = options;
   if (backup === undefined) return undefined;
   const hasStandbys = options.peer !== undefined;
   const mirror = Mirror.of({ ...options, log });
-  const backups = await Backups.open({ ...backup, freeMin, log, nowMs, hasStandbys, mirror });
+  const backups = await Backups.open({
+    ...backup,
+    ...peers,
+    dataDir,
+    freeMin,
+    log,
+    nowMs,
+    hasStandbys,
+    mirror,
+  });
   metrics.observeBackups(backups, backup.quotaBytes);
   if (!hasStandbys) await backups.resume();
   return backups;

@@ -64,5 +64,5 @@ export async function testBackups(t: Test, env: Record<string, string> = {}) {
     const ticket = node.ticket(user, { pool: id(pool), expiry: nowMs() + 60_000 });
     return deviceOf(new Caller(`http://127.0.0.1:${port}`, ticket));
   };
-  return { as, restart, logged, dir: `${options.dataDir}/backup` };
+  return { as, node, restart, logged, dir: `${options.dataDir}/backup` };
 }

@@ -56,10 +56,7 @@ t.test('[BKP-5] the deletion of very many items fits into objects that can be re
   const put = async (_: string, data: Uint8Array) => void sizes.push(data.length);
   const objects = { put, get: async () => undefined, remove: async () => {} };
   const usage = new Usage({ quotaBytes: 1e12, poolBytes: 1e12, accountBytes: 1e12 });
-  const backup = new PoolBackup(
-    { objects, usage, nowMs: Date.now, newId: () => 1, onDamaged() {} },
-    '01',
-  );
+  const backup = new PoolBackup({ objects, usage, nowMs: Date.now, newId: () => 1 }, '01');
   const stream = { kind: 'file', account: '01', reader: undefined, name: '01' } as const;
   for (let from = 0; from < OBJECT_BYTES_MAX / 9; from++) {
     const facts = { from, to: from + 1, bytes: 1, writtenMs: 0, order: 2 ** 50 + from, crc: 0 };

@@ -8,7 +8,7 @@ import t from 'tap';
 import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
-import { deviceOf, item } from './backup-kit.ts';
+import { deviceOf, item, testBackups } from './backup-kit.ts';
 import { DAY_MS, id, testMailbox } from './kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
@@ -103,7 +103,8 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   t.same(await later(0, [standIn], logs('looked for later')), names);
   t.same(await later(8, [standIn, node], logs('erased in 7 days')), names);
   t.same(await later(14, [node], logs('the backups are loaded')), names, 'it waits for 7 days');
-  t.same(await later(16, [node], logs('the backups are loaded')), Object.keys(staying));
+  t.same(await later(16, [standIn], logs('looked for later')), names, 'and for the word of a node');
+  t.same(await later(16, [node], logs('ended backups are erased"')), Object.keys(staying));
 
   const ask = async (count: number) => {
     const ids = Array.from({ length: count }, (_, at) => id(at));
@@ -136,4 +137,28 @@ t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => 
   t.equal(await isNamed(), true);
   await Promise.all([cluster.stopNode('2'), cluster.stopNode('3')]);
   t.equal(await isNamed(), false);
+});
+
+t.test('[BKP-18] a restore undoes an end, however late the mailbox starts', async (t) => {
+  const { as, node, restart, logged } = await testBackups(t);
+  const setting = Uint8Array.of(7);
+  await as(1).ask('switch', { on: 1, setting });
+  await as(1).put(item(0, 1));
+  await as(1, 101).ask('switch', { on: 0, setting });
+  node.more = { ids: [id(100)] };
+  await restart();
+  await until(() => logged.join().includes('erased in 7 days'));
+  t.same(await as(1).data(), []);
+  node.more = { ids: [] };
+  await restart(30 * DAY_MS);
+  await until('it is back', async () => (await as(1).data()).length === 1);
+  const switchOf = async (pool: number) =>
+    (await as(1, pool).ask('look', { kinds: ['key'] })).switch;
+  t.same(
+    [await switchOf(100), await switchOf(101)],
+    [
+      { on: 1, setting },
+      { on: 0, setting },
+    ],
+  );
 });

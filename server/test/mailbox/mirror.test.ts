@@ -1,7 +1,7 @@
 // The copy of the backups of pools in the operator's folder of backups, and the commands that read it.
 
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -72,7 +72,11 @@ t.test('the printed restore brings the history to an empty machine', async (t) =
   await before.stop();
   await rm(env.ROCKPOOL_DATA, { recursive: true });
 
-  t.match(await run('verify', file), { code: 0, out: /pool-backups has 4 objects/ });
+  t.match(await run('verify', file), { code: 0, out: /pool-backups has 4 objects/, errors: /^$/ });
+  t.match(await run('verify', backupDir), { code: 1, errors: /has no daily backup/ });
+  await writeFile(join(backupDir, 'rockpool-ffffffff-2026-01-01.backup'), 'an older one');
+  await copyFile(file, join(backupDir, 'rockpool-00000000-2026-01-02.backup'));
+  t.match(await run('verify', backupDir), { code: 0, out: /01-02.backup is complete.*4 objects/s });
   t.match(await runWith({ env }, 'restore', file), {
     code: 0,
     out: /Made cluster.*Restored 4 objects/s,
@@ -117,7 +121,7 @@ t.test('what a standby is given is copied, although it has no index', async (t) 
   const { backup, backupDir, dataDir, copy } = await places(t);
   const options = { freeMin: needing(0), log: log as never, nowMs: Date.now, hasStandbys: true };
   const mirror = Mirror.of({ ...options, backup, backupDir, dataDir });
-  const backups = await Backups.open({ ...options, ...backup, mirror });
+  const backups = await Backups.open({ ...options, ...backup, dataDir, mirror });
   await backups.journal?.put(nameOf(1), dataOf(1));
   await backups.close();
   t.same(await namesIn(copy), [nameOf(1)]);
@@ -187,4 +191,33 @@ t.test('verify names a damaged object, and a restore brings the others', async (
   t.match(await restore('0'), { code: 0, errors: /Damaged objects: 1/ });
   t.same(await namesIn(join(other, 'backup')), [nameOf(2)]);
   t.same([...(await readFile(join(other, 'backup', nameOf(2))))], [2, 2]);
+});
+
+t.test('verify fails on a copy that lacks something, and knows what was erased', async (t) => {
+  const { copy, start } = await places(t);
+  const { mirror, store, put } = start();
+  await Promise.all([put(1), put(2)]);
+  await mirror.update();
+  await Promise.all([put(3), store.remove(nameOf(1))]);
+  await mirror.close();
+  t.match(await run('verify', copy), { code: 0, errors: /^$/ });
+  await rm(join(copy, nameOf(3)));
+  t.match(await run('verify', copy), { code: 1, errors: /Missing objects: 1/ });
+  await rename(join(copy, 'v1'), join(copy, 'away'));
+  t.match(await run('verify', copy), { code: 1, errors: /Missing objects: 2/ });
+  await rename(join(copy, 'away'), join(copy, 'v1'));
+  await rm(join(copy, 'manifest'));
+  t.match(await run('verify', copy), { code: 0, errors: /has no manifest/ });
+});
+
+t.test('an erasure is noted however many wait already', async (t) => {
+  const { backupDir, dataDir, copy, start } = await places(t);
+  await new DirectoryObjects(copy).put(nameOf(0), dataOf(0));
+  await rename(backupDir, `${backupDir}-away`);
+  const waiting = Array.from({ length: 200_000 }, (_, at) => `v1/${ID}/state/${at}`);
+  await writeFile(join(dataDir, 'erased-objects'), waiting.join('\n'));
+  const { mirror, store } = start();
+  await store.remove(nameOf(0));
+  await mirror.close();
+  t.ok((await readFile(join(dataDir, 'erased-objects'), 'utf8')).endsWith(nameOf(0)));
 });

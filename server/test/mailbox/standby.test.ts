@@ -1,7 +1,15 @@
 // Two real mailboxes, whose choice the test makes in place of the nodes.
 
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect } from 'node:net';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { until } from '@rockpool/system/testing';
@@ -307,4 +315,26 @@ t.test('[STBY-5] backups outlast a takeover, an unfinished copy and a lost folde
   await inStep(5);
   await a.device().status('undo');
   await inStep(4);
+});
+
+t.test('[BKP-20] each mailbox gets from the other what is damaged on its disk', async (t) => {
+  const { a, b, inStep } = await machines(t);
+  await b.hasCopy();
+  await a.device().put(kept(0, 1), kept(1, 2));
+  await inStep(2);
+  const [first = '', second = ''] = a.objects();
+  writeFileSync(`${a.dataDir}/${first}`, 'xx');
+  await until('the device reads both', async () => (await a.device().data()).length === 2);
+  writeFileSync(`${b.dataDir}/${second}`, 'xx');
+  await b.stop();
+  await b.start({ nowMs: () => Date.now() + 8 * DAY_MS });
+  const isMended = () => readFileSync(`${b.dataDir}/${second}`).equals(kept(1, 2).data);
+  await b.logs('missing or damaged');
+  // A standby compares between two changes.
+  const afterChange = () =>
+    a
+      .device()
+      .mail.status('put', { items: [item(0, 1)] })
+      .then(isMended);
+  t.ok(await until('the scrub has mended it', afterChange));
 });

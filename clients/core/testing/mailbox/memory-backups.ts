@@ -6,11 +6,8 @@ import { BACKUP_PERSON_BYTES_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limi
 import type { BackupItem, BackupRequest, BackupRequestName } from '@rockpool/protocol/mailbox';
 import type { Item } from '../../../../server/src/mailbox/backup/listings.ts';
 import { itemName, parseName, ROOT } from '../../../../server/src/mailbox/backup/names.ts';
-import {
-  deletedShape,
-  PoolBackup,
-  stateShape,
-} from '../../../../server/src/mailbox/backup/pool-backup.ts';
+import { deletedShape, stateShape } from '../../../../server/src/mailbox/backup/notes.ts';
+import { PoolBackup } from '../../../../server/src/mailbox/backup/pool-backup.ts';
 import { Usage } from '../../../../server/src/mailbox/backup/usage.ts';
 import {
   type Asker,
@@ -151,7 +148,7 @@ export class MemoryBackups {
         this.#disk = undefined;
       },
     };
-    const host = { ...this.#host, objects, usage: this.#usage, onDamaged() {} };
+    const host = { ...this.#host, objects, usage: this.#usage };
     const made = new PoolBackup(host, pool);
     this.#pools.set(pool, made);
     return made;

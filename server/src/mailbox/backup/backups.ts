@@ -10,12 +10,14 @@ import { Refusal } from '../refusal.ts';
 import { type Asker, BACKUP_READ_ITEMS_MAX, chooseToRead, hex } from '../requests.ts';
 import type { BackupSettings, FreeMin } from '../settings.ts';
 import type { StoreOptions } from '../store.ts';
+import { CheckedObjects } from './checked-objects.ts';
 import { Journal } from './journal.ts';
 import type { Item } from './listings.ts';
 import type { Mirror } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
 import { PoolBackup, type PoolHost } from './pool-backup.ts';
+import { readScrubFile, Scrub } from './scrub.ts';
 import { isPersonal, Usage } from './usage.ts';
 
 const POOLS_MAX = 200_000;
@@ -28,19 +30,26 @@ const INDEX_WAIT_MS = 2_000;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeMin: FreeMin;
+  /** It keeps the progress of the scrub, and the names of damaged objects. */
+  readonly dataDir: string;
   readonly hasStandbys?: boolean;
   readonly mirror?: Mirror | undefined;
+  /** Makes the other mailboxes supply what this one does not list. */
+  compareAgain?(): void;
+  /** Whether any mailbox has recorded its erasure. */
+  isErased?(name: string): Promise<boolean>;
 }
 
 export class Backups {
   readonly usage: Usage;
   /** Undefined unless standbys copy the objects. A bucket is shared with them. */
   readonly journal: Journal | undefined;
-  /** Objects that were found missing or damaged. */
-  damaged = 0;
+  readonly scrub: Scrub;
   keepsVersions = false;
   readonly #options: Options;
   readonly #host: PoolHost & { readonly objects: Objects };
+  readonly #store: Objects;
+  readonly #checked: CheckedObjects;
   readonly #pools = new Map<string, PoolBackup>();
   readonly #queues = new Map<string, { readonly turns: ConcurrencyLimit; length: number }>();
   /** The pools whose objects are about to be listed again. */
@@ -53,32 +62,54 @@ export class Backups {
   #timer: NodeJS.Timeout | undefined;
   #sweeping: Promise<void> = Promise.resolve();
 
-  private constructor(options: Options, objects: Objects) {
-    const onDamaged = () => {
-      if (this.damaged++ === 0) options.log.warn({}, 'objects of backups are missing or damaged');
-    };
+  private constructor(options: Options, store: Objects) {
+    const { dataDir, log, nowMs, mirror, hasStandbys, freeMin } = options;
+    const saved = readScrubFile(dataDir, log);
+    const checked = new CheckedObjects(store, {
+      ...{ damage: saved.damage, nowMs, spare: async (name) => mirror?.get(name) },
+      onDamage: () => this.scrub.mendSoon(),
+    });
+    const directory = store instanceof DirectoryObjects ? store : undefined;
     this.#options = options;
-    this.journal = objects instanceof Journal ? objects : undefined;
+    [this.#store, this.#checked] = [store, checked];
+    this.journal =
+      hasStandbys && directory ? new Journal(checked, directory, freeMin.all) : undefined;
     this.usage = new Usage(options);
-    this.#host = {
-      objects,
-      usage: this.usage,
-      nowMs: options.nowMs,
-      newId: () => randomInt(2 ** 47),
-      onDamaged,
-    };
+    const objects = this.journal ?? checked;
+    this.#host = { objects, usage: this.usage, nowMs, newId: () => randomInt(2 ** 47) };
+    this.scrub = new Scrub(saved, {
+      ...{ ...options, checked, directory },
+      mend: () => this.#mend(),
+      findLosses: (pool) => this.#findLosses(pool),
+      pools: () => [...this.#pools.keys()],
+    });
+    if (directory) mirror?.follow(directory, (name) => this.#takeFromCopy(name));
   }
 
   /** Requests are refused until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
-    const { place, hasStandbys, freeMin } = options;
-    if (typeof place === 'string') {
-      const objects = new DirectoryObjects(place);
-      options.mirror?.follow(objects);
-      return new Backups(options, hasStandbys ? new Journal(objects, freeMin.all) : objects);
-    }
+    const { place } = options;
+    if (typeof place === 'string') return new Backups(options, new DirectoryObjects(place));
     // Loaded here because the client of S3 is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
+  }
+
+  /**
+   * The objects that were found damaged or missing in the last 7 days, and are not yet repaired, uploaded again or deleted.
+   * A takeover would not mend them, since standbys supply what they have.
+   */
+  get damaged(): number {
+    return this.#checked.reported().length;
+  }
+
+  /** Whether files would be refused for want of free disk. */
+  get lacksRoom(): boolean {
+    return this.scrub.freeBytes < this.#options.freeMin.files;
+  }
+
+  /** Whether its directory takes no writes. A bucket fails for all mailboxes alike. */
+  get cannotWrite(): boolean {
+    return this.#store instanceof DirectoryObjects && this.#checked.cannotWrite;
   }
 
   /** A standby does not use its store, so it knows of no failure. */
@@ -99,10 +130,9 @@ export class Backups {
       : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + room)));
   }
 
-  /** The pools (hex) whose backup no switch has ended. A standby has none. */
-  switchedOn(): readonly string[] {
-    const isOff = (it: PoolBackup) => it.look('', { v: 1, kinds: [] }).switch?.on === 0;
-    return [...this.#pools].flatMap(([pool, backup]) => (isOff(backup) ? [] : pool));
+  /** [BKP-18] The pools (hex) that are at this stage. A standby has none. */
+  pools(ending: NonNullable<PoolBackup['ending']>): readonly string[] {
+    return [...this.#pools].flatMap(([pool, backup]) => (backup.ending === ending ? pool : []));
   }
 
   look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
@@ -156,7 +186,7 @@ export class Backups {
     if (!asker.owner && parts.some(({ account }) => hex(account) !== user))
       throw new Refusal('forbidden');
     await this.change(asker, (it) =>
-      it.delete(parts.values().flatMap((part) => it.find(user, part))),
+      it.delete(parts.values().flatMap((part) => it.find(user, part, true))),
     );
   }
 
@@ -215,8 +245,8 @@ export class Backups {
   async close(): Promise<void> {
     this.#isPaused = true;
     clearTimeout(this.#timer);
-    this.#host.objects.close?.();
-    await this.#sweeping;
+    this.#store.close?.();
+    await Promise.all([this.#sweeping, this.scrub.close()]);
     await this.#options.mirror?.close();
   }
 
@@ -227,6 +257,7 @@ export class Backups {
       this.#isLoaded = true;
       const counts = { pools: this.#pools.size, items: this.usage.of('items'), unknown };
       this.#options.log.info(counts, 'the backups are loaded');
+      this.#options.mirror?.compareSoon();
     }
     for (const pool of [...this.#pools.keys()]) {
       for (let hasMore = true; hasMore && !this.#isPaused; )
@@ -234,23 +265,79 @@ export class Backups {
       // A sweep that erases nothing never waits, and would hold up all requests.
       await new Promise(setImmediate);
     }
-    this.keepsVersions = (await this.#host.objects.keepsVersions?.()) ?? false;
+    for (const pool of new Set(this.#checked.reported().map(poolOf)))
+      for (const name of this.#pools.get(pool)?.superseded() ?? [])
+        this.#checked.stopReporting(name);
+    this.keepsVersions = (await this.#store.keepsVersions?.()) ?? false;
+  }
+
+  /** [BKP-20] Repairs what the operator's copy has, and brings the index up to date. */
+  async #mend(): Promise<void> {
+    await this.#sweeping;
+    for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
+      await this.#inTurn(pool, async () => {
+        try {
+          for (const name of names) {
+            // A comparison does not see what a standby does not list.
+            if (await this.#options.isErased?.(name)) await this.#checked.remove(name);
+            const data = await this.#checked.mend(name);
+            if (data) this.journal?.listener?.changed(name, data);
+          }
+        } finally {
+          if (this.#isLoaded) await this.#load(pool);
+        }
+      });
+  }
+
+  #findLosses(pool: string): Promise<void> {
+    return this.#inTurn(pool, async () => {
+      if (!this.#isLoaded) return;
+      const listed = new Set(await Array.fromAsync(this.#store.list(`${ROOT}${pool}/`)));
+      if (
+        this.#pools
+          .get(pool)
+          ?.names()
+          .some((name) => !listed.has(name))
+      )
+        await this.#load(pool);
+    });
+  }
+
+  /** [BKP-20] Only the operator's copy has this object. Without a recorded erasure, the store has lost it. */
+  async #takeFromCopy(name: string): Promise<'erased' | undefined> {
+    if (await this.#options.isErased?.(name)) return 'erased';
+    // A standby gets it from the active mailbox.
+    if (this.#isLoaded && !this.#options.mirror?.isErasing(name)) this.#checked.noteLoss(name);
+    return undefined;
   }
 
   /** Reads the index of one pool, or of all. Resolves with the number of objects that it does not know. */
   async #load(only?: string): Promise<number> {
     const found = new Map(only ? [[only, new PoolBackup(this.#host, only)]] : []);
+    const [prefix, listed] = [only ? `${ROOT}${only}/` : ROOT, new Set<string>()];
     let unknown = 0;
+    const add = (name: string, isDamaged: boolean) => {
+      const object = parseName(name);
+      unknown += Number(object === undefined);
+      if (object === undefined) return;
+      const backup = found.get(object.pool) ?? new PoolBackup(this.#host, object.pool);
+      found.set(object.pool, backup);
+      backup.found(object, isDamaged);
+    };
     try {
-      for await (const name of this.#host.objects.list(only ? `${ROOT}${only}/` : ROOT)) {
+      const unlisted = new Set(this.#checked.unlisted(prefix));
+      for await (const name of this.#store.list(prefix)) {
         if (this.#isPaused) throw new Refusal('noStore');
-        const object = parseName(name);
-        unknown += Number(object === undefined);
-        if (object === undefined) continue;
-        const backup = found.get(object.pool) ?? new PoolBackup(this.#host, object.pool);
-        found.set(object.pool, backup);
-        backup.found(object);
+        if (only) listed.add(name);
+        add(name, unlisted.delete(name));
       }
+      for (const name of unlisted) add(name, true);
+      // The index keeps what the store has lost, so that a copy can repair it, and a deletion reaches that copy.
+      for (const name of this.#pools.get(only ?? '')?.names() ?? [])
+        if (!listed.has(name) && !unlisted.has(name) && !(await this.#options.isErased?.(name))) {
+          this.#checked.noteLoss(name);
+          add(name, true);
+        }
       const turns = new ConcurrencyLimit(POOLS_LOADED_AT_ONCE);
       const loads = [...found.values()].map((backup) => turns.run(() => backup.load()));
       await Promise.allSettled(loads);
@@ -305,4 +392,8 @@ export class Backups {
       throw new Refusal(kind === 'write' && shortageOf(err) ? 'full' : 'noStore');
     }
   }
+}
+
+function poolOf(name: string): string {
+  return parseName(name)?.pool ?? '';
 }

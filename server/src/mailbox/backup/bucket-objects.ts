@@ -2,20 +2,24 @@
 
 import {
   DeleteObjectCommand,
-  GetBucketVersioningCommand,
   GetObjectCommand,
   ListObjectsV2Command,
+  ListObjectVersionsCommand,
   NoSuchKey,
   PutObjectCommand,
   S3Client,
+  S3ServiceException,
 } from '@aws-sdk/client-s3';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import type { Bucket } from '../settings.ts';
-import { OBJECT_BYTES_MAX } from './names.ts';
+import { OBJECT_BYTES_MAX, PROBE } from './names.ts';
 import type { Objects } from './objects.ts';
 
 const REQUESTS_AT_ONCE_MAX = 32;
 const TIMEOUT_MS = 20_000;
+const PROBE_EVERY_MS = 3600_000;
+/** The key lacks the right, the version is locked, or the provider lacks the request. */
+const REFUSED = [400, 403, 405, 501];
 
 export function bucketObjects(
   { bucket: Bucket, prefix, ...access }: Bucket,
@@ -42,6 +46,33 @@ export function bucketObjects(
     const input = { Bucket, Prefix: prefix + below, MaxKeys, ContinuationToken };
     return ask((how) => client.send(new ListObjectsV2Command(input), how));
   };
+  const put = async (name: string, Body: Uint8Array) => {
+    await ask((how) => client.send(new PutObjectCommand({ ...at(name), Body }), how));
+  };
+  const eraseVersions = async (name: string) => {
+    const { Key } = at(name);
+    const { Versions = [], DeleteMarkers = [] } = await ask((how) =>
+      client.send(new ListObjectVersionsCommand({ Bucket, Prefix: Key }), how),
+    );
+    // The markers go last, since a version without one would be the object again.
+    for (const { VersionId } of [...Versions, ...DeleteMarkers].filter((it) => it.Key === Key))
+      await ask((how) => client.send(new DeleteObjectCommand({ Bucket, Key, VersionId }), how));
+  };
+  let [keepsVersions, probeAtMs] = [false, 0];
+  const remove = async (name: string) => {
+    const { DeleteMarker, VersionId } = await ask((how) =>
+      client.send(new DeleteObjectCommand(at(name)), how),
+    );
+    try {
+      if (DeleteMarker) await eraseVersions(name);
+      keepsVersions = false;
+    } catch (error) {
+      const status = error instanceof S3ServiceException && error.$metadata.httpStatusCode;
+      if (!REFUSED.includes(status || 0)) throw error;
+      // While versioning is suspended, the marker has this id and replaces the object.
+      keepsVersions = VersionId !== 'null';
+    }
+  };
   return {
     async *list(below) {
       let token: string | undefined;
@@ -63,19 +94,17 @@ export function bucketObjects(
       }).catch((error: unknown): undefined => {
         if (!(error instanceof NoSuchKey)) throw error;
       }),
-    async put(name, Body) {
-      await ask((how) => client.send(new PutObjectCommand({ ...at(name), Body }), how));
-    },
-    async remove(name) {
-      await ask((how) => client.send(new DeleteObjectCommand(at(name)), how));
-    },
+    put,
+    remove,
     freeBytes: () => page('', 1).then(() => Infinity),
-    keepsVersions: () =>
-      ask((how) => client.send(new GetBucketVersioningCommand({ Bucket }), how)).then(
-        ({ Status }) => Status === 'Enabled',
-        // Some providers lack this request, and the key need not be allowed to make it.
-        () => false,
-      ),
+    // A key need not be allowed to ask about versioning, but the answer to a deletion tells.
+    async keepsVersions() {
+      if (performance.now() < probeAtMs) return keepsVersions;
+      probeAtMs = performance.now() + PROBE_EVERY_MS;
+      await put(PROBE, Uint8Array.of(0));
+      await remove(PROBE);
+      return keepsVersions;
+    },
     close() {
       closed.abort();
       client.destroy();

@@ -1,5 +1,5 @@
 // [BKP-18] Switches off the backups of pools and accounts that have ended. No device could: the last member gets no ticket once they
-// have left, and before that the backup is still needed.
+// have left, and before that the backup is still needed. A restore can undo an end, so the nodes are asked again.
 
 import { type Bytes, decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { readShortBody } from '../../http/short-body.ts';
@@ -17,8 +17,8 @@ const ROUND_EVERY_MS = 24 * 3_600_000;
 /** With one question in this time, a round over the most pools that a mailbox takes fits into a day. */
 const ASK_EVERY_MS = 60_000;
 const ASK_TIMEOUT_MS = 10_000;
-/** Its setting is no record, so a device that ever sees it takes it for no owner's word. */
-const OFF = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
+/** After a restore, people wait for their backups. */
+const RETRY_AFTER_MS = 5_000;
 
 interface Options {
   readonly nodes: readonly string[];
@@ -33,22 +33,39 @@ export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): 
   let nextRoundMs = 0;
   let timer: NodeJS.Timeout | undefined;
   const askSome = async () => {
-    if (unasked.length === 0 && nowMs() >= nextRoundMs) unasked = backups.switchedOn();
-    if (unasked.length === 0) return;
-    const ids = unasked.slice(0, ENDED_IDS_MAX).map((id) => Buffer.from(id, 'hex'));
+    if (backups.poolCount === 0) [unasked, nextRoundMs] = [[], 0];
+    if (unasked.length === 0 && nowMs() >= nextRoundMs)
+      unasked = [...backups.pools('ended'), ...backups.pools('open')];
+    const due = backups.pools('due');
+    const asked = new Set([...due, ...unasked].slice(0, ENDED_IDS_MAX));
+    if (asked.size === 0) return backups.poolCount === 0 ? RETRY_AFTER_MS : ASK_EVERY_MS;
+    const ids = [...asked].map((id) => Buffer.from(id, 'hex'));
     const ended = await askNodes(nodes, ids, stopped.signal);
-    for (const pool of ids.filter((id) => ended.has(hex(id)))) {
+    const news = { ended: 0, back: 0 };
+    for (const pool of ids) {
       stopped.signal.throwIfAborted();
-      await backups.change({ pool }, (it) => it.set({ switch: OFF }));
+      const hasEnded = ended.has(hex(pool));
+      await backups.change({ pool }, async (it) => {
+        if (await it.setEnded(hasEnded)) news[hasEnded ? 'ended' : 'back'] += 1;
+      });
     }
-    if (ended.size > 0) log.info({ pools: ended.size }, 'ended backups are erased in 7 days');
-    unasked = unasked.slice(ids.length);
-    nextRoundMs = nowMs() + ROUND_EVERY_MS;
+    if (news.ended > 0) log.info({ pools: news.ended }, 'ended backups are erased in 7 days');
+    if (news.back > 0) log.info({ pools: news.back }, 'backups that had ended are in use again');
+    if (unasked.length > 0) nextRoundMs = nowMs() + ROUND_EVERY_MS;
+    unasked = unasked.filter((pool) => !asked.has(pool));
+    if (due.some((pool) => ended.has(pool))) {
+      await backups.sweep();
+      log.info({}, 'ended backups are erased');
+    }
+    return ASK_EVERY_MS;
   };
   const repeat = async () => {
     // A node that does not answer is asked again later, and a failure of the store is logged where it happens.
-    await askSome().catch((err) => log.debug({ err }, 'ended backups are looked for later'));
-    if (!stopped.signal.aborted) timer = setTimeout(repeat, ASK_EVERY_MS);
+    const pauseMs = await askSome().catch((err) => {
+      log.debug({ err }, 'ended backups are looked for later');
+      return RETRY_AFTER_MS;
+    });
+    if (!stopped.signal.aborted) timer = setTimeout(repeat, pauseMs);
   };
   void repeat();
   return () => {

@@ -1,11 +1,10 @@
 // [STBY-5] A directory of objects that tells of its changes, so that standbys can follow.
 
+import type { CheckedObjects } from './checked-objects.ts';
 import type { DirectoryObjects, Objects } from './objects.ts';
 
-type Directory = Pick<
-  DirectoryObjects,
-  'list' | 'folders' | 'get' | 'put' | 'remove' | 'move' | 'freeBytes'
->;
+type Store = Objects & Pick<CheckedObjects, 'noteLoss'>;
+type Directory = Pick<DirectoryObjects, 'folders' | 'move'>;
 
 interface Listener {
   willErase(name: string): Promise<void>;
@@ -16,28 +15,31 @@ interface Listener {
 export class Journal implements Objects {
   /** Of the active mailbox. */
   listener: Listener | undefined;
+  readonly #store: Store;
   readonly #directory: Directory;
   readonly #freeBytesMin: number;
 
-  constructor(directory: Directory, freeBytesMin: number) {
+  constructor(store: Store, directory: Directory, freeBytesMin: number) {
+    this.#store = store;
     this.#directory = directory;
     this.#freeBytesMin = freeBytesMin;
   }
 
-  readonly list = (prefix: string) => this.#directory.list(prefix);
+  readonly list = (prefix: string) => this.#store.list(prefix);
   readonly folders = (prefix: string) => this.#directory.folders(prefix);
-  readonly get = (name: string) => this.#directory.get(name);
+  readonly get = (name: string) => this.#store.get(name);
   readonly move = (name: string, to: string) => this.#directory.move(name, to);
-  readonly freeBytes = () => this.#directory.freeBytes();
+  readonly noteLoss = (name: string) => this.#store.noteLoss(name);
+  readonly freeBytes = () => this.#store.freeBytes();
 
   async put(name: string, data: Uint8Array): Promise<void> {
-    await this.#directory.put(name, data);
+    await this.#store.put(name, data);
     this.listener?.changed(name, data);
   }
 
   async remove(name: string): Promise<void> {
     await this.listener?.willErase(name);
-    await this.#directory.remove(name);
+    await this.#store.remove(name);
     this.listener?.changed(name);
   }
 

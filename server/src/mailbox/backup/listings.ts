@@ -10,7 +10,8 @@ export interface Item extends Facts {
   readonly stream: Stream;
   /** The order of the object that names it as deleted. */
   deletion: number | undefined;
-  isDamaged: boolean;
+  /** `unconfirmed`: its upload has failed, but the store may have it. */
+  fault: 'damaged' | 'unconfirmed' | undefined;
   isListed: boolean;
 }
 

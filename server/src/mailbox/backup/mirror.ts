@@ -1,17 +1,17 @@
 // Keeps a copy of a directory store in the operator's folder of backups. It repeats the erasures that it has seen, and never
 // mere absence, because a lost store would otherwise empty it. Requests never wait for it.
 
-import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
-import { access, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFileSync, existsSync } from 'node:fs';
+import { access, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { decodeCbor, type Shape } from '@rockpool/protocol';
 import type { FastifyBaseLogger } from 'fastify';
 import { MIRROR_FAULT_FILE, MIRROR_FOLDER, STILL_COPYING } from '../../backup/mirror-names.ts';
 import type { MailboxSettings } from '../settings.ts';
-import { OBJECT_BYTES_MAX, parseName, ROOT, withoutNames } from './names.ts';
-import { DirectoryObjects, type Objects } from './objects.ts';
-import { deletedShape, stateShape } from './pool-backup.ts';
+import { Manifest } from './manifest.ts';
+import { parseName, ROOT, withoutNames } from './names.ts';
+import { isIntact } from './notes.ts';
+import { DirectoryObjects, isUnreadable, type Objects } from './objects.ts';
 
 /** What is replaced within this time is never copied. */
 const DELAY_MS = 5_000;
@@ -19,22 +19,33 @@ const RETRY_AFTER_MS = 60_000;
 const COMPARE_EVERY_MS = 24 * 3600 * 1000;
 /** Further ones are found by a comparison. */
 const WAITING_COPIES_MAX = 10_000;
-const WAITING_ERASURES_MAX = 200_000;
 
 type Options = Pick<MailboxSettings, 'dataDir' | 'freeMin' | 'peer'> & {
   readonly log: Pick<FastifyBaseLogger, 'info' | 'warn'>;
 };
 
+/** Is told of an object that only the copy has. */
+type OnSurplus = (name: string) => Promise<'erased' | undefined>;
+
 export class Mirror {
   readonly #options: Options;
+  readonly #place: string;
   readonly #folder: string;
   readonly #store: Objects;
-  readonly #copy: Objects;
+  readonly #copy: DirectoryObjects;
+  readonly #manifest: Manifest;
   readonly #toCopy = new Set<string>();
-  readonly #toErase: Set<string>;
+  /** A comparison may see these before their writes have ended. */
+  readonly #storing = new Set<string>();
   /** Lists the erasures that the copy may lack, so that they outlast a restart. */
   readonly #erasuresFile: string;
-  #erasing = 0;
+  /** The erasures that found no room in that file. */
+  readonly #unwritten = new Set<string>();
+  /** The erasures that the store has not finished. */
+  readonly #erasing = new Set<string>();
+  /** Those that have ended during this update. */
+  readonly #erased = new Set<string>();
+  #onSurplus: OnSurplus | undefined;
   #compareAtMs = 0;
   #isFailing = false;
   #isClosed = false;
@@ -53,38 +64,74 @@ export class Mirror {
 
   private constructor(place: string, folder: string, options: Options) {
     this.#options = options;
+    this.#place = place;
     this.#folder = folder;
     this.#store = new DirectoryObjects(place);
     // The mailboxes of several machines may share the folder.
     const writer = `${crc32(options.peer?.address ?? '')}-`;
     this.#copy = new DirectoryObjects(join(folder, MIRROR_FOLDER), writer);
     this.#erasuresFile = join(options.dataDir, 'erased-objects');
-    const noted = existsSync(this.#erasuresFile) ? readFileSync(this.#erasuresFile, 'utf8') : '';
-    this.#toErase = new Set(noted.split('\n').filter((name) => parseName(name)));
+    this.#manifest = new Manifest(join(folder, MIRROR_FOLDER), writer);
     this.#runIn(0);
   }
 
   /** Changes `store` itself, so that it keeps its other methods, and no change can go around the mirror. */
-  follow(store: Objects): void {
-    const [put, remove] = [store.put.bind(store), store.remove.bind(store)];
+  follow(store: DirectoryObjects, onSurplus?: OnSurplus): void {
+    const [put, remove, move] = [
+      store.put.bind(store),
+      store.remove.bind(store),
+      store.move.bind(store),
+    ];
+    this.#onSurplus = onSurplus;
     store.put = async (name, data) => {
-      await put(name, data);
-      this.#toErase.delete(name);
-      if (this.#toCopy.size < WAITING_COPIES_MAX) this.#toCopy.add(name);
-      else this.#compareAtMs = 0;
-      this.#changed();
-    };
-    store.remove = async (name) => {
-      const isNoted = this.#noteErasure(name);
-      this.#erasing += 1;
+      this.#storing.add(name);
       try {
-        await remove(name);
-        if (isNoted) this.#toErase.add(name);
-        this.#changed();
+        await put(name, data);
+        this.#copyLater(name);
       } finally {
-        this.#erasing -= 1;
+        this.#storing.delete(name);
       }
     };
+    store.remove = async (name) => {
+      this.#noteErasure(name);
+      this.#erasing.add(name);
+      try {
+        await remove(name);
+        this.#erased.add(name);
+        this.#changed();
+      } finally {
+        this.#erasing.delete(name);
+      }
+    };
+    // What stayed in its place there would pass for lost, and come back.
+    store.move = async (name, to) => {
+      if ((await this.#sizeOf(name)) !== undefined) {
+        await this.#manifest.note('-', name);
+        await this.#copy.move(name, to);
+      }
+      await move(name, to);
+    };
+  }
+
+  /** Undefined unless the copy has it intact. */
+  get(name: string): Promise<Uint8Array | undefined> {
+    // A folder that fails is reported by the next update.
+    return intactIn(this.#copy, name).catch(() => void this.compareSoon());
+  }
+
+  /** Reads an object of the copy, and writes it again unless it is intact. */
+  async check(name: string): Promise<void> {
+    if ((await this.get(name)) === undefined) this.#copyLater(name);
+  }
+
+  /** Whether the store has erased it since the copy last repeated the erasures. */
+  isErasing(name: string): boolean {
+    return this.#erasing.has(name) || this.#erased.has(name);
+  }
+
+  compareSoon(): void {
+    this.#compareAtMs = 0;
+    this.#changed();
   }
 
   /** Brings the copy up to date. It never rejects, and repeats itself until `close`. */
@@ -117,9 +164,10 @@ export class Mirror {
 
   /** Resolves with whether the copy is known to be complete. */
   async #update(): Promise<boolean> {
+    this.#erased.clear();
     // A missing folder may be a disk that is not mounted, so it is never made.
     await access(this.#folder);
-    if ((await this.#sizeOf(ROOT)) === undefined) this.#compareAtMs = 0;
+    if (!this.#manifest.exists) this.#compareAtMs = 0;
     try {
       // These go first, because they may replace what is erased.
       for (const name of [...this.#toCopy]) {
@@ -140,51 +188,91 @@ export class Mirror {
     }
   }
 
-  /** Copies what is missing. Resolves with whether it came to the end. */
+  /** Copies what is missing, and writes the manifest anew. Resolves with whether it came to the end. */
   async #compare(): Promise<boolean> {
+    const entries = new Set<string>();
     let copied = 0;
     for await (const name of this.#store.list(ROOT)) {
       if (this.#isClosed) return false;
       const object = parseName(name);
-      if (object === undefined || this.#toCopy.has(name)) continue;
+      if (object === undefined || this.#toCopy.has(name) || this.#storing.has(name)) continue;
       const size = await this.#sizeOf(name);
-      if (size !== undefined && size === (object.facts?.bytes ?? size)) continue;
-      // If it fails, the next attempt begins with it, and so does not list everything in vain.
-      this.#toCopy.add(name);
-      if ((await this.#copyOne(name)) && copied++ === 0)
-        await writeFile(join(this.#folder, MIRROR_FAULT_FILE), STILL_COPYING);
-      this.#toCopy.delete(name);
+      if (size === undefined || size !== (object.facts?.bytes ?? size)) {
+        // If it fails, the next attempt begins with it, and so does not list everything in vain.
+        this.#toCopy.add(name);
+        const isCopied = await this.#copyOne(name);
+        this.#toCopy.delete(name);
+        if (!isCopied) continue;
+        if (copied++ === 0) await writeFile(join(this.#folder, MIRROR_FAULT_FILE), STILL_COPYING);
+      }
+      entries.add(Manifest.entryOf(name));
     }
+    for await (const name of this.#copy.list(ROOT)) {
+      if (this.#isClosed) return false;
+      if (entries.has(Manifest.entryOf(name)) || !parseName(name)) continue;
+      const isSurplus = !this.#toCopy.has(name) && !this.#isStored(name);
+      if (isSurplus && (await this.#onSurplus?.(name)) === 'erased') await this.#eraseOne(name);
+      else entries.add(Manifest.entryOf(name));
+    }
+    await this.#manifest.replace(entries);
     if (copied > 0) this.#options.log.info({ copied }, 'the folder of backups has all objects');
     return true;
   }
 
   /** False if the store has lost or erased it. */
   async #copyOne(name: string): Promise<boolean> {
-    const data = await this.#store.get(name);
-    if (data === undefined || !isIntact(name, data)) return false;
+    const data = await intactIn(this.#store, name);
+    if (data === undefined) return false;
     await putIfRoom(this.#copy, name, data, this.#options.freeMin.files);
+    await this.#manifest.note('+', name);
     return true;
   }
 
+  /** The file may be larger than the memory. It gets another name first, so that further erasures begin a new one. */
   async #erase(): Promise<void> {
-    for (const name of [...this.#toErase]) {
-      if (!this.#toErase.has(name)) continue;
-      await this.#copy.remove(name);
-      this.#toErase.delete(name);
+    const taken = `${this.#erasuresFile}.taken`;
+    const eraseTaken = async () => {
+      const file = await open(taken);
+      try {
+        for await (const name of file.readLines()) await this.#eraseOne(name);
+      } finally {
+        await file.close();
+      }
+      await rm(taken);
+    };
+    if (existsSync(taken)) await eraseTaken();
+    if (existsSync(this.#erasuresFile)) await rename(this.#erasuresFile, taken).then(eraseTaken);
+    for (const name of [...this.#unwritten]) {
+      await this.#eraseOne(name);
+      this.#unwritten.delete(name);
     }
-    if (this.#toErase.size + this.#erasing === 0) rmSync(this.#erasuresFile, { force: true });
   }
 
-  #noteErasure(name: string): boolean {
-    if (this.#toErase.size >= WAITING_ERASURES_MAX) return false;
+  async #eraseOne(name: string): Promise<void> {
+    if (!parseName(name) || (!this.#erasing.has(name) && this.#isStored(name))) return;
+    // Erasing must work on a full disk. A comparison writes the manifest anew, or reports why it cannot.
+    await this.#manifest.note('-', name).catch(() => this.compareSoon());
+    await this.#copy.remove(name);
+  }
+
+  #noteErasure(name: string): void {
     try {
       // The line break comes first, because a crash may have cut the last line.
       appendFileSync(this.#erasuresFile, `\n${name}`, { mode: 0o600 });
     } catch {
-      // Erasing must work on a full disk, and the name is also kept in memory.
+      // Erasing must work on a full disk.
+      this.#unwritten.add(name);
     }
-    return true;
+  }
+
+  #copyLater(name: string): void {
+    if (this.#toCopy.size < WAITING_COPIES_MAX) this.#toCopy.add(name);
+    else this.#compareAtMs = 0;
+    this.#changed();
+  }
+
+  #isStored(name: string): boolean {
+    return existsSync(join(this.#place, name));
   }
 
   #sizeOf(name: string): Promise<number | undefined> {
@@ -212,12 +300,11 @@ export class Mirror {
   }
 }
 
-/** An item has its checksum in its name. The other objects have only their shape. */
-export function isIntact(name: string, data: Uint8Array): boolean {
-  const { facts, note } = parseName(name) ?? {};
-  if (facts) return facts.bytes === data.length && facts.crc === crc32(data);
-  const shape: Shape<unknown> = note === 'state' ? stateShape : deletedShape;
-  return note !== undefined && decodeCbor(data, shape, OBJECT_BYTES_MAX).ok;
+async function intactIn(objects: Objects, name: string): Promise<Uint8Array | undefined> {
+  const data = await objects.get(name).catch((error): undefined => {
+    if (!isUnreadable(error)) throw error;
+  });
+  return data && isIntact(name, data) ? data : undefined;
 }
 
 export async function putIfRoom(to: Objects, name: string, data: Uint8Array, freeBytesMin: number) {

@@ -1,12 +1,14 @@
 // [BKP-2] The names of objects. They have all that the index needs, in letters that every file system keeps apart.
 //
 //   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
-//   v1/POOL/state/ORDER                                                    the switch and the limit
-//   v1/POOL/deleted/ORDER                                                  items that one request has deleted
+//   v1/POOL/state/ORDER-CRC                                                the switch and the limit
+//   v1/POOL/deleted/ORDER-CRC                                              items that one request has deleted
 
 import type { BackupItem } from '@rockpool/protocol/mailbox';
 
 export const ROOT = 'v1/';
+/** Written and removed at once, to see whether that works. */
+export const PROBE = 'probe';
 export const OBJECT_BYTES_MAX = 4 * 1024 * 1024;
 /** The items that one object names as deleted. Each takes 9 bytes there. */
 export const DELETED_AT_ONCE_MAX = 200_000;
@@ -25,7 +27,7 @@ export type Facts = Readonly<Record<(typeof FACTS)[number], number>>;
 const POOL = /^v1\/([\da-f]{64})\/(.*)$/;
 const ITEM =
   /^(key|records|file|person|values)\/([\da-f]{64})(?:-([\da-f]{64}))?\/([\da-f/]{2,321})\/(\d{1,16}(?:-\d{1,16}){5})$/;
-const NOTE = /^(state|deleted)\/(\d{1,16})$/;
+const NOTE = /^(state|deleted)\/(\d{1,16})(?:-(\d{1,10}))?$/;
 
 export function itemName({ kind, account, reader, name }: StreamName, facts: Facts): string {
   // The name of a directory has at most 255 bytes.
@@ -34,11 +36,17 @@ export function itemName({ kind, account, reader, name }: StreamName, facts: Fac
   return `${kind}/${account}${reader ? `-${reader}` : ''}/${stream}/${numbers}`;
 }
 
+/** The notes that 0.5.0 stored have no checksum. */
+export function noteName(note: string, order: number, crc: number | undefined): string {
+  return `${note}/${order}${crc === undefined ? '' : `-${crc}`}`;
+}
+
 /** Undefined for an object that this version does not know. */
 export function parseName(whole: string) {
   const [, pool = '', rest = ''] = POOL.exec(whole) ?? [];
-  const [, note, order] = NOTE.exec(rest) ?? [];
-  if (note !== undefined) return { pool, note, order: Number(order) };
+  const [, note, order, crc] = NOTE.exec(rest) ?? [];
+  if (note !== undefined)
+    return { pool, note, order: Number(order), crc: crc === undefined ? crc : Number(crc) };
   const [, kind, account = '', reader, name = '', numbers = ''] = ITEM.exec(rest) ?? [];
   if (kind === undefined) return undefined;
   const values = numbers.split('-').map(Number);

@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ConcurrencyLimit, freeBytesAt } from '@rockpool/cluster';
 import { syncDirectory } from '@rockpool/storage';
 import { keepOthersOut } from '@rockpool/system/directories';
+import { PROBE } from './names.ts';
 
 export interface Objects {
   /** The names below a prefix, which ends with a slash. */
@@ -16,7 +17,7 @@ export interface Objects {
   remove(name: string): Promise<void>;
   /** Rejects if the store cannot be reached. */
   freeBytes(): Promise<number>;
-  /** Whether removed objects stay as former versions. It never rejects. */
+  /** Whether removed objects stay as former versions that cannot be erased. */
   keepsVersions?(): Promise<boolean>;
   close?(): void;
 }
@@ -77,10 +78,16 @@ export class DirectoryObjects implements Objects {
     });
   }
 
-  /** It is no erasure, so a copy in the operator's folder stays. */
   async move(name: string, to: string): Promise<void> {
     await mkdir(dirname(join(this.#dir, to)), { recursive: true, mode: 0o700 });
     await rename(join(this.#dir, name), join(this.#dir, to));
+  }
+
+  /** Rejects unless the directory takes a write. */
+  async probe(): Promise<void> {
+    await this.freeBytes();
+    await writeFile(join(this.#dir, PROBE), Uint8Array.of(0), { mode: 0o600, flush: true });
+    await rm(join(this.#dir, PROBE));
   }
 
   async freeBytes(): Promise<number> {
@@ -95,7 +102,13 @@ export class DirectoryObjects implements Objects {
   }
 }
 
-function unless(...codes: readonly string[]) {
+/** Whether the failure of a read lies in the file, and not in the process. Linux names a failed checksum EBADMSG or EUCLEAN. */
+export function isUnreadable(error: unknown): boolean {
+  const { code = '', errno } = error as NodeJS.ErrnoException;
+  return ['EIO', 'EACCES'].includes(code) || errno === -74 || errno === -117;
+}
+
+export function unless(...codes: readonly string[]) {
   return (error: NodeJS.ErrnoException): undefined => {
     if (!codes.includes(error.code ?? '')) throw error;
   };

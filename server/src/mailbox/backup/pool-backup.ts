@@ -1,21 +1,13 @@
 // [BKP-2] to [BKP-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
 
 import { crc32 } from 'node:zlib';
-import {
-  array,
-  decodeCbor,
-  encodeCbor,
-  map,
-  type Shape,
-  type ShapeType,
-  uint,
-} from '@rockpool/protocol';
+import { decodeCbor, encodeCbor, type Shape } from '@rockpool/protocol';
 import { BACKUP_PERSON_STREAMS_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limits';
 import {
-  BACKUP_REQUESTS,
   type BackupAnswer,
   type BackupItem,
   type BackupRequest,
+  mergeRanges,
 } from '@rockpool/protocol/mailbox';
 import { Refusal } from '../refusal.ts';
 import { hex } from '../requests.ts';
@@ -24,11 +16,13 @@ import {
   DELETED_AT_ONCE_MAX,
   type Facts,
   itemName,
+  noteName,
   OBJECT_BYTES_MAX,
   type parseName,
   ROOT,
   type StreamName,
 } from './names.ts';
+import { deletedShape, type State, stateShape } from './notes.ts';
 import type { Objects } from './objects.ts';
 import {
   type Charge,
@@ -40,30 +34,31 @@ import {
 } from './usage.ts';
 
 export interface PoolHost {
+  /** `get` resolves only with what is intact. */
   readonly objects: Pick<Objects, 'get' | 'put' | 'remove'>;
   readonly usage: Usage;
   nowMs(): number;
   newId(): number;
-  onDamaged(): void;
 }
 
 const HOUR_MS = 3_600_000;
 /** Other changes of the pool get their turn after this many. */
 const ERASED_AT_ONCE_MAX = 128;
-export const stateShape = map(
-  {},
-  { switch: BACKUP_REQUESTS.switch.request, limit: BACKUP_REQUESTS.limit.request },
-);
-export const deletedShape = array(uint(), OBJECT_BYTES_MAX);
-type State = ShapeType<typeof stateShape>;
+/** A bucket may still store an object some time after its request has failed. */
+const UNCONFIRMED_KEPT_MS = 120_000;
+/** [BKP-18] Its setting is no record, so a device that ever sees it takes it for no owner's word. */
+const ENDED = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
 
 export class PoolBackup {
   readonly #host: PoolHost;
   readonly #pool: string;
   readonly #streams = new Map<string, Stream>();
-  /** The orders of the objects of these two kinds. Of the states, the last one counts. */
-  #states: number[] = [];
-  readonly #deletions = new Set<number>();
+  /** The names of the objects of these two kinds, by their orders. Of the states, the newest one counts. */
+  readonly #states = new Map<number, string>();
+  readonly #deletions = new Map<number, string>();
+  #stateOrder: number | undefined;
+  /** The nodes have named it as ended after the time for undoing that. */
+  #isEndConfirmed = false;
   #state: State = {};
   #order = 0;
   /** What was written before this time is hidden. */
@@ -77,20 +72,29 @@ export class PoolBackup {
   }
 
   /** Takes in a listed object. `load` must follow the last one. */
-  found({ stream, facts, note, order }: NonNullable<ReturnType<typeof parseName>>): void {
+  found(object: NonNullable<ReturnType<typeof parseName>>, isDamaged = false): void {
+    const { stream, facts, note, order, crc } = object;
     this.#order = Math.max(this.#order, order);
-    if (stream) this.#add(stream, facts);
-    else if (note === 'state') this.#states.push(order);
-    else this.#deletions.add(order);
+    if (stream) this.#add(stream, facts, isDamaged ? 'damaged' : undefined);
+    else
+      (note === 'state' ? this.#states : this.#deletions).set(
+        order,
+        this.#path(noteName(note, order, crc)),
+      );
   }
 
   async load(): Promise<void> {
-    const newest = this.#states.sort((a, b) => a - b).at(-1);
-    if (newest) this.#state = (await this.#decode(`state/${newest}`, stateShape)) ?? {};
+    const [order, newest] = [...this.#states].sort(([a], [b]) => a - b).at(-1) ?? [];
+    this.#stateOrder = order;
+    if (newest) this.#state = (await this.#decode(newest, stateShape)) ?? {};
+    // 0.5.0 stored an end in place of the owner's switch.
+    const { switch: switched, ...others } = this.#state;
+    if (switched?.on === 0 && hex(switched.setting) === hex(ENDED.setting))
+      this.#state = { ...others, ended: 1 };
     const deletable = this.#deletions.size > 0 ? this.#items() : [].values();
     const byOrder = new Map(deletable.map((item) => [item.order, item]));
-    for (const deletion of this.#deletions) {
-      const orders = (await this.#decode(`deleted/${deletion}`, deletedShape)) ?? [];
+    for (const [deletion, name] of this.#deletions) {
+      const orders = (await this.#decode(name, deletedShape)) ?? [];
       this.#mark(
         orders.flatMap((order) => byOrder.get(order) ?? []),
         deletion,
@@ -106,9 +110,46 @@ export class PoolBackup {
     for (const item of this.#items()) this.#forget(item);
   }
 
+  /** The objects that the store should have. */
+  *names(): Generator<string> {
+    yield* this.#states.values();
+    yield* this.#deletions.values();
+    for (const item of this.#items()) if (item.fault !== 'unconfirmed') yield this.#nameOf(item);
+  }
+
+  /** The damaged items that nobody misses, because they are deleted or hidden, or some account has uploaded them again. */
+  *superseded(): Generator<string> {
+    const placeOf = ({ kind, name }: Stream) => `${kind} ${name}`;
+    const places = Map.groupBy(this.#streams.values(), placeOf);
+    for (const item of this.#items().filter(({ fault }) => fault === 'damaged')) {
+      const listed = (places.get(placeOf(item.stream)) ?? []).flatMap(({ items }) =>
+        [...items].filter((it) => it.isListed),
+      );
+      const isBack = mergeRanges(listed.map(({ from, to }) => [from, to])).some(
+        ([from, to]) => from <= item.from && item.to <= to,
+      );
+      if (isBack || item.deletion !== undefined || this.#isHidden(item)) yield this.#nameOf(item);
+    }
+  }
+
+  /** [BKP-18] `due`: it is erased as soon as the nodes confirm its end. Undefined if there is nothing to ask them. */
+  get ending(): 'open' | 'ended' | 'due' | undefined {
+    if (this.#state.ended !== 1) return this.#state.switch?.on === 0 ? undefined : 'open';
+    if (this.#isEndConfirmed) return undefined;
+    return this.#isFinal(this.#stateOrder) && this.#streams.size > 0 ? 'due' : 'ended';
+  }
+
+  /** [BKP-18] Takes the nodes' word. Resolves with whether that is new. */
+  async setEnded(hasEnded: boolean): Promise<boolean> {
+    const isNew = hasEnded !== (this.#state.ended === 1);
+    if (isNew) await this.set({ ended: hasEnded ? 1 : 0 });
+    else this.#isEndConfirmed = this.ending === 'due';
+    return isNew;
+  }
+
   look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
-    const { switch: switched, limit } = this.#state;
+    const [switched, { limit }] = [this.#switch, this.#state];
     const tellsRoom = request.kinds.includes('file');
     return {
       v: 1,
@@ -119,11 +160,15 @@ export class PoolBackup {
     };
   }
 
-  /** The listed items that overlap a part, in ascending order. */
-  find(viewer: string, part: BackupRequest<'read'>['parts'][number]): readonly Item[] {
+  /** The listed items that overlap a part, in ascending order. A deletion also needs the faulty ones, which a copy may have. */
+  find(
+    viewer: string,
+    part: BackupRequest<'read'>['parts'][number],
+    withFaulty = false,
+  ): readonly Item[] {
     this.#applyLimit();
     const key = keyOf({ kind: part.kind, account: hex(part.account), name: hex(part.name) });
-    return this.#listed(this.#streams.get(key), viewer)
+    return this.#listed(this.#streams.get(key), viewer, withFaulty)
       .filter(({ from, to }) => Math.max(from, part.from) < Math.min(to, part.to))
       .sort((a, b) => a.from - b.from || a.order - b.order);
   }
@@ -137,20 +182,19 @@ export class PoolBackup {
     return newestFirst(firsts).slice(0, BACKUP_PERSON_STREAMS_MAX);
   }
 
-  /** An item that is `missing` or `damaged` is not listed from then on. `erased`: on purpose, during this call. */
-  async dataOf(item: Item): Promise<Uint8Array | 'missing' | 'damaged' | 'erased'> {
-    const data = await this.#host.objects.get(this.#path(itemName(item.stream, item)));
-    if (data?.length === item.bytes && crc32(data) === item.crc) return data;
+  /** An item that is `missing` is not listed from then on. `erased`: on purpose, during this call. */
+  async dataOf(item: Item): Promise<Uint8Array | 'missing' | 'erased'> {
+    const data = await this.#host.objects.get(this.#nameOf(item));
+    if (data !== undefined) return data;
     if (item.deletion !== undefined || this.#isHidden(item)) return 'erased';
-    item.isDamaged = true;
+    item.fault = 'damaged';
     this.#relist(item);
-    this.#host.onDamaged();
-    return data === undefined ? 'missing' : 'damaged';
+    return 'missing';
   }
 
   async put(account: string, items: readonly BackupItem[]): Promise<void> {
     const { objects, usage } = this.#host;
-    if (this.#state.switch?.on === 0) throw new Refusal('off');
+    if (this.#switch?.on === 0) throw new Refusal('off');
     const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
       stream: { kind, account, name: hex(name), reader: reader && hex(reader) },
       facts: { from, to, writtenMs, bytes: data.length, order: this.#next(), crc: crc32(data) },
@@ -163,7 +207,8 @@ export class PoolBackup {
     const results = await Promise.allSettled(writes);
     usage.add(reserved, -1);
     const stored = rows.filter((_, at) => results[at]?.status === 'fulfilled');
-    for (const { stream, facts } of stored) this.#add(stream, facts);
+    for (const row of rows)
+      this.#add(row.stream, row.facts, stored.includes(row) ? undefined : 'unconfirmed');
     await this.delete(stored.flatMap(({ stream, facts }) => this.#replacedBy(stream, facts)));
     await Promise.all(writes);
   }
@@ -180,7 +225,8 @@ export class PoolBackup {
       if (!known) charges.push(usage.chargeOfStream(this.#pool, stream));
       begun.set(keyOf(stream), stream);
       charges.push(...usage.chargesOfItem(this.#pool, stream, facts.bytes));
-      const freed = this.#replacedBy(stream, facts).reduce((sum, { bytes }) => sum + bytes, 0);
+      const replaced = this.#replacedBy(stream, facts).filter((it) => it.fault !== 'unconfirmed');
+      const freed = replaced.reduce((sum, { bytes }) => sum + bytes, 0);
       if (freed < facts.bytes) share = Math.min(share, SHARES[stream.kind]);
     }
     usage.add(charges, 1);
@@ -206,8 +252,7 @@ export class PoolBackup {
     for (let at = 0; at < kept.length; at += DELETED_AT_ONCE_MAX) {
       const some = kept.slice(at, at + DELETED_AT_ONCE_MAX);
       const [deletion, orders] = [this.#next(), some.map(({ order }) => order)];
-      await this.#host.objects.put(this.#path(`deleted/${deletion}`), encodeCbor(orders));
-      this.#deletions.add(deletion);
+      this.#deletions.set(deletion, await this.#putNote('deleted', deletion, orders));
       this.#mark(some, deletion);
     }
     // As if they were deleted long ago, so that the next sweep erases them if this fails.
@@ -221,46 +266,67 @@ export class PoolBackup {
 
   async undo(): Promise<void> {
     const byDeletion = Map.groupBy(this.#items(), ({ deletion }) => deletion);
-    for (const deletion of this.#deletions) {
-      await this.#endDeletion(deletion);
+    for (const [deletion, name] of this.#deletions) {
+      await this.#endNote(this.#deletions, deletion, name);
       this.#mark(byDeletion.get(deletion) ?? [], undefined);
     }
   }
 
   async set(changed: State): Promise<void> {
-    const [state, order] = [structuredClone({ ...this.#state, ...changed }), this.#next()];
-    await this.#host.objects.put(this.#path(`state/${order}`), encodeCbor(state));
-    const earlier = this.#states;
-    [this.#state, this.#states] = [state, [order]];
+    // An owner who can switch shows that it has not ended.
+    const revived: State = changed.switch && this.#state.ended ? { ended: 0 } : {};
+    const state = structuredClone({ ...this.#state, ...revived, ...changed });
+    const order = this.#next();
+    this.#states.set(order, await this.#putNote('state', order, state));
+    [this.#state, this.#stateOrder, this.#isEndConfirmed] = [state, order, false];
     this.#relistAll();
-    for (const it of earlier) await this.#host.objects.remove(this.#path(`state/${it}`));
+    for (const [earlier, name] of this.#states)
+      if (earlier !== order) await this.#endNote(this.#states, earlier, name);
   }
 
   /** Erases some of what can no longer be undone. Resolves with whether more is due. */
   async sweep(): Promise<boolean> {
     this.#applyLimit();
-    const finalMs = this.#host.nowMs() - BACKUP_UNDO_MS;
-    const isFinal = (order = Infinity) => order / 1000 <= finalMs;
-    const hasStood = isFinal(this.#states.at(-1));
+    const hasStood = this.#isFinal(this.#stateOrder) && this.ending !== 'due';
+    const isDue = (it: Item) =>
+      this.#isFinal(it.deletion) ||
+      (hasStood && this.#isHidden(it)) ||
+      (it.fault === 'unconfirmed' && this.#isFinal(it.order, UNCONFIRMED_KEPT_MS));
     const due = this.#items()
-      .filter((it) => isFinal(it.deletion) || (hasStood && this.#isHidden(it)))
+      .filter(isDue)
       .take(ERASED_AT_ONCE_MAX + 1)
       .toArray();
     await this.#erase(due.slice(0, ERASED_AT_ONCE_MAX));
     if (due.length > ERASED_AT_ONCE_MAX) return true;
-    for (const deletion of this.#deletions)
-      if (isFinal(deletion)) await this.#endDeletion(deletion);
+    for (const [deletion, name] of this.#deletions)
+      if (this.#isFinal(deletion)) await this.#endNote(this.#deletions, deletion, name);
     return false;
   }
 
-  async #endDeletion(deletion: number): Promise<void> {
-    await this.#host.objects.remove(this.#path(`deleted/${deletion}`));
-    this.#deletions.delete(deletion);
+  get #switch(): State['switch'] {
+    return this.#state.ended === 1 ? ENDED : this.#state.switch;
+  }
+
+  #isFinal(order = Infinity, afterMs = BACKUP_UNDO_MS): boolean {
+    return order / 1000 <= this.#host.nowMs() - afterMs;
+  }
+
+  /** Resolves with its name. */
+  async #putNote(note: string, order: number, content: State | readonly number[]): Promise<string> {
+    const data = encodeCbor(content);
+    const name = this.#path(noteName(note, order, crc32(data)));
+    await this.#host.objects.put(name, data);
+    return name;
+  }
+
+  async #endNote(notes: Map<number, string>, order: number, name: string): Promise<void> {
+    await this.#host.objects.remove(name);
+    notes.delete(order);
   }
 
   async #erase(items: readonly Item[]): Promise<void> {
     const removals = items.map(async (item) => {
-      await this.#host.objects.remove(this.#path(itemName(item.stream, item)));
+      await this.#host.objects.remove(this.#nameOf(item));
       this.#forget(item);
     });
     await Promise.allSettled(removals);
@@ -278,11 +344,11 @@ export class PoolBackup {
   }
 
   #isHidden({ writtenMs }: Item): boolean {
-    return this.#state.switch?.on === 0 || (writtenMs > 0 && writtenMs < this.#sinceMs);
+    return this.#switch?.on === 0 || (writtenMs > 0 && writtenMs < this.#sinceMs);
   }
 
   #relist(item: Item): void {
-    const isListed = item.deletion === undefined && !item.isDamaged && !this.#isHidden(item);
+    const isListed = item.deletion === undefined && !item.fault && !this.#isHidden(item);
     this.#listings.setListed(item, isListed);
   }
 
@@ -290,15 +356,17 @@ export class PoolBackup {
     for (const item of this.#items()) this.#relist(item);
   }
 
-  #listed(stream: Stream | undefined, viewer: string): readonly Item[] {
-    return stream && isFor(viewer, stream) ? [...stream.items].filter((it) => it.isListed) : [];
+  #listed(stream: Stream | undefined, viewer: string, withFaulty = false): readonly Item[] {
+    const counts = (it: Item) =>
+      it.isListed || (withFaulty && it.fault && it.deletion === undefined);
+    return stream && isFor(viewer, stream) ? [...stream.items].filter(counts) : [];
   }
 
   *#items(): Generator<Item> {
     for (const { items } of this.#streams.values()) yield* items;
   }
 
-  #add(name: StreamName, facts: Facts): void {
+  #add(name: StreamName, facts: Facts, fault: Item['fault']): void {
     const { usage } = this.#host;
     const stream = this.#streams.get(keyOf(name)) ?? {
       ...name,
@@ -306,7 +374,7 @@ export class PoolBackup {
       changedAt: 0,
     };
     if (stream.items.size === 0) usage.add([usage.chargeOfStream(this.#pool, stream)], 1);
-    const item = { ...facts, stream, deletion: undefined, isDamaged: false, isListed: false };
+    const item = { ...facts, stream, deletion: undefined, fault, isListed: false };
     this.#streams.set(keyOf(name), stream);
     stream.items.add(item);
     this.#count(item, 1);
@@ -342,15 +410,18 @@ export class PoolBackup {
 
   /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
   async #decode<T>(name: string, shape: Shape<T>): Promise<T | undefined> {
-    const data = await this.#host.objects.get(this.#path(name));
+    const data = await this.#host.objects.get(name);
     const read = data && decodeCbor(data, shape, OBJECT_BYTES_MAX);
-    if (!read?.ok) this.#host.onDamaged();
     return read?.ok ? read.value : undefined;
   }
 
   #next(): number {
     this.#order = Math.max(this.#order + 1, Math.floor(this.#host.nowMs()) * 1000);
     return this.#order;
+  }
+
+  #nameOf(item: Item): string {
+    return this.#path(itemName(item.stream, item));
   }
 
   #path(name: string): string {

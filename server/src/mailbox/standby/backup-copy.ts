@@ -1,11 +1,10 @@
 // [STBY-5] A standby's copy of the backups. It removes an object only if its erasure is on record. What the active mailbox merely
 // lacks is given to it: it may have lost its disk, or have taken over with an unfinished copy.
 
-import { crc32 } from 'node:zlib';
 import { decodeCbor } from '@rockpool/protocol';
 import type { Journal } from '../backup/journal.ts';
 import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
-import { deletedShape } from '../backup/pool-backup.ts';
+import { deletedShape, isIntact } from '../backup/notes.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
 import { type Link, NoRoom } from './link.ts';
@@ -65,7 +64,9 @@ export class BackupCopy {
   /** Stores those that have data. */
   async store(all: readonly { name: string; data?: Uint8Array | undefined }[]): Promise<void> {
     const writes = all.map(async ({ name, data }) => {
-      if (data === undefined || !isSound(name, data)) return;
+      if (data === undefined || !parseName(name)) return;
+      // A mailbox of 0.5.0 passes on what is damaged, and never stops listing it.
+      if (!isIntact(name, data)) return this.#parts.objects.noteLoss(name);
       if (await this.#parts.objects.putCopy(name, data)) return;
       this.#isFull = true;
       this.#parts.isFull();
@@ -119,7 +120,7 @@ export class BackupCopy {
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
       const data = await objects.get(name);
-      if (data === undefined || !isSound(name, data)) continue;
+      if (data === undefined) continue;
       // Reads the copies that 0.4.0 stored, which have no record of erasures. If the active mailbox has all the items but not their
       // deletion, an owner may have undone that.
       const isInDoubt = isDeletion(name) && replica.position.term === 0;
@@ -145,9 +146,4 @@ export function isFile(name: string): boolean {
 
 function jsonOf<T>(bytes: Uint8Array | undefined): T {
   return JSON.parse(new TextDecoder().decode(bytes));
-}
-
-function isSound(name: string, data: Uint8Array): boolean {
-  const object = parseName(name);
-  return object !== undefined && (object.facts?.crc ?? crc32(data)) === crc32(data);
 }

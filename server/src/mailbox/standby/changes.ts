@@ -43,7 +43,8 @@ export type Page = ShapeType<typeof pageShape>;
 /** Each request of a session acknowledges the answer before it. One without `session` begins a new one. */
 export const followShape = map(
   { id: text(36), term: uint(), position: positionShape, isWhole: flag },
-  { session: uint(), page: pageShape },
+  /** `isComparing`: the standby has more to do, so the answer does not wait for a change. */
+  { session: uint(), page: pageShape, isComparing: oneOf(1) },
 );
 export type Follow = ShapeType<typeof followShape>;
 

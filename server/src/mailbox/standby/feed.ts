@@ -140,7 +140,7 @@ export class Feed {
     if (request.isWhole) standby.wholeAt ??= this.#count;
     this.#answers.wake();
     if (isInStep(standby) && !wasInStep) this.#parts.hasNews();
-    const endMs = clock.nowMs() + (wasInStep ? FOLLOW_WAIT_MS : 0);
+    const endMs = clock.nowMs() + (wasInStep && !request.isComparing ? FOLLOW_WAIT_MS : 0);
     while (
       standby.queue.length === 0 &&
       !standby.mustCompare &&

@@ -209,7 +209,8 @@ export class Follower {
     const session = this.#answer?.session;
     this.isWhole &&= session !== undefined;
     const asked = { id, term, position: replica.position, isWhole: Number(this.isWhole) };
-    const body = await link.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, session, page }));
+    const more = { session, page, isComparing: this.isInDoubt ? 1 : undefined };
+    const body = await link.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, ...more }));
     const read = decodeKnownFields(body ?? Buffer.of(), followAnswerShape, Infinity);
     if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
     this.#answer = read.value;

@@ -1,5 +1,6 @@
 // Devices that put and drop mail and objects, and the ledger of what they were told.
 
+import { crc32 } from 'node:zlib';
 import type { Random } from '@rockpool/cluster/testing';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { partOf } from '../../../src/mailbox/requests.ts';
@@ -81,5 +82,5 @@ async function change(
   entry.key = item && itemKey(POOL, item);
 }
 
-const nameOf = (id: number) => `v1/${String(id % 3).repeat(64)}/state/${id}`;
+const nameOf = (id: number) => `v1/${String(id % 3).repeat(64)}/state/${id}-${crc32(dataOf(id))}`;
 const dataOf = (id: number) => (id % 8 === 0 ? LARGE : Uint8Array.of(1));

@@ -135,7 +135,10 @@ export class Machine {
           return keeper.store.replica;
         },
       };
-      const [journal, turns] = [new Journal(disk.objects, 0), new Set<Promise<unknown>>()];
+      const [journal, turns] = [
+        new Journal(disk.objects, disk.objects, 0),
+        new Set<Promise<unknown>>(),
+      ];
       const backups = {
         ...{ journal, reload: async () => {}, resume: async () => {} },
         adopt: (_: string, write: () => Promise<void>) => inTurn(turns, write()),

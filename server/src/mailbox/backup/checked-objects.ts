@@ -1,0 +1,110 @@
+// [BKP-20] A store that checks each object that it reads. A damaged or lost one is not listed, so that other mailboxes and devices
+// supply it. It stays until it is overwritten or erased, because the fault may be in the reading.
+
+import { shortageOf } from '@rockpool/storage';
+import { isIntact } from './notes.ts';
+import { isUnreadable, type Objects } from './objects.ts';
+
+/** What no copy and no device has supplied in this time will not come back, so it is no longer reported. */
+const REPORTED_MS = 7 * 24 * 3600_000;
+
+interface Parts {
+  /** Until when each is reported, by name. */
+  readonly damage: Map<string, number>;
+  nowMs(): number;
+  /** An intact one from the operator's copy. */
+  spare(name: string): Promise<Uint8Array | undefined>;
+  onDamage(): void;
+}
+
+export class CheckedObjects implements Objects {
+  /** Whether the last write has failed, for another reason than a lack of room. */
+  cannotWrite = false;
+  readonly #objects: Objects;
+  readonly #parts: Parts;
+
+  constructor(objects: Objects, parts: Parts) {
+    this.#objects = objects;
+    this.#parts = parts;
+  }
+
+  readonly freeBytes = () => this.#objects.freeBytes();
+
+  /** The damaged and lost objects that somebody may still supply. */
+  reported(): string[] {
+    const nowMs = this.#parts.nowMs();
+    return [...this.#parts.damage].flatMap(([name, untilMs]) => (untilMs > nowMs ? name : []));
+  }
+
+  /** All damaged and lost objects. An index needs them, so that their erasure reaches the copies. */
+  unlisted(prefix: string): string[] {
+    return [...this.#parts.damage.keys().filter((name) => name.startsWith(prefix))];
+  }
+
+  isUnlisted(name: string): boolean {
+    return this.#parts.damage.has(name);
+  }
+
+  noteLoss(name: string): void {
+    const { damage, nowMs, onDamage } = this.#parts;
+    if (damage.has(name)) return;
+    damage.set(name, nowMs() + REPORTED_MS);
+    onDamage();
+  }
+
+  stopReporting(name: string): void {
+    if (this.isUnlisted(name)) this.#parts.damage.set(name, 0);
+  }
+
+  async *list(prefix: string): AsyncIterable<string> {
+    for await (const name of this.#objects.list(prefix)) if (!this.isUnlisted(name)) yield name;
+  }
+
+  /** Undefined unless the store or the operator's copy has it intact. */
+  async get(name: string): Promise<Uint8Array | undefined> {
+    const data = await this.#read(name);
+    if (data === 'damaged') this.noteLoss(name);
+    else if (data !== undefined) return data;
+    return this.isUnlisted(name) ? this.#parts.spare(name) : undefined;
+  }
+
+  async put(name: string, data: Uint8Array): Promise<void> {
+    await this.watchWrite(this.#objects.put(name, data));
+    this.#parts.damage.delete(name);
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#objects.remove(name);
+    this.#parts.damage.delete(name);
+  }
+
+  /** Lists an object again if it can be read after all, or if the operator's copy has it. Resolves with its bytes then. */
+  async mend(name: string): Promise<Uint8Array | undefined> {
+    const own = await this.#read(name);
+    const data = own instanceof Uint8Array ? own : await this.#parts.spare(name);
+    if (data === undefined || !this.isUnlisted(name)) return undefined;
+    if (data === own) this.#parts.damage.delete(name);
+    else await this.put(name, data);
+    return data;
+  }
+
+  async watchWrite(write: Promise<void>): Promise<void> {
+    try {
+      await write;
+      this.cannotWrite = false;
+    } catch (error) {
+      this.cannotWrite = !shortageOf(error);
+      throw error;
+    }
+  }
+
+  async #read(name: string): Promise<Uint8Array | 'damaged' | undefined> {
+    try {
+      const data = await this.#objects.get(name);
+      return data === undefined || isIntact(name, data) ? data : 'damaged';
+    } catch (error) {
+      if (isUnreadable(error)) return 'damaged';
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// Says which objects the operator's copy should have, so that `verify` notices a missing one. Nothing is erased by it.
+// Each line adds (+) or removes (-) the hash of a name. The mailboxes that share a folder all append to it.
+
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { appendFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { unless } from './objects.ts';
+
+const LINE = /^([+-])([\w-]{16})$/gm;
+
+export class Manifest {
+  readonly #path: string;
+  readonly #draft: string;
+
+  /** `writer` keeps the drafts of several programs apart. */
+  constructor(copy: string, writer = '') {
+    this.#path = join(copy, 'manifest');
+    this.#draft = join(copy, `${writer}manifest.tmp`);
+  }
+
+  static entryOf(name: string): string {
+    return hash('sha256', name, 'base64url').slice(0, 16);
+  }
+
+  /** The copies that 0.5.0 wrote have none. */
+  get exists(): boolean {
+    return existsSync(this.#path);
+  }
+
+  async read(): Promise<Set<string>> {
+    const entries = new Set<string>();
+    const text = (await readFile(this.#path, 'latin1').catch(unless('ENOENT'))) ?? '';
+    for (const [, sign, entry = ''] of text.matchAll(LINE))
+      if (sign === '+') entries.add(entry);
+      else entries.delete(entry);
+    return entries;
+  }
+
+  /** An object is added after it is written, and removed before it is erased. */
+  async note(sign: '+' | '-', name: string): Promise<void> {
+    // The line break comes first, because a crash may have cut the last line.
+    if (this.exists) await appendFile(this.#path, `\n${sign}${Manifest.entryOf(name)}`);
+  }
+
+  async replace(entries: Iterable<string>): Promise<void> {
+    await mkdir(dirname(this.#path), { mode: 0o700 }).catch(unless('EEXIST'));
+    const lines = Array.from(entries, (entry) => `+${entry}`);
+    await writeFile(this.#draft, lines.join('\n'), { mode: 0o600, flush: true });
+    await rename(this.#draft, this.#path);
+  }
+}

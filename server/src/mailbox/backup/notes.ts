@@ -1,0 +1,35 @@
+// [BKP-2] What the objects that are no items contain, and whether an object is intact.
+
+import { crc32 } from 'node:zlib';
+import {
+  array,
+  decodeCbor,
+  map,
+  oneOf,
+  type Shape,
+  type ShapeType,
+  uint,
+} from '@rockpool/protocol';
+import { BACKUP_REQUESTS } from '@rockpool/protocol/mailbox';
+import { OBJECT_BYTES_MAX, parseName } from './names.ts';
+
+export const stateShape = map(
+  {},
+  {
+    switch: BACKUP_REQUESTS.switch.request,
+    limit: BACKUP_REQUESTS.limit.request,
+    /** [BKP-18] The owner's switch stays beside it, because a restore can undo an end. */
+    ended: oneOf(0, 1),
+  },
+);
+export type State = ShapeType<typeof stateShape>;
+export const deletedShape = array(uint(), OBJECT_BYTES_MAX);
+
+/** The notes that 0.5.0 stored have no checksum, but only their shape. */
+export function isIntact(name: string, data: Uint8Array): boolean {
+  const { facts, note, crc } = parseName(name) ?? {};
+  if (facts) return facts.bytes === data.length && facts.crc === crc32(data);
+  if (crc !== undefined) return crc === crc32(data);
+  const shape: Shape<unknown> = note === 'state' ? stateShape : deletedShape;
+  return note !== undefined && decodeCbor(data, shape, OBJECT_BYTES_MAX).ok;
+}

@@ -1,0 +1,201 @@
+// [BKP-20] Looks after the store in the background, on a standby too: it probes the disk, reads each object once a week, and has
+// damage mended.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { replaceFile } from '../../replace-file.ts';
+import type { StoreOptions } from '../store.ts';
+import type { CheckedObjects } from './checked-objects.ts';
+import type { Mirror } from './mirror.ts';
+import { parseName, ROOT, withoutNames } from './names.ts';
+import type { DirectoryObjects } from './objects.ts';
+
+const FILE = 'scrub.json';
+const ROUND_EVERY_MS = 7 * 24 * 3600_000;
+/** 4 MB a second. The default quota then takes under two hours. */
+const BYTES_PER_MS = 4_000;
+/** A small object costs the disk as much as one of this size. */
+const SEEK_BYTES = 64_000;
+const TICK_MS = 2_000;
+const PROBE_EVERY_MS = 60_000;
+const MEND_EVERY_MS = 3600_000;
+/** Damage seldom comes alone, and each comparison lists all objects. */
+const GATHER_MS = 200;
+
+interface Saved {
+  /** The last pool that the round has finished. */
+  after: string;
+  nextRoundMs: number;
+  readonly damage: Map<string, number>;
+}
+
+interface Parts extends Pick<StoreOptions, 'log' | 'nowMs'> {
+  readonly dataDir: string;
+  readonly checked: CheckedObjects;
+  /** Undefined for a bucket, which is only listed. Its provider checks it, and charges for reads. */
+  readonly directory: DirectoryObjects | undefined;
+  readonly mirror?: Mirror | undefined;
+  /** Those of the index. */
+  pools(): readonly string[];
+  findLosses(pool: string): Promise<void>;
+  mend(): Promise<void>;
+  compareAgain?(): void;
+}
+
+export function readScrubFile(dataDir: string, log: StoreOptions['log']): Saved {
+  const path = join(dataDir, FILE);
+  try {
+    const {
+      after = '',
+      nextRoundMs = 0,
+      damage = [],
+    } = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+    const known = (damage as [string, number][]).filter(([name]) => parseName(name));
+    return { after: String(after), nextRoundMs: Number(nextRoundMs) || 0, damage: new Map(known) };
+  } catch (err) {
+    log.warn({ err }, `${FILE} cannot be read, so all objects are checked anew`);
+    return { after: '', nextRoundMs: 0, damage: new Map() };
+  }
+}
+
+export class Scrub {
+  freeBytes = Infinity;
+  readonly #saved: Saved;
+  readonly #parts: Parts;
+  readonly #closed = new AbortController();
+  readonly #timer: NodeJS.Timeout;
+  /** Each kind of work runs once at a time. */
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #failing = new Set<string>();
+  #written: string;
+  #probeAtMs = 0;
+  #mendAtMs = 0;
+  #roundAtMs = 0;
+
+  constructor(saved: Saved, parts: Parts) {
+    this.#saved = saved;
+    this.#parts = parts;
+    this.#written = this.#text();
+    this.#timer = setInterval(() => void this.tick(), TICK_MS).unref();
+  }
+
+  /** Does what is due. It never rejects. */
+  async tick(): Promise<void> {
+    const { nowMs, checked } = this.#parts;
+    const isDue = nowMs() >= this.#saved.nextRoundMs && performance.now() >= this.#roundAtMs;
+    const mayMend = performance.now() >= this.#mendAtMs && checked.reported().length > 0;
+    await Promise.all([
+      this.#run('save', async () => this.#save()),
+      this.#run('probe', () => this.#probe()),
+      mayMend && this.#run('mend', () => this.#mend()),
+      isDue && this.#run('round', () => this.#round()),
+    ]);
+  }
+
+  mendSoon(): void {
+    this.#mendAtMs = 0;
+    void this.#run('mend', () => this.#mend());
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#closed.abort();
+    await Promise.all(this.#running.values());
+    await this.#attempt('save', async () => this.#save());
+  }
+
+  async #probe(): Promise<void> {
+    const { directory, checked } = this.#parts;
+    if (directory === undefined) return;
+    try {
+      if (!checked.cannotWrite && performance.now() < this.#probeAtMs) return;
+      this.#probeAtMs = performance.now() + PROBE_EVERY_MS;
+      await checked.watchWrite(directory.probe());
+    } finally {
+      this.freeBytes = await directory.freeBytes();
+    }
+  }
+
+  async #mend(): Promise<void> {
+    const { checked, mend, compareAgain, log } = this.#parts;
+    do {
+      await sleep(GATHER_MS, undefined, { signal: this.#closed.signal });
+      this.#mendAtMs = performance.now() + MEND_EVERY_MS;
+      const found = checked.reported().length;
+      if (found > 0) log.warn({ objects: found }, 'objects of backups are missing or damaged');
+      try {
+        await mend();
+      } catch (error) {
+        this.#mendAtMs = performance.now() + PROBE_EVERY_MS;
+        throw error;
+      } finally {
+        if (checked.reported().length > 0) compareAgain?.();
+      }
+    } while (this.#mendAtMs === 0);
+  }
+
+  async #round(): Promise<void> {
+    const { directory, checked, pools, findLosses, compareAgain, nowMs, log } = this.#parts;
+    this.#roundAtMs = performance.now() + PROBE_EVERY_MS;
+    const all = new Set([...pools(), ...((await directory?.folders(ROOT)) ?? [])]);
+    // A bucket is left to the active mailbox.
+    if (directory === undefined && all.size === 0) return;
+    for (const pool of [...all].filter((it) => it > this.#saved.after).sort()) {
+      this.#closed.signal.throwIfAborted();
+      // One pool that cannot be listed must not keep the others from being checked.
+      await this.#attempt('pool', async () => {
+        await findLosses(pool);
+        if (directory) await this.#readPool(directory, pool);
+      });
+      this.#closed.signal.throwIfAborted();
+      this.#saved.after = pool;
+    }
+    Object.assign(this.#saved, { after: '', nextRoundMs: nowMs() + ROUND_EVERY_MS });
+    log.info({ damaged: checked.reported().length }, 'all objects of backups are checked');
+    if (checked.unlisted(ROOT).length > 0) this.mendSoon();
+    // A standby has no index, so only a comparison shows what it has lost.
+    if (all.size > 0) compareAgain?.();
+  }
+
+  async #readPool(directory: DirectoryObjects, pool: string): Promise<void> {
+    const { checked, mirror } = this.#parts;
+    for await (const name of directory.list(`${ROOT}${pool}/`)) {
+      const data = parseName(name) && (await checked.get(name));
+      if (data) await mirror?.check(name);
+      const pauseMs = Math.max(SEEK_BYTES, data?.length ?? 0) / BYTES_PER_MS;
+      await sleep(pauseMs, undefined, { signal: this.#closed.signal });
+    }
+  }
+
+  #text(): string {
+    return JSON.stringify({ ...this.#saved, damage: [...this.#saved.damage] });
+  }
+
+  #save(): void {
+    const text = this.#text();
+    if (text !== this.#written) replaceFile(join(this.#parts.dataDir, FILE), text);
+    this.#written = text;
+  }
+
+  #run(kind: string, work: () => Promise<void>): Promise<void> {
+    if (this.#closed.signal.aborted) return Promise.resolve();
+    const running =
+      this.#running.get(kind) ??
+      this.#attempt(kind, work).finally(() => this.#running.delete(kind));
+    this.#running.set(kind, running);
+    return running;
+  }
+
+  /** Logs the first failure of a series. */
+  async #attempt(kind: string, work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+      this.#failing.delete(kind);
+    } catch (error) {
+      if (!this.#failing.has(kind) && !this.#closed.signal.aborted)
+        this.#parts.log.warn({ cause: withoutNames(error), kind }, 'the check of backups fails');
+      this.#failing.add(kind);
+    }
+  }
+}
