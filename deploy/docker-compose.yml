@@ -353,6 +353,7 @@ services:
         if [ -n "$$ROCKPOOL_MAILBOX_MACHINE" ]; then
           echo "The mailbox is on the machine $$ROCKPOOL_MAILBOX_MACHINE."
         elif [[ $${ROCKPOOL_MAILBOX,,} =~ ^(yes|true|on|1)$$ ]]; then
+          [ ! -e /cluster/secret ] || set -- --cluster-secret-file=/cluster/secret "$$@"
           exec rockpool mailbox --data /data --address 0.0.0.0 --metrics-port "$${MAILBOX_METRICS_PORT:-0}" \
             --trusted-proxies "$$ROCKPOOL_TRUSTED_PROXIES" "$$@"
         else
@@ -371,7 +372,7 @@ services:
     depends_on:
       init: { condition: service_completed_successfully }
     networks: { front: {}, bucket: {} }
-    volumes: [mailbox:/data, settings:/settings:ro, "${ROCKPOOL_BACKUP_DIR:-backups}:/backups"]
+    volumes: [mailbox:/data, cluster:/cluster:ro, settings:/settings:ro, "${ROCKPOOL_BACKUP_DIR:-backups}:/backups"]
 
   # Makes `docker compose up` fail for refused settings, once the services above run.
   settings-accepted:

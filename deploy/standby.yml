@@ -7,6 +7,4 @@ services:
       - --nodes=http://node-1:8080,https://${ROCKPOOL_HOST}
       - --machines=${ROCKPOOL_HOST}
       - --peer-address=${MACHINE_ADDRESS}:7410
-      - --cluster-secret-file=/cluster/secret
     ports: ["${MACHINE_ADDRESS}:7410:7410"]
-    volumes: [cluster:/cluster:ro]

@@ -59,7 +59,7 @@ for (const replicas of [1, 3]) {
       claims: CLAIMS,
       evictedAtOnce: 1,
       probe: replicas > 1 ? '/readyz?copy' : undefined,
-      hasSecret: replicas > 1,
+      hasSecret: true,
       copy: [undefined, undefined, undefined],
     };
     const copy = [

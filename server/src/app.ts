@@ -381,11 +381,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     counted: (outcome) => metrics.pushed(outcome),
   });
   parts.tickets.addRoutes(app);
-  await app.register(endedRoute, {
-    commands: parts.commands,
-    limits,
-    addressOf: (request) => parts.addresses.visitorOf(request),
-  });
+  await app.register(endedRoute, { commands: parts.commands, secret: config.forming.secret });
   await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
   addPrivacyRoute(app, parts.view);
   await app.register(installersRoutes, {

@@ -31,7 +31,7 @@ spec:
             - -c
             - |
               case $POD_IP in *:*) POD_IP="[$POD_IP]" ;; esac
-              exec rockpool "$@" --peer-address="$POD_IP:7410" --cluster-secret-file=/cluster/secret
+              exec rockpool "$@" --peer-address="$POD_IP:7410"
             - sh
           {{- end }}
           args:
@@ -39,6 +39,7 @@ spec:
             - --data=/data/mailbox
             - --address=0.0.0.0
             - --metrics-port=9464
+            - --cluster-secret-file=/cluster/secret
             - --nodes=http://{{ $name }}.{{ .Release.Namespace }}.svc:8080
             - {{ printf "--trusted-proxies=%s" (join "," .Values.trustedProxies) | quote }}
           env:
@@ -66,20 +67,16 @@ spec:
           resources: {{ toJson .Values.mailbox.resources }}
           volumeMounts:
             - { name: mailbox, mountPath: /data }
-            {{- if gt $replicas 1 }}
             - { name: cluster, mountPath: /cluster, readOnly: true }
-            {{- end }}
             {{- if $backups }}
             - { name: backups, mountPath: /backups }
             {{- end }}
-      {{- if or (gt $replicas 1) $backups }}
       volumes:
-        {{- if gt $replicas 1 }}{{ include "rockpool.secretVolume" . | nindent 8 }}{{ end }}
+        {{- include "rockpool.secretVolume" . | nindent 8 }}
         {{- with $backups }}
         - name: backups
           persistentVolumeClaim: { claimName: {{ quote . }} }
         {{- end }}
-      {{- end }}
   volumeClaimTemplates: {{- include "rockpool.claim" (list "mailbox" .Values.mailbox) | nindent 4 }}
 ---
 apiVersion: v1

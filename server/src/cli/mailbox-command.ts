@@ -13,7 +13,7 @@ export const mailboxCommand = command({
   name: 'mailbox',
   summary: 'runs the mailbox, which keeps sealed messages and files for devices that are away',
   forms: [
-    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--machines] [--peer-address --cluster-secret-file] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min] [--backup-quota] [--backup-pool-quota] [--backup-account-quota] [--backup-store]',
+    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--machines] [--peer-address] [--cluster-secret-file] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min] [--backup-quota] [--backup-pool-quota] [--backup-account-quota] [--backup-store]',
   ],
   options: MAILBOX_OPTIONS,
   notes: [

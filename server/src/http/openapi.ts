@@ -144,8 +144,8 @@ const OPENAPI = {
         responses: {
           200: cbor('`{v, ids}`: those that have ended'),
           400: errorAnswer('PROTOCOL_MALFORMED'),
+          403: { description: "the bearer token is not that of the cluster's secret" },
           413: errorAnswer('PROTOCOL_TOO_LARGE'),
-          429: errorAnswer('LIMIT_RATE'),
         },
       },
     },

@@ -1,6 +1,6 @@
 // A cluster on one machine: the directories, ports, settings and processes of its nodes, and the proxy in front of them.
 
-import { X509Certificate } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
@@ -15,6 +15,7 @@ import { isLocalhost } from '../host-name.ts';
 import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../mailbox/settings.ts';
 import { isNodeDirectory, nodeDirectory } from '../node-directory.ts';
 import { OperatorFailure } from '../operator-errors.ts';
+import { replaceFile } from '../replace-file.ts';
 import { Certificate } from './certificate.ts';
 import { freeTcpPort, LOOPBACK } from './free-ports.ts';
 import { type FrontDoor, MAILBOX_UPSTREAM, openFrontDoor } from './front-door.ts';
@@ -27,6 +28,7 @@ import {
 } from './launcher-file.ts';
 import type { LauncherOptions } from './launcher-options.ts';
 import { choosePorts, STUN_PORT_SHARED } from './local-ports.ts';
+import { SECRET_BYTES } from './machine/machine-secret.ts';
 import type { MailboxLine, NodeLine } from './node-board.ts';
 import { NodeProcess } from './node-process.ts';
 import { phoneCertificate } from './phone-certificate.ts';
@@ -90,6 +92,11 @@ async function otherPort(nodes: readonly LocalNode[]): Promise<number> {
   return nodes.some((node) => Object.values(node).includes(port)) ? otherPort(nodes) : port;
 }
 
+/** The mailbox needs the secret to ask the nodes. */
+function secretFileIn(dataDir: string): string {
+  return join(dataDir, 'cluster-secret');
+}
+
 function mailboxProcess(
   { dataDir, mailboxPort, changed }: PlacedOptions,
   nodes: readonly LocalNode[],
@@ -107,6 +114,7 @@ function mailboxProcess(
       `--data=${join(dataDir, 'mailbox')}`,
       `--nodes=${urls}`,
       `--port=${mailboxPort}`,
+      `--cluster-secret-file=${secretFileIn(dataDir)}`,
     ],
     settings: Object.fromEntries(names.map((name) => [name, process.env[name] ?? ''])),
     logPath: join(dataDir, 'logs', 'mailbox.log'),
@@ -193,6 +201,7 @@ class RunningLocalCluster implements LocalCluster {
       ROCKPOOL_PUBLIC_ORIGIN: this.origin,
       ROCKPOOL_PHONE_ORIGIN: this.phone?.origin ?? '',
       ROCKPOOL_DATA: this.dataDirOf(node),
+      ROCKPOOL_CLUSTER_SECRET_FILE: secretFileIn(this.dataDir),
       ROCKPOOL_HTTP_ADDRESS: LOOPBACK,
       ROCKPOOL_HTTP_PORT: String(node.httpPort),
       ROCKPOOL_PEER_ADDRESS: LOOPBACK,
@@ -291,6 +300,8 @@ async function initialise(
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 });
   await keepOthersOut(dataDir);
   writeLauncherFile(dataDir, file);
+  if (!existsSync(secretFileIn(dataDir)))
+    replaceFile(secretFileIn(dataDir), randomBytes(SECRET_BYTES).toString('hex'));
   const dataDirs = nodes.map(({ name }) => nodeDirectory(dataDir, name));
   const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));
   if (made.every((done) => done)) return;

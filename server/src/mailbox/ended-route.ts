@@ -10,26 +10,25 @@ import {
   type Ref,
   toHex,
 } from '@rockpool/protocol';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
 import { accountPages } from '../control/accounts-control.ts';
 import { sendError } from '../http/error-answer.ts';
-import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import { ENDED_BYTES_MAX, ENDED_PATH, endedShape } from '../node-messages/ended-backups.ts';
+import { isMailboxToken } from '../node-messages/mailbox-heartbeat.ts';
 import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
-/** Anybody may ask, so all accounts are listed at most once in this time. */
+/** A round has many questions, so all accounts are listed at most once in this time. */
 const SLOTS_KEPT_MS = 600_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 
 interface Parts {
   readonly commands: CommandContext;
-  readonly limits: RateLimits;
-  addressOf(request: FastifyRequest): string;
+  readonly secret: string | undefined;
 }
 
 export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<void> {
-  const { commands, limits } = parts;
+  const { commands, secret } = parts;
   let slots: Promise<ReadonlyMap<string, number>> | undefined;
   const hasEnded = async (id: Bytes) => {
     const pool = await commands.view.pool(poolRef(id));
@@ -49,12 +48,10 @@ export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<vo
   };
   acceptOnlyCbor(app);
   app.post(ENDED_PATH, { bodyLimit: ENDED_BYTES_MAX }, async (request, reply) => {
+    if (!isMailboxToken(request.headers.authorization, secret)) return reply.code(403).send();
     const asked = readBody(request, endedShape);
     if (!asked.ok) return sendError(reply, 'PROTOCOL_MALFORMED');
     const all = new Map(asked.value.ids.map((id) => [toHex(id), id]));
-    const address = addressKey(parts.addressOf(request));
-    if ((await limits.take('reads', address, 1 + all.size)) !== undefined)
-      return sendError(reply, 'LIMIT_RATE');
     const ids: Bytes[] = [];
     try {
       for (const id of all.values()) if (await hasEnded(id)) ids.push(id);

@@ -59,6 +59,8 @@ export interface MailboxSettings {
   readonly trustedProxies: readonly string[];
   /** The host name that leads to all machines of a cluster of several. */
   readonly machinesHost: string | undefined;
+  /** That of the nodes. Without it, they do not say which backups have ended. */
+  readonly secret?: string | undefined;
   /** With standbys: where the other mailboxes reach this one, as HOST:PORT, and the cluster's secret. */
   readonly peer?: { readonly address: string; readonly secret: string } | undefined;
   readonly diskBytes: number;
@@ -128,7 +130,7 @@ export const MAILBOX_OPTIONS = {
   },
   'cluster-secret-file': {
     value: 'FILE',
-    help: 'for --peer-address: the secret that the nodes have',
+    help: 'the secret that the nodes have. It is needed for standbys, and to erase the backups of deleted accounts',
   },
   quota: { value: 'MB', help: 'megabytes for all items (default: 20000)' },
   'pool-quota': { value: 'MB', help: 'for those of one pool (default: half of --quota)' },
@@ -174,7 +176,7 @@ export function readMailboxSettings(options: Options, env: Environment): Mailbox
     metrics: { address, port: valid('--metrics-port', parsePort(options['metrics-port'])) },
     trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
     machinesHost: options.machines,
-    peer: readPeer(options),
+    ...readSecret(options),
     ...readMailboxSizes(env, options),
     logLevel: valid(
       'ROCKPOOL_LOG_LEVEL',
@@ -288,11 +290,11 @@ function parseMailboxSize(text: string): number | Problem {
   return bytes instanceof Problem ? new Problem(`${bytes.words}, or a size such as 20GB`) : bytes;
 }
 
-function readPeer({ 'peer-address': text = '', 'cluster-secret-file': file = '' }: Options) {
-  if (text === '') return undefined;
+function readSecret({ 'peer-address': text = '', 'cluster-secret-file': file = '' }: Options) {
   const secret = valid('--cluster-secret-file', readClusterSecret(file));
+  if (text === '') return { secret };
   if (secret === undefined) throw new UsageError('--peer-address needs --cluster-secret-file');
-  return { address: valid('--peer-address', parseAnnounced(text)), secret };
+  return { secret, peer: { address: valid('--peer-address', parseAnnounced(text)), secret } };
 }
 
 function readNodes(text: string): readonly string[] {

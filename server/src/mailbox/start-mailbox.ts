@@ -104,7 +104,8 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   limitConnections(app.server, { log, refused });
   let closeMetrics: (() => Promise<void>) | undefined;
   let closePeerPort: (() => void) | undefined;
-  const stopWatching = backups && watchEndings(backups, { nodes, log, nowMs });
+  const stopWatching =
+    backups && watchEndings(backups, { nodes, secret: options.secret, log, nowMs });
   const stopFollowing = tickets.follow();
   const stop = async () => {
     stopFollowing();

@@ -1,6 +1,6 @@
 // [STBY-1] What the mailboxes of several machines and their nodes tell each other.
 
-import { createHmac } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import { array, map, oneOf, type ShapeType, text, uint } from '@rockpool/protocol';
 import { mailboxHealthFields } from '../observability/service-health.ts';
 
@@ -85,4 +85,18 @@ export function newerChoice(one: Choice | undefined, other: Choice | undefined) 
 
 export function keyFor(purpose: 'heartbeat' | 'link', clusterSecret: string): Buffer {
   return createHmac('sha256', clusterSecret).update(`rockpool/mailbox-${purpose}/v1`).digest();
+}
+
+/** The `authorization` with which a mailbox asks its nodes. */
+export function mailboxToken(clusterSecret: string): string {
+  return `Bearer ${keyFor('heartbeat', clusterSecret).toString('hex')}`;
+}
+
+export function isMailboxToken(
+  shown: string | undefined,
+  clusterSecret: string | undefined,
+): boolean {
+  if (shown === undefined || clusterSecret === undefined) return false;
+  const [given, right] = [Buffer.from(shown), Buffer.from(mailboxToken(clusterSecret))];
+  return given.length === right.length && timingSafeEqual(given, right);
 }

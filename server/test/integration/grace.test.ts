@@ -17,12 +17,13 @@ import { endedShape } from '../../src/node-messages/ended-backups.ts';
 import { run } from '../kit/run-command.ts';
 import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+import { sharedSecret } from '../mailbox/kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 
 /** Creates a cluster of one node with an account and a pool, and a backup of it. */
-async function backedUp(test: Test) {
-  const cluster = await TestCluster.start(1);
+async function backedUp(test: Test, settings = {}) {
+  const cluster = await TestCluster.start(1, settings);
   test.teardown(() => cluster.discard());
   const anna = createTestPerson(HERE);
   const pool = createTestPool(anna);
@@ -249,10 +250,11 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
 });
 
 t.test('[BKP-18] no pool counts as ended while lost links may come back', async (t) => {
-  const { cluster, anna, pool, client } = await backedUp(t);
+  const { headers, settings } = sharedSecret(t);
+  const { cluster, anna, pool, client } = await backedUp(t, settings);
   const ended = async () => {
     const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));
-    const post = { method: 'POST', headers: { 'content-type': 'application/cbor' }, body };
+    const post = { method: 'POST', headers, body };
     const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}/mailbox-ended`, post);
     return decodeCbor(new Uint8Array(await answer.arrayBuffer()), endedShape, Infinity);
   };

@@ -9,12 +9,13 @@ import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 import { deviceOf, item, testBackups } from './backup-kit.ts';
-import { DAY_MS, id, testMailbox } from './kit.ts';
+import { DAY_MS, id, sharedSecret, testMailbox } from './kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 
 t.test('[BKP-18] what has ended is erased, and what somebody may need stays', async (t) => {
-  const cluster = await TestCluster.start(1);
+  const { secret, headers, settings } = sharedSecret(t);
+  const cluster = await TestCluster.start(1, settings);
   t.teardown(() => cluster.discard());
   const node = `http://127.0.0.1:${cluster.port('1')}`;
   const arrive = async () => {
@@ -86,10 +87,15 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   const all = Object.entries({ ...ended, ...staying });
   for (const [, pool] of all) t.equal(await deviceOf(first.as(1, { pool })).put(item(0, 1)), 200);
   await first.stop();
-  const later = async (days: number, nodes: readonly string[], isDone: () => boolean) => {
+  const later = async (
+    days: number,
+    nodes: readonly string[],
+    isDone: () => boolean,
+    more: object = { secret },
+  ) => {
     first.logged.length = 0;
     const nowMs = () => Date.now() + days * DAY_MS;
-    const { stop } = await startMailbox({ ...first.options, nodes, nowMs });
+    const { stop } = await startMailbox({ ...first.options, nodes, nowMs, ...more });
     await until(async () => isDone()).finally(stop);
     const hasItem = (pool: Uint8Array) =>
       readdirSync(`${first.options.dataDir}/backup/v1/${toHex(pool)}`, { recursive: true }).some(
@@ -101,24 +107,26 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   const names = all.map(([name]) => name);
   const standIn = first.node.origin;
   t.same(await later(0, [standIn], logs('looked for later')), names);
+  t.same(await later(0, [node], logs('--cluster-secret-file'), {}), names);
   t.same(await later(8, [standIn, node], logs('erased in 7 days')), names);
   t.same(await later(14, [node], logs('the backups are loaded')), names, 'it waits for 7 days');
   t.same(await later(16, [standIn], logs('looked for later')), names, 'and for the word of a node');
   t.same(await later(16, [node], logs('ended backups are erased"')), Object.keys(staying));
 
-  const ask = async (count: number) => {
+  const ask = async (count: number, shown: Record<string, string> = headers) => {
     const ids = Array.from({ length: count }, (_, at) => id(at));
     const body = new Uint8Array(encodeCbor({ v: 1, ids }));
-    const headers = { 'content-type': 'application/cbor' };
-    return (await fetch(`${node}/mailbox-ended`, { method: 'POST', headers, body })).status;
+    return (await fetch(`${node}/mailbox-ended`, { method: 'POST', headers: shown, body })).status;
   };
-  const statuses = [];
-  for (const count of [257, 256, 256, 256, 256, 256]) statuses.push(await ask(count));
-  t.same(statuses, [400, 200, 200, 200, 200, 429]);
+  t.same([await ask(257), await ask(256)], [400, 200]);
+  const { authorization, ...without } = headers;
+  const other = { ...without, authorization: authorization.replace(/.$/, 'x') };
+  t.same([await ask(1, without), await ask(1, other)], [403, 403]);
 });
 
 t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => {
-  const cluster = await TestCluster.start(3);
+  const { headers, settings } = sharedSecret(t);
+  const cluster = await TestCluster.start(3, settings);
   t.teardown(() => cluster.discard());
   const [person, client] = [createTestPerson(HERE), await cluster.client('1')];
   await client.register(person, { token: await cluster.firstAdminToken('1') });
@@ -129,7 +137,6 @@ t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => 
   t.match(await client.statement('pool', pool.ref, end), { type: 'ok' });
   const isNamed = async () => {
     const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));
-    const headers = { 'content-type': 'application/cbor' };
     const url = `http://127.0.0.1:${cluster.port('1')}/mailbox-ended`;
     const answer = await fetch(url, { method: 'POST', headers, body });
     return Buffer.from(await answer.arrayBuffer()).includes(Buffer.from(pool.ref[1]));

@@ -2,8 +2,11 @@
 
 import { randomBytes, sign } from 'node:crypto';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import {
   decodeCbor,
   decodeKnownFields,
@@ -25,7 +28,11 @@ import {
 import type { Test } from 'tap';
 import { MAILBOX_OPTIONS, readMailboxSettings } from '../../src/mailbox/settings.ts';
 import { type MailboxOptions, startMailbox } from '../../src/mailbox/start-mailbox.ts';
-import { type Heartbeat, heartbeatShape } from '../../src/node-messages/mailbox-heartbeat.ts';
+import {
+  type Heartbeat,
+  heartbeatShape,
+  mailboxToken,
+} from '../../src/node-messages/mailbox-heartbeat.ts';
 import { deriveKeyPair } from '../../src/push/seals.ts';
 
 export const id = (number: number) => new Uint8Array(32).fill(number);
@@ -141,4 +148,13 @@ export async function testMailbox(t: Test, more: Partial<MailboxOptions> = {}) {
 /** Both thresholds of free space at once. */
 export function needing(freeBytes: number) {
   return { files: freeBytes, all: freeBytes };
+}
+
+/** The settings of nodes that have a secret, and the headers with which their mailbox asks them. */
+export function sharedSecret(t: Test) {
+  const [dir, secret] = [mkdtempSync(join(tmpdir(), 'rockpool-secret-')), 's'.repeat(32)];
+  t.teardown(() => rmSync(dir, { recursive: true }));
+  writeFileSync(join(dir, 'secret'), secret);
+  const headers = { authorization: mailboxToken(secret), 'content-type': 'application/cbor' };
+  return { secret, headers, settings: { ROCKPOOL_CLUSTER_SECRET_FILE: join(dir, 'secret') } };
 }

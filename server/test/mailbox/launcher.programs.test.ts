@@ -4,13 +4,14 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { decodeCbor } from '@rockpool/protocol';
+import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import { mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
 import { readLauncherOptions } from '../../src/launcher/launcher-options.ts';
 import { startLocalCluster } from '../../src/launcher/local-cluster.ts';
+import { mailboxToken } from '../../src/node-messages/mailbox-heartbeat.ts';
 import { Caller, id } from './kit.ts';
 
 t.test('the front door leads to the mailbox, and says 502 while it is down', async (t) => {
@@ -30,6 +31,14 @@ t.test('the front door leads to the mailbox, and says 502 while it is down', asy
   const info = new Uint8Array(await (await fetch(`${cluster.origin}/mailbox`)).arrayBuffer());
   t.match(decodeCbor(info, mailboxInfoShape, 100), { value: { fileBytesMax: 7e6 } });
   t.equal((await fetch(`${cluster.origin}/mailbox-key`)).status, 200, 'a node has this path');
+  const secret = await readFile(join(dataDir, 'cluster-secret'), 'utf8');
+  const askEnded = async (authorization: string) => {
+    const headers = { authorization, 'content-type': 'application/cbor' };
+    const body = new Uint8Array(encodeCbor({ v: 1, ids: [] }));
+    return (await fetch(`${cluster.origin}/mailbox-ended`, { method: 'POST', headers, body }))
+      .status;
+  };
+  t.same([await askEnded(mailboxToken(secret)), await askEnded('none')], [200, 403]);
   const stranger = new Caller(cluster.origin, id(1));
   t.equal(await stranger.status('put', new Uint8Array(2e6)), 401);
   t.match(await readFile(join(dataDir, 'logs', 'mailbox.log'), 'utf8'), 'the mailbox starts');

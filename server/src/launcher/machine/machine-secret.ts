@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { MachineSettings } from './machine-settings.ts';
 
-const SECRET_BYTES = 32;
+export const SECRET_BYTES = 32;
 
 /** Makes the file of the secret if it is missing, because the node's configuration needs it. Returns all problems so far. */
 export function prepareMachine({ dataDir, secret, problems }: MachineSettings): readonly string[] {

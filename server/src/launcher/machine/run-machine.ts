@@ -111,12 +111,12 @@ function mailboxOptions({ dataDir, nodeEnv }: MachineSettings, config: Config, o
   const ofSeveral = [
     `--machines=${new URL(config.publicOrigin).hostname}`,
     `--peer-address=${own.replace(/\d+$/, String(MAILBOX_PEER_PORT))}`,
-    `--cluster-secret-file=${nodeEnv['ROCKPOOL_CLUSTER_SECRET_FILE']}`,
   ];
   return [
     `--data=${join(dataDir, 'mailbox')}`,
     `--nodes=http://${LOOPBACK}:${config.http.port}`,
     `--trusted-proxies=${config.trustedProxies.join()}`,
+    `--cluster-secret-file=${nodeEnv['ROCKPOOL_CLUSTER_SECRET_FILE']}`,
     ...(own === '' ? [] : ofSeveral),
   ];
 }

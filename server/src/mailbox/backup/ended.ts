@@ -9,6 +9,7 @@ import {
   ENDED_PATH,
   endedShape,
 } from '../../node-messages/ended-backups.ts';
+import { mailboxToken } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
 import { hex } from '../requests.ts';
 import type { Backups } from './backups.ts';
@@ -20,14 +21,22 @@ const ASK_TIMEOUT_MS = 10_000;
 /** After a restore, people wait for their backups. */
 const RETRY_AFTER_MS = 5_000;
 
+const REFUSED =
+  'the backups of deleted accounts and deserted pools are not erased: give the mailbox the secret of the nodes with --cluster-secret-file';
+
+class Refused extends Error {}
+
 interface Options {
   readonly nodes: readonly string[];
-  readonly log: Record<'info' | 'debug', (details: object, message: string) => void>;
+  readonly secret: string | undefined;
+  readonly log: Record<'info' | 'warn' | 'debug', (details: object, message: string) => void>;
   nowMs(): number;
 }
 
 /** Returns a function that stops it. */
-export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): () => void {
+export function watchEndings(backups: Backups, options: Options): () => void {
+  const { log, nowMs } = options;
+  let warnAtMs = 0;
   const stopped = new AbortController();
   let unasked: readonly string[] = [];
   let nextRoundMs = 0;
@@ -40,7 +49,7 @@ export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): 
     const asked = new Set([...due, ...unasked].slice(0, ENDED_IDS_MAX));
     if (asked.size === 0) return backups.poolCount === 0 ? RETRY_AFTER_MS : ASK_EVERY_MS;
     const ids = [...asked].map((id) => Buffer.from(id, 'hex'));
-    const ended = await askNodes(nodes, ids, stopped.signal);
+    const ended = await askNodes(options, ids, stopped.signal);
     const news = { ended: 0, back: 0 };
     for (const pool of ids) {
       stopped.signal.throwIfAborted();
@@ -63,7 +72,13 @@ export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): 
     // A node that does not answer is asked again later, and a failure of the store is logged where it happens.
     const pauseMs = await askSome().catch((err) => {
       log.debug({ err }, 'ended backups are looked for later');
-      return RETRY_AFTER_MS;
+      if (!(err instanceof AggregateError && err.errors.some((it) => it instanceof Refused)))
+        return RETRY_AFTER_MS;
+      if (nowMs() >= warnAtMs) {
+        log.warn({}, REFUSED);
+        warnAtMs = nowMs() + ROUND_EVERY_MS;
+      }
+      return ASK_EVERY_MS;
     });
     if (!stopped.signal.aborted) timer = setTimeout(repeat, pauseMs);
   };
@@ -75,16 +90,20 @@ export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): 
 }
 
 /** Resolves with the ids (hex) that the first node to answer has named. */
-function askNodes(nodes: readonly string[], ids: readonly Bytes[], stopped: AbortSignal) {
+function askNodes({ nodes, secret }: Options, ids: readonly Bytes[], stopped: AbortSignal) {
   const ask = async (node: string) => {
     const answer = await fetch(node + ENDED_PATH, {
       method: 'POST',
-      headers: { 'content-type': CBOR_TYPE },
+      headers: {
+        'content-type': CBOR_TYPE,
+        ...(secret && { authorization: mailboxToken(secret) }),
+      },
       body: new Uint8Array(encodeCbor({ v: 1, ids })),
       redirect: 'manual',
       signal: AbortSignal.any([stopped, AbortSignal.timeout(ASK_TIMEOUT_MS)]),
     });
     const body = await readShortBody(answer, ENDED_BYTES_MAX);
+    if (answer.status === 403) throw new Refused(node);
     const read = body && decodeKnownFields(body, endedShape, ENDED_BYTES_MAX);
     if (!answer.ok || !read?.ok) throw new Error(`${node} has answered with ${answer.status}`);
     return new Set(read.value.ids.map(hex));

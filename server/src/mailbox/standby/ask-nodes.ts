@@ -4,7 +4,7 @@ import { readShortBody } from '../../http/short-body.ts';
 import {
   HEARTBEAT_ANSWER_BYTES_MAX,
   HEARTBEAT_PATH,
-  keyFor,
+  mailboxToken,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
 import type { Link } from './link.ts';
@@ -14,8 +14,7 @@ import { ASK_TIMEOUT_MS, type RoleParts } from './role.ts';
 const NOT_CHOOSING = [400, 404];
 
 export function askingNodes(nodes: readonly string[], secret: string): RoleParts<Link>['askNodes'] {
-  const authorization = `Bearer ${keyFor('heartbeat', secret).toString('hex')}`;
-  const headers = { authorization, 'content-type': CBOR_TYPE };
+  const headers = { authorization: mailboxToken(secret), 'content-type': CBOR_TYPE };
   return (beat, mayNotChoose) => {
     const post = {
       method: 'POST',

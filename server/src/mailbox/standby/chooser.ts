@@ -1,6 +1,5 @@
 // [STBY-1] A node's part in choosing the active mailbox: it shares the heartbeats with the other nodes, and answers with the choice.
 
-import { timingSafeEqual } from 'node:crypto';
 import { type Cluster, META, parseAddress } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
@@ -10,7 +9,7 @@ import {
   type Heartbeat,
   type HeartbeatAnswer,
   heartbeatShape,
-  keyFor,
+  isMailboxToken,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import { encodeNodeMessage, type MailboxMessage } from '../../node-messages/node-messages.ts';
 import { connectedPeers } from '../../node-states.ts';
@@ -116,12 +115,9 @@ export class MailboxChooser {
     app: FastifyInstance,
     { secret }: { readonly secret: string | undefined },
   ) => {
-    const key = secret === undefined ? undefined : keyFor('heartbeat', secret);
     acceptOnlyCbor(app);
     app.post<{ Body?: Buffer }>(HEARTBEAT_PATH, async ({ headers, body }, reply) => {
-      const shown = Buffer.from(headers.authorization?.replace('Bearer ', '') ?? '', 'hex');
-      if (shown.length !== key?.length || !timingSafeEqual(shown, key))
-        return reply.code(403).send();
+      if (!isMailboxToken(headers.authorization, secret)) return reply.code(403).send();
       const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatShape, Infinity);
       if (!beat.ok) return reply.code(422).send();
       const answer = await this.answer(beat.value);
