@@ -221,6 +221,17 @@ tests:
         exp_samples:
           - { value: 1, labels: '{alertname="RockpoolOneCopy"}' }
 
+  - name: a mailbox answers, and its disk is full
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x10" }
+      - { series: 'rockpool_ailing_mailboxes{instance="node-1"}', values: "1x10" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { value: 1, labels: '{alertname="RockpoolMailboxAils"}' }
+
   - name: a mailbox runs, and reaches no node
     interval: 1m
     input_series:

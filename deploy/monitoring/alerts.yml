@@ -188,6 +188,14 @@ groups:
           summary: Mail and the backups of pools have one copy, which the loss of one machine would destroy
           next_step: Run rockpool status, which shows each copy and what holds it up.
 
+      - alert: RockpoolMailboxAils
+        expr: max(rockpool_ailing_mailboxes) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A mailbox lacks room, cannot write or has lost data, or none is active
+          next_step: Run rockpool status, which names the mailbox and the remedy.
+
       - alert: RockpoolMailboxFull
         expr: rockpool_mailbox_used_ratio >= 0.9
         for: 30m

@@ -24,7 +24,7 @@ const MUTANTS: Readonly<Record<string, Fault>> = {
 requires(() => Namespaces.missingRequirement());
 
 journey(
-  'machines are killed, paused, cut off, emptied and replaced; nothing acknowledged is lost',
+  'machines are killed, paused, cut off, filled, damaged, emptied and replaced; nothing acknowledged is lost',
   tags({ tier: 'nightly' }),
   async ({ directory }) => {
     const { minutes = MINUTES, seed = Date.now() % 1_000_000 } = options;
@@ -59,6 +59,7 @@ async function suffer(fault: Fault, machines: Machines, devices: Devices, random
   await FAULTS[fault]({
     machines,
     devices,
+    random,
     active,
     standbys: standbys as unknown as Scene['standbys'],
   });

@@ -38,6 +38,9 @@ import { pairingTries, pendingAccount, userState } from '../../server/src/direct
 import { outboxRow } from '../../server/src/directory/rows.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
 import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';
+import { BlockFiles } from '../../server/src/mailbox/block-files.ts';
+import { Drops } from '../../server/src/mailbox/drops.ts';
+import { tableOf } from '../../server/src/mailbox/rows.ts';
 import { Replica } from '../../server/src/mailbox/standby/replica.ts';
 import { RestoredCluster } from '../../server/test/directory/restored-cluster.ts';
 import { MemoryDisk } from '../../server/test/mailbox/sim/memory-disk.ts';
@@ -102,9 +105,20 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a mailbox knows its position, and what it has erased`, async (t) => {
       const disk = new MemoryDisk();
       for (const [key, row] of Object.entries(standby.rows)) disk.stored.rows.set(key, bytes(row));
-      const replica = await Replica.open(disk);
+      const replica = await Replica.open({ ...disk, deleted() {}, discard: async () => {} });
       t.same(replica.position, { term: 7, index: 2 });
       t.ok(await replica.isErased(rare.ERASED_OBJECT, standby.timeMs));
+    });
+  const block = forms.files['blocks/1.block'];
+  if (standby && block)
+    t.test(`${commit}: a mailbox knows what was dropped, and checks its blocks`, async (t) => {
+      const drops = new Drops();
+      for (const key of Object.keys(standby.rows).map((it) => Buffer.from(it, 'hex')))
+        if (tableOf(key) === 'g') drops.load(key);
+      t.ok(drops.ends(rare.DROPPED));
+      t.notOk(drops.ends({ ...rare.DROPPED, order: rare.DROPPED.order + 1 }));
+      const blocks = new BlockFiles(t.testdir({ '1.block': Buffer.from(block, 'hex') }));
+      t.same(await blocks.read(1, rare.ORIGINAL.length), rare.ORIGINAL);
     });
 
   t.test(`${commit}: choices, a report and two histories are known without a server`, async (t) => {

@@ -24,7 +24,8 @@ const PAUSE_MS = 100;
 const TIMEOUT_MS = 20_000;
 const READ_AT_ONCE = 8;
 
-export type Box = 'mailbox' | 'mailbox/backup';
+const BOXES = ['mailbox', 'mailbox/backup'] as const;
+type Box = (typeof BOXES)[number];
 
 interface Entry {
   readonly box: Box;
@@ -37,8 +38,6 @@ interface Entry {
 
 export class Devices {
   acknowledged = 0;
-  /** Where the writers put and drop. */
-  boxes: readonly Box[] = ['mailbox', 'mailbox/backup'];
   readonly #machines: Machines;
   readonly #random: Random;
   readonly #entries: Entry[] = [];
@@ -86,7 +85,7 @@ export class Devices {
 
   /** Throws unless the mailbox has all that was put, with its bytes, and nothing that was dropped. */
   async check(machine: Machine): Promise<void> {
-    for (const box of ['mailbox', 'mailbox/backup'] as const) {
+    for (const box of BOXES) {
       const shapes = box === 'mailbox' ? MAILBOX_REQUESTS : BACKUP_REQUESTS;
       const ask = async <Name extends 'look' | 'read'>(name: Name, fields: object) => {
         const body = (await this.#ask(machine, `${box}/${name}`, fields)) ?? Buffer.of();
@@ -123,9 +122,9 @@ export class Devices {
   }
 
   #change(machine: Machine): Promise<boolean> {
-    const kept = this.#entries.filter(({ box, isThere }) => isThere && this.boxes.includes(box));
+    const kept = this.#entries.filter(({ isThere }) => isThere);
     if (!this.#random.chance(Math.min(0.6, kept.length / KEPT_MAX / 2)))
-      return this.put(machine, this.#random.pick(this.boxes));
+      return this.put(machine, this.#random.pick(BOXES));
     const entry = this.#random.pick(kept);
     entry.isThere = undefined;
     return this.#note(

@@ -1,6 +1,7 @@
 // What happens to three machines while devices write. Each fault begins with all in step, and ends with all healed.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Random } from '@rockpool/cluster/testing';
 import { waitUntil } from '../waiting.ts';
 import type { Devices } from './devices.ts';
 import type { Machine, Machines } from './machines.ts';
@@ -9,10 +10,15 @@ import type { Machine, Machines } from './machines.ts';
 const TAKEOVER_MS = 150_000;
 /** Longer than the active mailbox waits for a standby. */
 const BEHIND_MS = 8_000;
+/** Too few for files, and enough for texts. */
+const NEARLY_FULL_BYTES = 30e6;
+const FLIPS = 3;
+const STORED = { blocks: /^blocks.\d+\.block$/, objects: /^backup.v1.*\d-\d+$/ };
 
 export interface Scene {
   readonly machines: Machines;
   readonly devices: Devices;
+  readonly random: Random;
   readonly active: Machine;
   readonly standbys: readonly [Machine, Machine];
 }
@@ -36,6 +42,26 @@ function untilReplaced(strike: (scene: Scene) => unknown, heal: (scene: Scene) =
 
 const start = ({ active }: Scene) => active.start();
 
+const free = ({ active }: Scene) => active.disk.free();
+
+/** Different blocks and objects are damaged on each of these machines. Their scrubs then begin a round, as they would within a week. */
+async function flipBytes({ devices, random }: Scene, victims: readonly Machine[]): Promise<void> {
+  await devices.writeDuring(() => sleep(3_000));
+  const mended: (() => boolean)[] = [];
+  for (const pattern of Object.values(STORED)) {
+    const names = random.shuffled(await victims[0]!.disk.files(pattern));
+    assert.ok(names.length >= victims.length, 'there is something to damage');
+    for (const [at, name] of names.slice(0, FLIPS * victims.length).entries())
+      mended.push(await victims[at % victims.length]!.disk.flip(name, random));
+  }
+  for (const machine of victims) {
+    await machine.end('SIGKILL', ['mailbox']);
+    await machine.disk.remove('scrub.json');
+    machine.start();
+  }
+  await waitUntil('all is mended', TAKEOVER_MS, () => mended.every((isMended) => isMended()));
+}
+
 export const FAULTS = {
   kill: untilReplaced(({ active }) => active.end('SIGKILL'), start),
   reboot: untilReplaced(({ active }) => active.end('SIGTERM'), start),
@@ -48,6 +74,32 @@ export const FAULTS = {
     ({ machines, active }) => machines.isolate(active),
     ({ machines }) => machines.isolate(),
   ),
+
+  'nearly full disk': untilReplaced(({ active }) => active.disk.leaveFree(NEARLY_FULL_BYTES), free),
+  'full disk': untilReplaced(({ active }) => active.disk.leaveFree(0), free),
+
+  'full standby': ({ devices, active, standbys: [full] }: Scene) =>
+    devices.writeDuring(async () => {
+      await full.disk.leaveFree(0);
+      await sleep(BEHIND_MS);
+      assert.match(
+        (await active.rockpool('status')).stdout,
+        /^Next: .* its disk is full\. Free space/m,
+      );
+      await full.disk.free();
+    }),
+
+  'flipped bytes': (scene: Scene) => flipBytes(scene, [scene.active]),
+  'flipped bytes everywhere': (scene: Scene) => flipBytes(scene, scene.machines.members),
+
+  'damaged database': async ({ machines, random, active, standbys }: Scene) => {
+    const machine = random.pick([active, ...standbys]);
+    await machine.end('SIGKILL', ['mailbox']);
+    for (const name of await machine.disk.files(/\.ldb$/)) await machine.disk.flip(name, random);
+    machine.start();
+    await sleep(BEHIND_MS);
+    await machines.inStep();
+  },
 
   'stale standby': untilReplaced(async ({ active, standbys: [stale] }) => {
     await stale.cutPort(true);
@@ -93,17 +145,14 @@ export const FAULTS = {
       machines.spare = active;
     }),
 
-  /** Mail that is acknowledged as one copy may be lost with its machine, so only backups are written then. They come back. */
+  /** What is acknowledged as one copy comes back with its machine. */
   'only copy': async (scene: Scene) => {
     const { machines, devices, active, standbys } = scene;
     for (const standby of standbys) await standby.cutPort(true);
     await devices.touch(active);
     assert.match((await standbys[0].rockpool('status')).stdout, /have one copy, at/);
     await assert.rejects(active.rockpool('may-stop'), /CLI_ONLY_COPY/);
-    const { boxes } = devices;
-    devices.boxes = ['mailbox/backup'];
     await devices.writeDuring(() => sleep(3_000));
-    devices.boxes = boxes;
     const replaced = Promise.withResolvers<void>();
     const slowUpload = devices.put(active, 'mailbox', replaced.promise);
     await sleep(1_000);

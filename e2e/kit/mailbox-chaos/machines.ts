@@ -8,10 +8,14 @@ import { promisify } from 'node:util';
 import { askStatus, ControlError } from '../../../server/src/control/control-client.ts';
 import { Namespaces } from '../chaos/namespaces.ts';
 import { waitUntil } from '../waiting.ts';
+import { Disk } from './disk.ts';
 
 const CLONE = join(import.meta.dirname, '..', '..', '..');
 const [MAILBOX_PORT, KEY_PORT, PEER_PORT] = ['8060', '8070', '7410'];
+/** A standby whose disk was full tries again after two minutes. */
 const SETTLE_MS = 180_000;
+/** In megabytes: below these, a disk takes no files, and nothing. */
+const FREE_MIN = { files: '50', all: '8' };
 
 type Part = 'doors' | 'node' | 'mailbox';
 
@@ -19,11 +23,14 @@ export class Machine {
   readonly place: number;
   readonly address: string;
   readonly door: string;
+  /** Of its mailbox. */
+  readonly disk: Disk;
   readonly #all: Machines;
   readonly #data: string;
   readonly #running = new Map<Part, ChildProcess>();
 
-  constructor(all: Machines, place: number) {
+  constructor(all: Machines, place: number, disk: Disk) {
+    this.disk = disk;
     this.#all = all;
     this.place = place;
     this.address = all.network.addressOf(place);
@@ -46,7 +53,13 @@ export class Machine {
       ],
       node: [...preload, rockpool, 'node'],
       mailbox: [
-        ...[...preload, rockpool, 'mailbox', `--data=${this.#data}/mailbox`, '--free-min=0'],
+        ...[
+          ...preload,
+          rockpool,
+          'mailbox',
+          `--data=${this.disk.path}`,
+          `--free-min=${FREE_MIN.files}`,
+        ],
         `--nodes=http://127.0.0.1:8080,http://127.0.0.1:${KEY_PORT}`,
         `--peer-address=${this.address}:${PEER_PORT}`,
         `--cluster-secret-file=${this.#all.secretFile}`,
@@ -79,6 +92,7 @@ export class Machine {
   async loseDisk(): Promise<void> {
     await this.end('SIGKILL');
     await rm(this.#data, { recursive: true, force: true });
+    await this.disk.empty();
   }
 
   /** Its mailbox reaches no other one. */
@@ -100,7 +114,7 @@ export class Machine {
   }
 
   get #enter(): readonly string[] {
-    return this.#all.network.enter(this.place);
+    return this.disk.enter;
   }
 
   get #env(): NodeJS.ProcessEnv {
@@ -112,6 +126,7 @@ export class Machine {
       ROCKPOOL_PUBLIC_ORIGIN: 'http://localhost:8080',
       ROCKPOOL_DATA: `${this.#data}/node`,
       ROCKPOOL_DISK_BALLAST: '0',
+      ROCKPOOL_DISK_FREE_MIN: FREE_MIN.all,
       ROCKPOOL_PEER_ADDRESS: this.address,
       ROCKPOOL_CLUSTER_NODES: members.map(({ address }) => address).join(),
       ROCKPOOL_CLUSTER_SIZE: '3',
@@ -137,17 +152,21 @@ export class Machines {
   /** The id of one of tools/mutants. */
   mutant: string | undefined;
 
-  private constructor(network: Namespaces, directory: string) {
+  private constructor(network: Namespaces, directory: string, disks: readonly Disk[]) {
     this.network = network;
     this.directory = directory;
     this.secretFile = join(directory, 'secret');
     this.keySocket = join(directory, 'key.sock');
-    this.members = [0, 1, 2].map((place) => new Machine(this, place));
-    this.spare = new Machine(this, 3);
+    this.members = disks.map((disk, place) => new Machine(this, place, disk));
+    this.spare = this.members.pop()!;
   }
 
   static async make(directory: string): Promise<Machines> {
-    const made = new Machines(await Namespaces.make(4, 'mailboxes'), directory);
+    const network = await Namespaces.make(4, 'mailboxes');
+    const disks = [0, 1, 2, 3].map((at) =>
+      Disk.mount(network.enter(at), join(directory, `disk-${at}`)),
+    );
+    const made = new Machines(network, directory, await Promise.all(disks));
     await writeFile(made.secretFile, '0123456789abcdef'.repeat(4), { mode: 0o600 });
     return made;
   }
@@ -194,8 +213,10 @@ export class Machines {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const it of [...this.members, this.spare])
+    for (const it of [...this.members, this.spare]) {
       await it.end('SIGKILL', ['mailbox', 'node', 'doors']);
+      it.disk.unmount();
+    }
     await this.network.remove();
   }
 }

@@ -81,6 +81,16 @@ export const QUIET_HOURS = { from: 1320, to: 420 };
 export const CALL_DEVICES = { microphone: 'headset', camera: 'front', speaker: 'desk' };
 export const NODES = [{ name: 'a', httpPort: 81, peerPort: 82, metricsPort: 83, stunPort: 84 }];
 export const ERASED_OBJECT = `v1/${'ab'.repeat(32)}/state/1`;
+/** In samples after 819604aa. */
+export const DROPPED = {
+  pool: 'ab'.repeat(32),
+  account: 'cd'.repeat(32),
+  kind: 'records',
+  name: '01',
+  from: 3,
+  to: 5,
+  order: 2 ** 35,
+} as const;
 export const PHONE_ADDRESS = '192.0.2.1';
 
 export const LONG_NAME = `Ann ${'of the long name '.repeat(6)}`.trim();

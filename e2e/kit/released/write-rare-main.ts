@@ -550,6 +550,13 @@ const replica = await (await load('server/src/mailbox/standby/replica')).Replica
 replica.listener = () => {};
 await replica.begin(7);
 await replica.noteErasure(rare.ERASED_OBJECT, time.nowMs());
+const { Drops } = await load('server/src/mailbox/drops');
+await disk.rows.write(
+  new Drops().record(rare.DROPPED.pool, rare.DROPPED, rare.DROPPED.order, time.nowMs()),
+);
+const blocks = new (await load('server/src/mailbox/block-files')).BlockFiles('blocks');
+await blocks.list();
+await blocks.write([{ id: 1, data: rare.ORIGINAL }]);
 const { RESTORED_PUSH_KEYS_KEY } = await load('server/src/directory/keys');
 const { restoredPushKeysRow } = await load('server/src/directory/push-key-row');
 const pushKeys = restoredPushKeysRow.encode(rare.RESTORED_PUSH_KEYS);

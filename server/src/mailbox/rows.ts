@@ -15,7 +15,7 @@ export const POSITION_KEY = Buffer.from('p');
 /** The payload of a row whose key says it all. */
 export const MARK = Uint8Array.of(1);
 /** In a drop, this stands for the hash of a stream's name. */
-export const WHOLE_BOX = '0'.repeat(32);
+export const WHOLE_BOX = Buffer.alloc(16).toString('hex');
 
 /**
  * `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `g`: a drop.

@@ -62,7 +62,8 @@ const EXPIRE_DROPS_EVERY_MS = 3600_000;
 /** About what the row of an item and its deletion take. */
 const ROW_BYTES = 300;
 /** [STBY-9] Each term has this many orders, and those of 0.5.0, which recorded no drops, lie before all of them. */
-const ORDERS_PER_TERM = 2 ** 32;
+const ORDERS_PER_TERM = 2 ** 36;
+const MS_PER_ORDER = 100;
 
 export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
 
@@ -406,8 +407,10 @@ export class Store {
     this.#options.discarded([key]);
   }
 
+  /** The clock keeps it rising if the newest rows were lost, which a standby may still have. */
   #nextOrder(): number {
-    const first = (this.replica.position.term + 1) * ORDERS_PER_TERM;
+    const ofClock = Math.floor(this.#options.nowMs() / MS_PER_ORDER);
+    const first = (this.replica.position.term + 1) * ORDERS_PER_TERM + ofClock;
     this.#lastOrder = Math.max(this.#lastOrder + 1, first);
     return this.#lastOrder;
   }

@@ -1,22 +1,25 @@
 // `rockpool mailbox` as a process that is killed, or whose writes fail.
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMMAND_PATH } from '@rockpool/cli';
 import { requirePrograms, until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { serviceFindings } from '../../src/findings/service-findings.ts';
 import { freeTcpPort } from '../../src/index.ts';
+import { HEALTH_HEADER, readHealthHeader } from '../../src/observability/service-health.ts';
 import { run } from '../kit/run-command.ts';
 import { Caller, item, KeyServer } from './kit.ts';
 
-requirePrograms({ unshare: 'util-linux', mount: 'mount' });
+requirePrograms({ unshare: 'util-linux', nsenter: 'util-linux', mount: 'mount' });
 
 const data = new Uint8Array(200_000);
 
 async function prepare(t: Test) {
   const [node, port, dir] = [await KeyServer.start(t), await freeTcpPort(), t.testdir()];
-  const caller = new Caller(`http://127.0.0.1:${port}`, node.ticket(1));
+  const origin = `http://127.0.0.1:${port}`;
+  const caller = new Caller(origin, node.ticket(1));
   const args = ['mailbox', '--data', dir, '--nodes', node.origin, '--port', `${port}`];
   /** `before`: a command line that runs the mailbox's. */
   const start = async (...before: string[]) => {
@@ -30,7 +33,7 @@ async function prepare(t: Test) {
     });
     return { child, ended };
   };
-  return { caller, start, dir, args };
+  return { caller, start, dir, args, origin };
 }
 
 t.test('[BOX-2] after a kill, each answered put is there, and no put in part', async (t) => {
@@ -90,6 +93,33 @@ t.test('[BOX-4] a full disk gives 507, and the mailbox goes on once there is roo
     streams.map(({ ranges }) => ranges.join(' ')),
     ['0,1 2,3', '0,1 2,3'],
   );
+});
+
+t.test('[STBY-7] a lone mailbox tells of a read-only disk, also without traffic', async (t) => {
+  const { caller, start, dir, origin } = await prepare(t);
+  const { child } = await start(...IN_NAMESPACE);
+  const inside = (...line: string[]) =>
+    execFileSync('nsenter', [
+      `--target=${child.pid}`,
+      '--user',
+      '--mount',
+      '--preserve-credentials',
+      ...line,
+    ]);
+  const said = async () => {
+    const health = readHealthHeader((await fetch(`${origin}/mailbox`)).headers.get(HEALTH_HEADER));
+    const findings = serviceFindings({
+      services: [{ kind: 'mailbox', url: 'X', state: 'up', ...health }],
+    });
+    return String(findings.filter(({ tone }) => tone === 'bad').map(({ words }) => words));
+  };
+  t.equal(await said(), '');
+  const blocks = join(dir, 'blocks');
+  inside('mount', '--bind', '--read-only', blocks, blocks);
+  await until(async () => (await said()) === 'the mailbox at X cannot write to its disk');
+  inside('umount', blocks);
+  await until(async () => (await said()) === '');
+  t.equal(await caller.status('put', { items: [item(0, 1, { kind: 'file' })] }), 200);
 });
 
 t.test('wrong options are named', async (t) => {

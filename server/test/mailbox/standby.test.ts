@@ -175,6 +175,81 @@ t.test('[STBY-6] a mailbox that has lost mail empties no standby', async (t) => 
   t.equal(blocksOf(a).length, 4);
 });
 
+t.test('[STBY-9] a returning mailbox hands over its mail and its drops', async (t) => {
+  const { a, b } = await machines(t);
+  const ask = ({ device }: Machine, name: 'put' | 'drop', body: object, pool = 100) =>
+    device(id(pool)).mail.ask(name, body as never);
+  await b.hasCopy();
+  await ask(a, 'put', { items: [item(0, 1), item(2, 3)] });
+  await b.stop();
+  const status = item(20, 21, { kind: 'status' });
+  await ask(a, 'put', { items: [item(4, 5), item(6, 7), item(8, 9), file(11), status] });
+  await ask(a, 'drop', { parts: [part(1, { to: 1 })] });
+  await ask(a, 'put', { items: [file(1)] }, 101);
+  await a.stop();
+  b.choose();
+  await b.start();
+  await b.serves();
+  const newer = item(8, 9, { data: Uint8Array.of(7) });
+  await ask(b, 'put', { items: [item(6, 7), newer] });
+  await ask(b, 'drop', { parts: [part(1, { from: 6, to: 7 })] });
+  for (const on of [0, 1] as const)
+    await b.device(id(101)).mail.ask('switch', { on, setting: Uint8Array.of(on) });
+  await a.start();
+  await a.hasCopy();
+  for (const [active, other] of [
+    [b, a],
+    [a, b],
+  ] as const) {
+    t.equal(String(await mailAt(active)), '2,3,4,5,8,9,11,12');
+    const parts = [part(1, { from: 8 }), part(1, { kind: 'file' })];
+    const { items } = await active.device().mail.ask('read', { parts });
+    t.same(
+      items.map(([, , , data]) => data),
+      [newer.data, file(11).data],
+    );
+    t.same((await active.device(id(101)).mail.ask('look', {})).streams, [], 'it was switched off');
+    t.equal(blocksOf(active).length, 1);
+    if (active === a) break;
+    await active.stop();
+    other.choose();
+    await other.serves();
+  }
+});
+
+t.test(
+  '[STBY-6] a flipped byte is mended from the other copy, and counted without one',
+  async (t) => {
+    const { a, b, node } = await machines(t);
+    await b.hasCopy();
+    await a.device().mail.ask('put', { items: [file(7)] });
+    const pathAt = (machine: Machine) => `${machine.dataDir}/blocks/${blocksOf(a)[0]}`;
+    const [here, there] = [pathAt(a), pathAt(b)];
+    const good = readFileSync(here);
+    const flip = (path: string) => writeFileSync(path, good.with(0, good[0]! ^ 1));
+    const isMended = (path: string) => () => existsSync(path) && readFileSync(path).equals(good);
+    const read = async () =>
+      (await a.device().mail.ask('read', { parts: [part(1, { kind: 'file' })] })).items;
+    const damaged = () => node.beats.get(a.address)?.damaged;
+
+    flip(here);
+    t.same(await read(), [], 'no device gets the damaged bytes');
+    await until('the standby has handed it over', async () => (await read()).length === 1);
+    t.same(await read(), [[0, 7, 8, file(7).data]]);
+
+    await b.stop();
+    flip(there);
+    await b.start();
+    await until('the scrub of the standby has fetched it', isMended(there));
+
+    await b.hasCopy();
+    for (const path of [here, there]) flip(path);
+    await read();
+    await until('neither keeps it', () => blocksOf(a).length + blocksOf(b).length === 0);
+    await until('the nodes hear of it', () => damaged() === 1);
+  },
+);
+
 t.test('[STBY-5] an erased object does not come back, also after months', async (t) => {
   const { a, b, inStep } = await machines(t);
   const values = (byte: number) => kept(0, 1, { kind: 'values', data: Uint8Array.of(byte) });

@@ -8,6 +8,7 @@ import t, { type Test } from 'tap';
 import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
 import { openStore } from '../../src/mailbox/open-store.ts';
 import { type Asker, COUNTS_MAX } from '../../src/mailbox/requests.ts';
+import { rowRange } from '../../src/mailbox/rows.ts';
 import { ERASE_EVERY_MS, type Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
@@ -336,4 +337,28 @@ t.test('[BOX-2] a switch to off also stops a file that is being written', async 
   await box.store.switch(as(1), { v: 1, on: 0, setting });
   await refused;
   t.same([await box.listed(), box.blocks()], [[], []]);
+});
+
+t.test('[STBY-9] drops are bounded and expire, and no dropped item is adopted', async (t) => {
+  const box = await testStore(t);
+  const rows = async (table: 'g' | 'i') => {
+    const { from, to } = rowRange(table);
+    return (await box.store.replica.page(from, to)).keys;
+  };
+  await box.store.put(as(1), [item(1000, 1001), item(0, 1, { kind: 'key', lifeMs: 61 * DAY_MS })]);
+  const offered = await box.store.replica.rowsOf(await rows('i'));
+  const wanted = async () => (await box.store.adopt(offered, () => false)).wanted.length;
+  await box.store.replica.prune(await rows('i'));
+  await box.restart();
+  box.nowMs += 1000;
+  t.equal(await wanted(), 2);
+  await box.store.drop(as(1), [part(1, { kind: 'key' })]);
+  t.equal(await wanted(), 1);
+  for (let from = 0; from < 300; from += 1)
+    await box.store.drop(as(1), [part(1, { from, to: from + 1 })]);
+  await box.restart();
+  t.same([(await rows('g')).length, await wanted()], [258, 0], 'too many drops stop the handover');
+  box.nowMs += 61 * DAY_MS;
+  await box.store.sweep();
+  t.same([await rows('g'), await wanted()], [[], 0]);
 });

@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConcurrencyLimit } from '@rockpool/cluster';
-import { BACKUP_PERSON_BYTES_MAX } from '@rockpool/protocol/limits';
+import { BACKUP_PERSON_BYTES_MAX, MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { BackupAnswer, BackupRequest } from '@rockpool/protocol/mailbox';
 import { shortageOf } from '@rockpool/storage';
 import { Refusal } from '../refusal.ts';
@@ -104,7 +104,7 @@ export class Backups {
 
   /** Whether files would be refused for want of free disk. */
   get lacksRoom(): boolean {
-    return this.scrub.freeBytes < this.#options.freeMin.files;
+    return this.scrub.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin.files;
   }
 
   /** Whether its directory takes no writes. A bucket fails for all mailboxes alike. */
