@@ -84,6 +84,11 @@ export class FakeMailbox {
     return { items: items.filter(({ endMs }) => endMs > this.#time.nowMs()), ...rest };
   }
 
+  /** Of a backup: the objects whose names fit are gone. */
+  lose(isLost: (name: string) => boolean): void {
+    (this.#store as MemoryBackups).restart(isLost);
+  }
+
   /** Without a backup, it is emptied. */
   restore(disk: MailboxDisk = { items: [], switches: new Map() }): void {
     this.#store.restore(disk);

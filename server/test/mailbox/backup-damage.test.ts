@@ -1,4 +1,4 @@
-// [BKP-20] Damage in the store of backups and in the operator's copy, on a mailbox without standbys.
+// [BKP-20] Damage in the store of backups and in the operator's copy.
 
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,13 @@ import t, { type Test } from 'tap';
 import { Backups } from '../../src/mailbox/backup/backups.ts';
 import { Mirror } from '../../src/mailbox/backup/mirror.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
+import { BackupCopy } from '../../src/mailbox/standby/backup-copy.ts';
+import { SYSTEM_CLOCK } from '../../src/mailbox/standby/clock.ts';
+import { NotUnderstood } from '../../src/mailbox/standby/link.ts';
+import { Replica } from '../../src/mailbox/standby/replica.ts';
 import { item } from './backup-kit.ts';
 import { DAY_MS, id, needing, part } from './kit.ts';
+import { MemoryDisk } from './sim/memory-disk.ts';
 
 const asker = { pool: id(100), user: id(1), device: id(51), owner: 1 } as const;
 const log = { info() {}, warn() {}, error() {} };
@@ -19,7 +24,7 @@ const objectsIn = (dir: string) =>
     .sort();
 const contentsOf = (dir: string) => objectsIn(dir).map((path) => [...readFileSync(path)]);
 
-async function mailbox(t: Test, { hasCopy = true } = {}) {
+async function mailbox(t: Test, { hasCopy = true, hasStandbys = false } = {}) {
   const dataDir = t.testdir({ folder: {} });
   const [backupDir, freeMin] = [hasCopy ? join(dataDir, 'folder') : undefined, needing(0)];
   const backup = readMailboxSizes({}, { data: dataDir }).backup!;
@@ -27,7 +32,7 @@ async function mailbox(t: Test, { hasCopy = true } = {}) {
   const open = async () => {
     const options = { dataDir, freeMin, log, nowMs: () => Date.now() + aheadMs };
     const mirror = Mirror.of({ ...options, backup, backupDir });
-    const backups = await Backups.open({ ...options, ...backup, mirror });
+    const backups = await Backups.open({ ...options, ...backup, mirror, hasStandbys });
     await backups.resume();
     await mirror?.update();
     return { backups, mirror };
@@ -129,4 +134,24 @@ t.test('it notices without traffic that it lacks room or cannot write', async (t
   t.same(await after(() => rmSync(probe, { recursive: true })), [false, false]);
   t.same(await after(() => Object.assign(it.freeMin, needing(1e18))), [true, false]);
   t.same(await after(() => Object.assign(it.freeMin, needing(0))), [false, false]);
+});
+
+t.test('beside 0.5.0, a standby counts damage and keeps refused notes', async (t) => {
+  const it = await mailbox(t, { hasCopy: false, hasStandbys: true });
+  await it.backups.change(asker, (backup) => backup.set({ ended: 1 }));
+  await it.backups.pause();
+  const pool = Buffer.from(asker.pool).toString('hex');
+  const ask = async (path: string, _: number, body?: Uint8Array) => {
+    if (body && path.startsWith('objects/')) throw new NotUnderstood();
+    const listed = [`v1/${pool}/file/${pool}/01/0-1-2-0-1-1`];
+    return Buffer.from(path.startsWith('pools/') ? JSON.stringify(listed) : 'xx');
+  };
+  const copy = new BackupCopy({
+    link: { ask, closed: new AbortController().signal, close() {} },
+    replica: await Replica.open(new MemoryDisk()),
+    ...{ objects: it.backups.journal!, clock: SYSTEM_CLOCK, log },
+    ...{ isOutdated: () => false, isFull() {} },
+  });
+  await copy.compare(Buffer.from('[]'), async () => {});
+  t.same([copy.hasSurplus, it.backups.damaged, objectsIn(it.store).length], [true, 1, 1]);
 });

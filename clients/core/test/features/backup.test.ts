@@ -91,6 +91,31 @@ t.test(
   },
 );
 
+t.test('[BKP-20] a device uploads again what the backup has lost', async (t) => {
+  const { mailbox, b } = await backedUp();
+  const content = new Uint8Array(randomBytes(2.5 * BLOCK_BYTES));
+  await visit(b, say('kept'));
+  await visit(b, (it) => offer(it, fileOf('crab.jpg', content, 'image/jpeg')));
+  await visit(b);
+  const places = (kind: string) => {
+    const items = mailbox.backup.disk.items.filter((it) => it.kind === kind && !it.isDeleted);
+    const placesOf = ({ name, from, to }: (typeof items)[number]) =>
+      Array.from({ length: to - from }, (_, at) => `${toHex(name)} ${from + at}`);
+    return [...new Set(items.flatMap(placesOf))].sort();
+  };
+  for (const kind of ['file', 'records']) {
+    const before = places(kind);
+    mailbox.backup.lose((name) => name.includes(`/${kind}/`) && /\/0-[\d-]+$/.test(name));
+    t.notSame(places(kind), before);
+    await visit(b);
+    t.same(
+      before.filter((it) => !places(kind).includes(it)),
+      [],
+      kind,
+    );
+  }
+});
+
 t.test('the files of an import reach the backup, although they make no push', async (t) => {
   const { b, c } = await backedUp();
   const content = new Uint8Array(randomBytes(1000));

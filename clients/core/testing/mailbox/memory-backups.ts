@@ -114,7 +114,7 @@ export class MemoryBackups {
       },
       put: ({ items }: BackupRequest<'put'>) => backup.put(user, items),
       drop: ({ parts }: BackupRequest<'drop'>) =>
-        backup.delete(parts.flatMap((part) => backup.find(user, part))),
+        backup.delete(parts.flatMap((part) => backup.find(user, part, true))),
       switch: (asked: BackupRequest<'switch'>) => backup.set({ switch: asked }),
       limit: (limit: BackupRequest<'limit'>) => backup.set({ limit }),
       undo: () => backup.undo(),

@@ -227,6 +227,7 @@ export class Backups {
     await Promise.all([...this.#queues.keys()].map((pool) => this.#inTurn(pool, async () => {})));
     for (const backup of this.#pools.values()) backup.unload();
     this.#pools.clear();
+    this.#failing.clear();
   }
 
   /** Reads the index unless that is done, and erases what is due. It never rejects, and repeats itself until `pause`. */
@@ -252,6 +253,9 @@ export class Backups {
 
   async #sweep(): Promise<void> {
     this.#freeBytes = await this.#host.objects.freeBytes();
+    // The probe of a directory stands in for the next upload, which may never come.
+    if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksRoom)
+      this.#failing.delete('write');
     if (!this.#isLoaded) {
       const unknown = await this.#load();
       this.#isLoaded = true;
@@ -329,7 +333,8 @@ export class Backups {
       for await (const name of this.#store.list(prefix)) {
         if (this.#isPaused) throw new Refusal('noStore');
         if (only) listed.add(name);
-        add(name, unlisted.delete(name));
+        if (unlisted.delete(name)) this.#checked.notePresence(name);
+        add(name, this.#checked.isUnlisted(name));
       }
       for (const name of unlisted) add(name, true);
       // The index keeps what the store has lost, so that a copy can repair it, and a deletion reaches that copy.

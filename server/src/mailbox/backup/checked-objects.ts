@@ -8,9 +8,14 @@ import { isUnreadable, type Objects } from './objects.ts';
 /** What no copy and no device has supplied in this time will not come back, so it is no longer reported. */
 const REPORTED_MS = 7 * 24 * 3600_000;
 
+export interface Damage {
+  readonly isMissing: boolean;
+  reportedUntilMs: number;
+}
+
 interface Parts {
-  /** Until when each is reported, by name. */
-  readonly damage: Map<string, number>;
+  /** By the names of the objects. */
+  readonly damage: Map<string, Damage>;
   nowMs(): number;
   /** An intact one from the operator's copy. */
   spare(name: string): Promise<Uint8Array | undefined>;
@@ -33,7 +38,9 @@ export class CheckedObjects implements Objects {
   /** The damaged and lost objects that somebody may still supply. */
   reported(): string[] {
     const nowMs = this.#parts.nowMs();
-    return [...this.#parts.damage].flatMap(([name, untilMs]) => (untilMs > nowMs ? name : []));
+    return [...this.#parts.damage].flatMap(([name, it]) =>
+      it.reportedUntilMs > nowMs ? name : [],
+    );
   }
 
   /** All damaged and lost objects. An index needs them, so that their erasure reaches the copies. */
@@ -45,15 +52,21 @@ export class CheckedObjects implements Objects {
     return this.#parts.damage.has(name);
   }
 
-  noteLoss(name: string): void {
+  /** The store lists this object. An operator may have restored one that was missing. */
+  notePresence(name: string): void {
+    if (this.#parts.damage.get(name)?.isMissing) this.#parts.damage.delete(name);
+  }
+
+  noteLoss(name: string, isMissing = true): void {
     const { damage, nowMs, onDamage } = this.#parts;
     if (damage.has(name)) return;
-    damage.set(name, nowMs() + REPORTED_MS);
+    damage.set(name, { isMissing, reportedUntilMs: nowMs() + REPORTED_MS });
     onDamage();
   }
 
   stopReporting(name: string): void {
-    if (this.isUnlisted(name)) this.#parts.damage.set(name, 0);
+    const damage = this.#parts.damage.get(name);
+    if (damage) damage.reportedUntilMs = 0;
   }
 
   async *list(prefix: string): AsyncIterable<string> {
@@ -63,7 +76,7 @@ export class CheckedObjects implements Objects {
   /** Undefined unless the store or the operator's copy has it intact. */
   async get(name: string): Promise<Uint8Array | undefined> {
     const data = await this.#read(name);
-    if (data === 'damaged') this.noteLoss(name);
+    if (data === 'damaged') this.noteLoss(name, false);
     else if (data !== undefined) return data;
     return this.isUnlisted(name) ? this.#parts.spare(name) : undefined;
   }
@@ -80,7 +93,7 @@ export class CheckedObjects implements Objects {
 
   /** Lists an object again if it can be read after all, or if the operator's copy has it. Resolves with its bytes then. */
   async mend(name: string): Promise<Uint8Array | undefined> {
-    const own = await this.#read(name);
+    const own = this.#parts.damage.get(name)?.isMissing ? undefined : await this.#read(name);
     const data = own instanceof Uint8Array ? own : await this.#parts.spare(name);
     if (data === undefined || !this.isUnlisted(name)) return undefined;
     if (data === own) this.#parts.damage.delete(name);

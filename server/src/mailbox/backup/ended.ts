@@ -51,9 +51,11 @@ export function watchEndings(backups: Backups, options: Options): () => void {
     const ids = [...asked].map((id) => Buffer.from(id, 'hex'));
     const ended = await askNodes(options, ids, stopped.signal);
     const news = { ended: 0, back: 0 };
+    const open = new Set(backups.pools('open'));
     for (const pool of ids) {
       stopped.signal.throwIfAborted();
       const hasEnded = ended.has(hex(pool));
+      if (!hasEnded && open.has(hex(pool))) continue;
       await backups.change({ pool }, async (it) => {
         if (await it.setEnded(hasEnded)) news[hasEnded ? 'ended' : 'back'] += 1;
       });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { replaceFile } from '../../replace-file.ts';
 import type { StoreOptions } from '../store.ts';
-import type { CheckedObjects } from './checked-objects.ts';
+import type { CheckedObjects, Damage } from './checked-objects.ts';
 import type { Mirror } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import type { DirectoryObjects } from './objects.ts';
@@ -27,7 +27,7 @@ interface Saved {
   /** The last pool that the round has finished. */
   after: string;
   nextRoundMs: number;
-  readonly damage: Map<string, number>;
+  readonly damage: Map<string, Damage>;
 }
 
 interface Parts extends Pick<StoreOptions, 'log' | 'nowMs'> {
@@ -51,7 +51,7 @@ export function readScrubFile(dataDir: string, log: StoreOptions['log']): Saved 
       nextRoundMs = 0,
       damage = [],
     } = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
-    const known = (damage as [string, number][]).filter(([name]) => parseName(name));
+    const known = (damage as [string, Damage][]).filter(([name]) => parseName(name));
     return { after: String(after), nextRoundMs: Number(nextRoundMs) || 0, damage: new Map(known) };
   } catch (err) {
     log.warn({ err }, `${FILE} cannot be read, so all objects are checked anew`);
@@ -84,7 +84,9 @@ export class Scrub {
   async tick(): Promise<void> {
     const { nowMs, checked } = this.#parts;
     const isDue = nowMs() >= this.#saved.nextRoundMs && performance.now() >= this.#roundAtMs;
-    const mayMend = performance.now() >= this.#mendAtMs && checked.reported().length > 0;
+    // An operator may have restored even long lost objects before this start.
+    const lost = this.#mendAtMs === 0 ? checked.unlisted(ROOT) : checked.reported();
+    const mayMend = performance.now() >= this.#mendAtMs && lost.length > 0;
     await Promise.all([
       this.#run('save', async () => this.#save()),
       this.#run('probe', () => this.#probe()),

@@ -7,7 +7,7 @@ import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
 import { deletedShape, isIntact } from '../backup/notes.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
-import { type Link, NoRoom } from './link.ts';
+import { type Link, NoRoom, NotUnderstood } from './link.ts';
 import type { Replica } from './replica.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -93,28 +93,34 @@ export class BackupCopy {
     return [];
   }
 
-  /** Erasures come last, since what is given may replace them. False if the active mailbox has no room. */
+  /** Erasures come last, since what is given may replace them. False unless the active mailbox has taken all. */
   async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
     const { link, log } = this.#parts;
     if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
     this.#given.add(pool);
-    let hasRoom = true;
+    let isTaken = false;
     try {
-      await this.#upload(names);
+      isTaken = await this.#upload(names);
       for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
     } catch (error) {
       // Mail may still fit there, and needs its copy.
       if (!(error instanceof NoRoom)) throw error;
       log.warn({}, 'the active mailbox has no room for objects that only this one has');
-      [hasRoom, this.hasSurplus] = [false, true];
+      [isTaken, this.hasSurplus] = [false, true];
     }
     await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
     this.#given.delete(pool);
-    return hasRoom;
+    return isTaken;
   }
 
-  /** Deletions go first, so that the items which they name are never listed. */
-  async #upload(names: readonly string[]): Promise<void> {
+  /** Deletions go first, so that the items which they name are never listed. False if some were not taken. */
+  async #upload(names: readonly string[]): Promise<boolean> {
+    let isTaken = true;
+    // A mailbox of 0.5.0 does not know notes with a checksum. They wait here until it is upgraded.
+    const keep = (error: unknown) => {
+      if (!(error instanceof NotUnderstood)) throw error;
+      isTaken = false;
+    };
     const { link, replica, objects } = this.#parts;
     const orders = new Set(names.map((name) => parseName(name)?.facts?.order));
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
@@ -127,8 +133,9 @@ export class BackupCopy {
       const deleted = isInDoubt ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))
         await objects.remove(name);
-      else await link.ask(`objects/${name}`, TIMEOUT_MS, data);
+      else await link.ask(`objects/${name}`, TIMEOUT_MS, data).catch(keep);
     }
+    return isTaken;
   }
 
   async #fetch(name: string) {

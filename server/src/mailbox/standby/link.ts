@@ -13,6 +13,9 @@ export class UnknownRequest extends Error {}
 /** The other machine has refused or reset the connection, as it does when the process has ended. */
 export class PortClosed extends Error {}
 
+/** The other mailbox cannot read the request, as when it is of an earlier release. */
+export class NotUnderstood extends Error {}
+
 /** The other mailbox's disk is full. */
 export class NoRoom extends Error {}
 
