@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { COMMAND_PATH } from '@rockpool/cli';
 import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
 import { openProfile } from '../kit/browser/browser.ts';
@@ -102,6 +105,12 @@ async function afterLosses({ test, stub, ben, browser }: Scene): Promise<void> {
       assert.equal((await stub.next()).status, 410);
     });
     await ben.reload();
+    await becomes(() => (browser.subscription?.endpoint ?? endpoint) !== endpoint, true);
+  });
+  await test.step('an open page subscribes anew when the operator renews the keys', async () => {
+    const { endpoint = '' } = browser.subscription ?? {};
+    const command = [COMMAND_PATH, 'renew-key', '--push', '--data', test.cluster.dataDirectory];
+    await promisify(execFile)(process.execPath, command);
     await becomes(() => (browser.subscription?.endpoint ?? endpoint) !== endpoint, true);
   });
   await test.step('the next start offers notifications whose permission is lost', async () => {
