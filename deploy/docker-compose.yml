@@ -372,7 +372,13 @@ services:
     depends_on:
       init: { condition: service_completed_successfully }
     networks: { front: {}, bucket: {} }
-    volumes: [mailbox:/data, cluster:/cluster:ro, settings:/settings:ro, "${ROCKPOOL_BACKUP_DIR:-backups}:/backups"]
+    volumes:
+      [
+        mailbox:/data,
+        cluster:/cluster:ro,
+        settings:/settings:ro,
+        "${ROCKPOOL_BACKUP_DIR:-backups}:/backups",
+      ]
 
   # Makes `docker compose up` fail for refused settings, once the services above run.
   settings-accepted:

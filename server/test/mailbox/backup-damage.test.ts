@@ -148,7 +148,7 @@ t.test('beside 0.5.0, a standby counts damage and keeps refused notes', async (t
   };
   const copy = new BackupCopy({
     link: { ask, closed: new AbortController().signal, close() {} },
-    replica: await Replica.open(new MemoryDisk()),
+    replica: await Replica.open({ ...new MemoryDisk(), deleted() {}, discard: async () => {} }),
     ...{ objects: it.backups.journal!, clock: SYSTEM_CLOCK, log },
     ...{ isOutdated: () => false, isFull() {} },
   });
