@@ -35,6 +35,15 @@ export const REPLICATION_MUTANTS = [
     'if (this.#isClosed) return undefined;',
     '',
   ),
+  ...of(
+    'hand-over',
+    'surplus mail is not handed over',
+    'return answer.value.wanted;',
+    'return [];',
+  ),
+  ...mutantsOf('server/src/mailbox/store.ts', 'server/test/mailbox/standby.test.ts', [
+    ['dropped mail is handed over', ' || this.#drops.mayEnd(item)', ''],
+  ]),
   ...of('feed', 'one copy is not announced', '    this.#losses += 1;\n', ''),
   ...of(
     'backup-copy',

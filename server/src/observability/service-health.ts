@@ -8,7 +8,7 @@ export const INSTANCE_HEADER = 'rockpool-mailbox';
 export const VERSIONS_HEADER = 'rockpool-bucket-versions';
 
 /** A mailbox without standbys sends no heartbeats, so it tells its health in this header, written like a URL's query. */
-export const HEALTH_HEADER = 'rockpool-mailbox-health';
+export const TROUBLE_HEADER = 'rockpool-mailbox-trouble';
 
 export const mailboxHealthFields = {
   /** Its disk takes nothing, fails, or takes no files; the store of backups fails; their quota is nearly used. */
