@@ -76,7 +76,7 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
   // The container of `rockpool up` is on the machine's own network.
   const isIsolated =
     env['STARTED_BY'] !== 'rockpool-up' && CONTAINER_FILES.some((path) => existsSync(path));
-  return [
+  const all: Finding[] = [
     ...nodeFindings(facts, Date.now()),
     ...steps.flatMap((step) => (step ? [{ ...step, check: 'node', tone: 'bad' } as const] : [])),
     ...relayFindings(facts, peers),
@@ -86,6 +86,8 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
     ...fromOutside({ origin, stunUrls }),
   ];
+  // The node and this command both ask a lone mailbox.
+  return [...new Map(all.map((finding) => [finding.words, finding])).values()];
 }
 
 /** A firewall in front of this machine, or a clock that all nodes share, shows only from elsewhere. */

@@ -5,8 +5,15 @@ import { mailboxVerdict } from '@rockpool/cli';
 import { decodeKnownFields } from '@rockpool/protocol';
 import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import type { Finding } from '../findings/finding.ts';
+import { healthFindings } from '../findings/service-findings.ts';
 import type { Place } from '../health/ask-front-door.ts';
-import { INSTANCE_HEADER, VERSIONS_HEADER } from '../observability/service-health.ts';
+import {
+  INSTANCE_HEADER,
+  type MailboxHealth,
+  readHealthHeader,
+  TROUBLE_HEADER,
+  VERSIONS_HEADER,
+} from '../observability/service-health.ts';
 import { joinWithAnd } from '../phrases.ts';
 
 const TIMEOUT_MS = 5000;
@@ -24,6 +31,7 @@ interface Answer {
   readonly status?: number | undefined;
   readonly instance?: string | string[] | undefined;
   readonly keepsVersions?: boolean;
+  readonly health?: MailboxHealth | undefined;
   readonly body: Uint8Array;
 }
 
@@ -55,6 +63,9 @@ export async function mailboxFindings(
   if (worst === undefined) return [];
   const { state: _, ...said } = worst;
   const versions = answers.some((it) => it.keepsVersions) ? [KEPT_VERSIONS] : [];
+  const url = `https://${places[0]?.hostname}${MAILBOX_PATH}`;
+  const troubles = healthFindings({ kind: 'mailbox', url, state: 'up', ...living[0]?.health });
+  if (troubles.length > 0) return [...troubles, ...versions];
   return [{ check, tone: said.remedy === undefined ? 'good' : 'bad', ...said }, ...versions];
 }
 
@@ -70,7 +81,8 @@ function ask({ address, port, hostname }: Place, ca: string | undefined): Promis
         if (body.length > ANSWER_BYTES_MAX) response.destroy();
       });
       const [instance, keepsVersions] = [headers[INSTANCE_HEADER], VERSIONS_HEADER in headers];
-      response.on('close', () => resolve({ status, instance, keepsVersions, body }));
+      const health = readHealthHeader(headers[TROUBLE_HEADER]);
+      response.on('close', () => resolve({ status, instance, keepsVersions, health, body }));
     }).on('error', () => resolve({ body: Buffer.of() }));
   });
 }

@@ -106,7 +106,7 @@ export function copyFindings(services: readonly ServiceHealth[]): readonly Findi
   });
 }
 
-function healthFindings({ kind, url, trouble, damaged }: ServiceHealth): readonly Finding[] {
+export function healthFindings({ kind, url, trouble, damaged }: ServiceHealth): readonly Finding[] {
   const said: (readonly [string, string])[] = trouble ? [TROUBLES[trouble]] : [];
   if (damaged)
     said.push([

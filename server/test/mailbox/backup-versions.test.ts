@@ -58,8 +58,9 @@ async function stubBucket(t: Test) {
   return { bucket, env, backup: readMailboxSizes(env).backup! };
 }
 
-t.test('the doctor warns of versions that the key may not erase', async (t) => {
-  const { origin } = await testMailbox(t, { backup: (await stubBucket(t)).backup });
+t.test('the doctor warns of versions that the key may not erase, and of a full disk', async (t) => {
+  const freeMin = { files: 1e18, all: 0 };
+  const { origin } = await testMailbox(t, { backup: (await stubBucket(t)).backup, freeMin });
   const name = [{ name: 'commonName', value: 'localhost' }];
   const { private: key, cert } = await generate(name, { keyType: 'ec', curve: 'P-256' });
   const door = createHttpsServer({ key, cert }, ({ url }, response) =>
@@ -71,6 +72,7 @@ t.test('the doctor warns of versions that the key may not erase', async (t) => {
     return findings.find(({ words }) => words.includes('keeps versions')) ?? false;
   });
   t.match(warning, { tone: 'bad', remedy: /versioning/ });
+  t.match(await mailboxFindings([place], cert), [{ tone: 'bad', words: /takes no files/ }]);
 });
 
 t.test('[BKP-2] an erasure takes the former versions along', async (t) => {
