@@ -17,6 +17,7 @@ export type {
 export { LastBatch } from './last-batch.ts';
 export type { LastBatchFile } from './last-batch-file.ts';
 export { type LevelStore, openLevelStore } from './level-store.ts';
+export { repairDatabase } from './salvage.ts';
 export { shortageOf } from './shortage.ts';
 export type { FailWith, StoreFailureCode } from './store-failure.ts';
 export { decodeStoredValue, encodeStoredValue } from './stored-value.ts';

@@ -70,6 +70,15 @@ export async function openLevelStore(location: string, failWith: FailWith): Prom
   };
 }
 
+/** Rejects with STORE_IN_USE if another process has the database open. LevelDB takes its lock before it refuses these options. */
+export async function refuseIfInUse(location: string, failWith: FailWith): Promise<void> {
+  const db = new ClassicLevel(location, { createIfMissing: false, errorIfExists: true });
+  await db.open().catch((error: unknown) => {
+    if (causeCode(error) === 'LEVEL_LOCKED')
+      throw failWith('STORE_IN_USE', location, { cause: error });
+  });
+}
+
 function randomWriteBufferBytes(): number {
   const deviation = WRITE_BUFFER_SPREAD * (2 * Math.random() - 1);
   return Math.round(WRITE_BUFFER_BYTES * (1 + deviation));

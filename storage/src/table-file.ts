@@ -1,4 +1,4 @@
-// Checks whether a LevelDB table file is damaged. Every block has a CRC-32C, but LevelDB does not verify it when it
+// Checks whether a LevelDB table file is damaged, and reads one that is. Every block has a CRC-32C, but LevelDB does not verify it when it
 // reads, and classic-level has no option for that (verify_checksums). One flipped bit in a key, an index or a filter
 // can therefore hide a row, which a checksum inside the value cannot reveal. Format (LevelDB's doc/table_format.md):
 // consecutive blocks, each followed by type u8 | masked CRC-32C u32, then a footer of 48 bytes with the positions of
@@ -6,6 +6,8 @@
 
 const FOOTER_BYTES = 48;
 const TRAILER_BYTES = 5;
+/** A key in a table ends with its type u8 and its sequence number u56. */
+const KEY_TAG_BYTES = 8;
 const MAGIC = 0xdb4775248b80fb57n;
 const MASK_DELTA = 0xa282ead8;
 const UNCOMPRESSED = 0;
@@ -49,9 +51,74 @@ export function checkTable(file: Uint8Array): TableVerdict {
 function isBlockWhole(file: Uint8Array, { at, length }: Handle, end: number): boolean {
   if (at + length + TRAILER_BYTES > end) return false;
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
-  const crc = crc32c(file.subarray(at, at + length + 1));
-  const masked = (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
-  return view.getUint32(at + length + 1, true) === masked;
+  return view.getUint32(at + length + 1, true) === maskedCrc32c(file.subarray(at, at + length + 1));
+}
+
+export function maskedCrc32c(bytes: Uint8Array): number {
+  return masked(crc32c(bytes));
+}
+
+function masked(crc: number): number {
+  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
+}
+
+/** A row, or its deletion, as of one write. */
+export interface Version {
+  readonly key: Uint8Array;
+  readonly sequence: number;
+  readonly value: Uint8Array | null;
+}
+
+/** Also returns what it can make of damaged blocks, so the caller must check each row. `gaps` counts those blocks. */
+export function readTable(file: Buffer): { versions: readonly Version[]; gaps: number } {
+  const end = file.length - FOOTER_BYTES;
+  const footer = new VarintReader(file, Math.max(0, end), file.length);
+  const [, index] = [footer.handle(), footer.handle()];
+  const listed = index && isBlockWhole(file, index, end) && handlesIn(file, index);
+  const blocks = listed || leadingBlocksOf(file);
+  let gaps = listed ? 0 : 1;
+  const versions = blocks.flatMap((block) => {
+    gaps += Number(!isBlockWhole(file, block, end));
+    return entriesIn(file, block).flatMap(({ key, value }) => {
+      if (key.length < KEY_TAG_BYTES) return [];
+      const at = key.length - KEY_TAG_BYTES;
+      const sequence = key.readUIntLE(at + 1, 6);
+      return { key: key.subarray(0, at), sequence, value: value.length > 0 ? value : null };
+    });
+  });
+  return { versions, gaps };
+}
+
+/** Without an index, a block ends where the checksum of the bytes so far stands. */
+function leadingBlocksOf(file: Buffer): readonly Handle[] {
+  const [blocks, [table = EMPTY]] = [[] as Handle[], TABLES];
+  for (let [at, end, crc] = [0, 0, 0xffffffff]; end + TRAILER_BYTES <= file.length; end += 1) {
+    crc = (table[(crc ^ file.readUInt8(end)) & 0xff] ?? 0) ^ (crc >>> 8);
+    if (file[end] !== UNCOMPRESSED || file.readUInt32LE(end + 1) !== masked(~crc >>> 0)) continue;
+    blocks.push({ at, length: end - at });
+    [at, end, crc] = [end + TRAILER_BYTES, end + TRAILER_BYTES - 1, 0xffffffff];
+  }
+  return blocks;
+}
+
+/** An entry shares the beginning of its key with the one before, except at a restart. So damage ends at the next restart. */
+function entriesIn(file: Buffer, { at, length }: Handle) {
+  const entries: { readonly key: Buffer; readonly value: Uint8Array }[] = [];
+  const count = length < 4 ? 0 : file.readUInt32LE(at + length - 4);
+  const end = at + length - 4 - 4 * count;
+  if (end < at) return entries;
+  const startOf = (place: number) =>
+    place < count ? Math.min(end, at + file.readUInt32LE(end + 4 * place)) : end;
+  for (let place = 0; place < count; place += 1) {
+    const reader = new VarintReader(file, startOf(place), startOf(place + 1));
+    for (let key = Buffer.of(); reader.left > 0; ) {
+      const [shared, own, valueBytes] = [reader.varint(), reader.varint(), reader.varint()];
+      if (own + valueBytes > reader.left) break;
+      key = Buffer.concat([key.subarray(0, shared), reader.bytes(own)]);
+      entries.push({ key, value: reader.bytes(valueBytes) });
+    }
+  }
+  return entries;
 }
 
 /** The values of an index block: positions of other blocks, in file order. */
@@ -77,7 +144,7 @@ function handlesIn(file: Uint8Array, { at, length }: Handle): readonly Handle[] 
 }
 
 /** Reads varints. After an attempt to read past the end, `left` is 0 and handles are undefined. */
-class VarintReader {
+export class VarintReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #at: number;
@@ -111,6 +178,12 @@ class VarintReader {
     }
     this.#bad = true;
     return 0;
+  }
+
+  bytes(count: number): Uint8Array {
+    const at = this.#at;
+    this.skip(count);
+    return this.#bytes.subarray(at, this.#at);
   }
 
   skip(bytes: number): void {

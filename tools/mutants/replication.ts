@@ -42,7 +42,7 @@ export const REPLICATION_MUTANTS = [
     'return [];',
   ),
   ...mutantsOf('server/src/mailbox/store.ts', 'server/test/mailbox/standby.test.ts', [
-    ['dropped mail is handed over', ' || this.#drops.mayEnd(item)', ''],
+    ['dropped mail is handed over', 'this.#drops.mayEnd(item)', 'false'],
   ]),
   ...of('feed', 'one copy is not announced', '    this.#losses += 1;\n', ''),
   ...of(

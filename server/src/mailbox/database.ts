@@ -1,14 +1,16 @@
 // The mailbox's LevelDB: it loads the rows, and writes changes in their order, several in one synced batch.
 
-import { mkdir, rm, stat } from 'node:fs/promises';
+import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   decodeStoredValue,
   encodeStoredValue,
+  type FailWith,
   type KeyRange,
   type LevelStore,
   type Operation,
   openLevelStore,
+  repairDatabase,
   type StoreFailureCode,
 } from '@rockpool/storage';
 import { LEVELDB_LEAVES_DRIVE_CACHE } from '@rockpool/system/abilities';
@@ -63,8 +65,10 @@ export class Database {
     }
   }
 
-  static destroy(dir: string): Promise<void> {
-    return rm(dir, { recursive: true, force: true });
+  /** To be called before `open`. Resolves to undefined if it was whole, and otherwise to the number of places that lost rows. */
+  static repair(dir: string, checksTables: boolean): Promise<number | undefined> {
+    const failWith: FailWith = (...failure) => new DatabaseFailure(...failure);
+    return repairDatabase(dir, { checksTables, failWith });
   }
 
   /** Its directory was deleted or replaced. LevelDB does not notice, and goes on writing to files that no longer have a name. */
@@ -146,6 +150,11 @@ export class Database {
     // overlaps it (google/leveldb#454). Deleting the ends of the range makes such a table.
     await this.write([from, to].map((key) => ({ key, payload: null })));
     await this.#level.compact(from, to);
+  }
+
+  /** Rejects if a table is damaged. */
+  verify(): Promise<void> {
+    return this.#level.verify();
   }
 
   tableBytes(range: KeyRange): Promise<number> {

@@ -7,10 +7,11 @@ import type { Part } from './catalog/catalog.ts';
 import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
 import { type Drop, decodeDrop, dropKey, MARK, WHOLE_BOX } from './rows.ts';
 
-/** Past these counts, a drop only stops the handover of its box's older items. So no member can fill the disk with drops. */
+/** Past these counts, a drop only stops the handover of the older items of its box or stream. So no member can fill the disk with drops. */
 const DROPS_MAX = { all: 200_000, ofStream: 256 };
+const NO_RANGE = { from: -1, to: -1 };
 
-type Named = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order'> & StreamName;
+type Named = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order' | 'isUnordered'> & StreamName;
 
 export class Drops {
   /** The highest that any drop has. */
@@ -22,13 +23,10 @@ export class Drops {
   record(pool: string, part: Part | undefined, order: number, nowMs: number): Operation[] {
     const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
     if (part === undefined) return this.add({ ...when, stream: WHOLE_BOX, from: 0, to: Infinity });
+    if (this.#count >= DROPS_MAX.all) return this.add({ ...when, ...NO_RANGE, stream: WHOLE_BOX });
     const stream = hashOf(part);
-    const hasRoom =
-      this.#count < DROPS_MAX.all && this.#of(pool, stream).length < DROPS_MAX.ofStream;
-    const where = hasRoom
-      ? { stream, from: part.from, to: part.to }
-      : { stream: WHOLE_BOX, from: 0, to: 0 };
-    return this.add({ ...when, ...where });
+    const { from, to } = this.#of(pool, stream).length < DROPS_MAX.ofStream ? part : NO_RANGE;
+    return this.add({ ...when, stream, from, to });
   }
 
   /** Returns what to write: the drop, and the deletion of those that it includes. */
@@ -49,14 +47,16 @@ export class Drops {
   }
 
   ends(item: Named): boolean {
-    if (!this.#byPool.has(item.pool)) return false;
-    return [WHOLE_BOX, hashOf(item)]
-      .flatMap((stream) => this.#of(item.pool, stream))
-      .some(({ from, to, order }) => item.order <= order && from < item.to && item.from < to);
+    return (
+      !item.isUnordered &&
+      this.#after(item).some(({ from, to }) => from < item.to && item.from < to)
+    );
   }
 
   mayEnd(item: Named): boolean {
-    return this.ends(item) || this.#of(item.pool, WHOLE_BOX).some((it) => item.order <= it.order);
+    return (
+      item.isUnordered || this.ends(item) || this.#after(item).some(({ to }) => to === NO_RANGE.to)
+    );
   }
 
   /** No item outlives these drops. Returns the rows to delete. */
@@ -71,6 +71,12 @@ export class Drops {
         ended.push(...over);
       }
     return ended.map(deletionOf);
+  }
+
+  #after(item: Named): readonly Drop[] {
+    if (!this.#byPool.has(item.pool)) return [];
+    const all = [WHOLE_BOX, hashOf(item)].flatMap((stream) => this.#of(item.pool, stream));
+    return all.filter(({ order }) => item.order <= order);
   }
 
   #of(pool: string, stream: string): readonly Drop[] {

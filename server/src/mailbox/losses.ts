@@ -5,7 +5,7 @@ import type { Replica } from './standby/replica.ts';
 /** Devices upload an item again under a new key, so nothing tells when its loss is made good. */
 const REPORTED_MS = 24 * 3600_000;
 const CHECKED_AT_ONCE = 256;
-/** It stands for a whole database. */
+/** It stands for rows whose keys were lost with them. */
 const UNKNOWN_KEY = Buffer.from('?');
 
 export class Losses {
@@ -20,7 +20,8 @@ export class Losses {
     for (const key of keys ?? [UNKNOWN_KEY]) this.#sinceMs.set(key.toString('hex'), nowMs);
   }
 
-  readonly has = (key: Buffer): boolean => this.#sinceMs.has(key.toString('hex'));
+  readonly has = (key: Buffer): boolean =>
+    [key, UNKNOWN_KEY].some((it) => this.#sinceMs.has(it.toString('hex')));
 
   clear(): void {
     this.#sinceMs.clear();

@@ -2,14 +2,15 @@
 
 import { join } from 'node:path';
 import { BlockFiles } from './block-files.ts';
-import { Database, DatabaseFailure } from './database.ts';
+import { Database } from './database.ts';
+import { dataKeyIn, rowRange } from './rows.ts';
 import { Store, type StoreOptions } from './store.ts';
 
 export interface OpenOptions extends StoreOptions {
   readonly dataDir: string;
-  /** Mail was lost while the store was closed: these rows, or all of them. */
+  /** Mail was lost while the store was closed: these rows, or unknown ones. */
   lost(keys: readonly Buffer[] | undefined): void;
-  /** LevelDB has met a damaged file of its own, which only a new database mends. */
+  /** LevelDB has met a damaged file of its own, so the store must be opened anew. */
   corrupted(): void;
 }
 
@@ -17,34 +18,29 @@ export function databaseIn(dataDir: string): string {
   return join(dataDir, 'mailbox.leveldb');
 }
 
-/** A damaged database is replaced by an empty one: standbys or devices bring back what is missing. */
-export async function openStore(options: OpenOptions): Promise<Store> {
-  try {
-    return await load(options);
-  } catch (err) {
-    if (!(err instanceof DatabaseFailure && err.code === 'STORE_DAMAGED')) throw err;
-    options.log.warn({ err }, 'the database is damaged, so the mailbox starts empty');
-    return openEmptyStore(options);
-  }
-}
-
-export async function openEmptyStore(options: OpenOptions): Promise<Store> {
-  options.lost(undefined);
-  await Database.destroy(databaseIn(options.dataDir));
-  return load(options);
-}
-
-async function load(options: OpenOptions): Promise<Store> {
-  let corrupted = () => {};
-  const rows = await Database.open(databaseIn(options.dataDir), () => corrupted());
+/** A damaged database is first rebuilt. Checking its tables takes seconds for each gigabyte, which a takeover should not wait for. */
+export async function openStore(options: OpenOptions, checksTables = true): Promise<Store> {
+  const dir = databaseIn(options.dataDir);
+  const gaps = await Database.repair(dir, checksTables);
+  if (gaps !== undefined) options.log.warn({ gaps }, 'the database was damaged, and is rebuilt');
+  if (gaps) options.lost(undefined);
+  const rows = await Database.open(dir, options.corrupted);
   try {
     const blocks = new BlockFiles(join(options.dataDir, 'blocks'));
+    if (gaps) await removeOrphanedData(rows);
     const { store, lost } = await Store.load(options, { rows, blocks });
     if (lost.length > 0) options.lost(lost);
-    corrupted = options.corrupted;
     return store;
   } catch (error) {
     await rows.close();
     throw error;
   }
+}
+
+/** No deletion would ever reach the bytes of an item whose row is lost. */
+async function removeOrphanedData(rows: Database): Promise<void> {
+  const [named, orphans] = [new Set<string>(), [] as Buffer[]];
+  await rows.each(rowRange('i'), (key) => named.add(dataKeyIn(key).toString('hex')));
+  await rows.each(rowRange('d'), (key) => named.has(key.toString('hex')) || orphans.push(key));
+  await rows.write(orphans.map((key) => ({ key, payload: null })));
 }

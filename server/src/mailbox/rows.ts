@@ -42,6 +42,9 @@ const DROP_NUMBERS_AT = POOL_END + WHOLE_BOX.length / 2;
 /** An item's row has four numbers, its kind, whether it has a reader, the account, the reader, and the name. */
 const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 
+/** The row has no room for a flag that 0.5.0 would ignore, so an item is marked as ordered by this fraction of its expiry. */
+const ORDERED_MARK = 0.5;
+
 export function switchKey(pool: string): Buffer {
   return poolKey('s', pool, POOL_END);
 }
@@ -113,7 +116,8 @@ function poolKey(table: Table, pool: string, bytes: number): Buffer {
 
 export function encodeItem(row: ItemRow): Buffer {
   const bytes = Buffer.alloc(AT.name + row.name.length / 2);
-  for (const [place, value] of [row.from, row.to, row.bytes, row.expiryMs].entries()) {
+  const expiry = Math.ceil(row.expiryMs) - (row.isUnordered ? 0 : ORDERED_MARK);
+  for (const [place, value] of [row.from, row.to, row.bytes, expiry].entries()) {
     bytes.writeDoubleBE(value, 8 * place);
   }
   bytes[AT.kind] = KINDS.indexOf(row.kind);
@@ -135,7 +139,8 @@ export function decodeItem(key: Buffer, bytes: Buffer): ItemRow | undefined {
     from: bytes.readDoubleBE(0),
     to: bytes.readDoubleBE(8),
     bytes: bytes.readDoubleBE(16),
-    expiryMs: bytes.readDoubleBE(24),
+    expiryMs: Math.ceil(bytes.readDoubleBE(24)),
+    isUnordered: Number.isInteger(bytes.readDoubleBE(24)),
     kind,
     account: bytes.toString('hex', AT.account, AT.reader),
     reader: bytes[AT.hasReader] ? bytes.toString('hex', AT.reader, AT.name) : undefined,

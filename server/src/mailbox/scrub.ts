@@ -1,7 +1,8 @@
-// [STBY-6] Reads all rows and block files again and again, so that damage is found while another mailbox still has a good copy.
+// [STBY-6] Reads all tables, rows and block files again and again, so that damage is found while another mailbox still has a good copy.
 
 import { asBuffer } from './rows.ts';
-import { COMPARED, type Replica } from './standby/replica.ts';
+import { COMPARED } from './standby/replica.ts';
+import type { Store } from './store.ts';
 
 /** A step is made each second. */
 const STEP = { bytes: 2 * 1024 * 1024, rows: 256 };
@@ -18,9 +19,11 @@ export class Scrub {
     this.#beginMs = nowMs();
   }
 
-  /** `replica` discards what it finds damaged. */
-  async step(replica: Replica): Promise<void> {
+  /** The store discards a damaged item, and rejects for a damaged table. */
+  async step(store: Store): Promise<void> {
     if (this.#nowMs() < this.#beginMs) return;
+    if (this.#from === COMPARED.from) await store.verify();
+    const { replica } = store;
     const { keys, to } = await replica.page(this.#from, COMPARED.to, STEP.rows);
     let bytes = 0;
     for (const key of keys) {

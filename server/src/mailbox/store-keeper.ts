@@ -4,7 +4,7 @@ import { freeBytesAt } from '@rockpool/cluster';
 import { MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
 import { shortageOf } from '@rockpool/storage';
 import { Losses } from './losses.ts';
-import { type OpenOptions, openEmptyStore, openStore } from './open-store.ts';
+import { type OpenOptions, openStore } from './open-store.ts';
 import { Refusal } from './refusal.ts';
 import { Scrub } from './scrub.ts';
 import type { FreeMin } from './settings.ts';
@@ -78,7 +78,7 @@ export class StoreKeeper {
 
   /** How many rows it has lost, and not got back. A standby fetches again all that the active mailbox has. */
   get damaged(): number {
-    return this.#store.isCopy ? 0 : this.#losses.count || Number(this.#isCorrupt);
+    return this.#store.isCopy ? 0 : this.#losses.count;
   }
 
   get replica(): Replica {
@@ -172,11 +172,10 @@ export class StoreKeeper {
 
   async #sweep(): Promise<void> {
     try {
-      if (this.#isCorrupt) await this.#mendDatabase();
       await this.#reopenIfNeeded().finally(() => this.#measure());
       await this.#store.sweep();
       await this.#losses.review(this.replica, this.#options.nowMs());
-      await this.#scrub.step(this.replica);
+      await this.#scrub.step(this.#store);
     } catch (err) {
       this.#warn(err);
     }
@@ -188,20 +187,12 @@ export class StoreKeeper {
       this.#opening.lost(undefined);
       this.#store.hasFailed = true;
     }
+    this.#store.hasFailed ||= this.#isCorrupt;
     if (!this.#store.hasFailed) return;
     await this.#store.close();
-    this.#store = await openStore(this.#opening);
-    this.#options.reopened();
-  }
-
-  /** The active mailbox serves what it can still read until a standby takes over. A standby begins anew. */
-  async #mendDatabase(): Promise<void> {
-    if (!this.#store.isCopy) return this.#options.damaged();
-    this.#options.log.warn({}, 'the database is damaged, so it is copied anew');
-    this.#store.hasFailed = true;
-    await this.#store.close();
-    this.#store = await openEmptyStore(this.#opening);
+    this.#store = await openStore(this.#opening, this.#isCorrupt);
     this.#isCorrupt = false;
+    this.#options.reopened();
   }
 
   async #measure(): Promise<void> {

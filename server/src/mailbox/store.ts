@@ -61,7 +61,7 @@ const PAUSES_PER_ERASING = 20;
 const EXPIRE_DROPS_EVERY_MS = 3600_000;
 /** About what the row of an item and its deletion take. */
 const ROW_BYTES = 300;
-/** [STBY-9] Each term has this many orders, and those of 0.5.0, which recorded no drops, lie before all of them. */
+/** [STBY-9] Each term has this many orders. */
 const ORDERS_PER_TERM = 2 ** 36;
 const MS_PER_ORDER = 100;
 
@@ -237,10 +237,7 @@ export class Store {
         await this.#switch(pool, this.catalog.boxes.get(pool)?.switch ?? theirs);
       } else {
         const item = tableOf(key) === 'i' ? decodeItem(key, payload) : undefined;
-        const verdict =
-          item && (isMergeable(item) || wasLost(key))
-            ? await this.#adoptItem(item, row.data)
-            : 'unwanted';
+        const verdict = item ? await this.#adoptItem(item, row.data, wasLost(key)) : 'unwanted';
         if (verdict !== 'known') answer[verdict].push(key);
       }
     }
@@ -293,6 +290,11 @@ export class Store {
 
   isGone(): Promise<boolean> {
     return this.#database.isGone();
+  }
+
+  /** Rejects if a table of the database is damaged. */
+  verify(): Promise<void> {
+    return this.#database.verify();
   }
 
   /** Rejects unless block files can be written. */
@@ -376,11 +378,16 @@ export class Store {
     return this.#drop(pool, gone, records);
   }
 
-  async #adoptItem(item: ItemRow, data: Uint8Array | undefined) {
-    const plan = () =>
-      this.isCopy || item.expiryMs <= this.#options.nowMs() || this.#drops.mayEnd(item)
-        ? 'unwanted'
-        : this.catalog.planAdoption(item);
+  async #adoptItem(item: ItemRow, data: Uint8Array | undefined, wasLost: boolean) {
+    const isOver = () =>
+      // An old status would undo a receipt.
+      item.kind === 'status' ||
+      item.expiryMs <= this.#options.nowMs() ||
+      (wasLost ? this.#drops.ends(item) : this.#drops.mayEnd(item));
+    const plan = () => {
+      const planned = this.catalog.planAdoption(item);
+      return planned !== 'known' && (this.isCopy || isOver()) ? 'unwanted' : planned;
+    };
     let replaced = plan();
     if (typeof replaced === 'string') return replaced;
     if (data === undefined) return 'wanted';
@@ -404,13 +411,15 @@ export class Store {
     this.catalog.remove(items);
     this.#options.ended('lost', 1);
     await this.replica.prune([key]);
+    // The key itself is damaged, so the catalog has an item that the disk lacks.
+    this.hasFailed ||= pool !== undefined && items.length === 0 && !this.isCopy;
     this.#options.discarded([key]);
   }
 
   /** The clock keeps it rising if the newest rows were lost, which a standby may still have. */
   #nextOrder(): number {
     const ofClock = Math.floor(this.#options.nowMs() / MS_PER_ORDER);
-    const first = (this.replica.position.term + 1) * ORDERS_PER_TERM + ofClock;
+    const first = this.replica.position.term * ORDERS_PER_TERM + ofClock;
     this.#lastOrder = Math.max(this.#lastOrder + 1, first);
     return this.#lastOrder;
   }
@@ -454,11 +463,6 @@ export class Store {
   #inBackground(work: Promise<void>): void {
     work.catch((err: unknown) => this.#options.log.warn({ err }, 'items could not be deleted'));
   }
-}
-
-/** An old status would undo a receipt, and 0.5.0 may have dropped an item of its own without a record. */
-function isMergeable({ kind, order }: ItemRow): boolean {
-  return kind !== 'status' && order >= ORDERS_PER_TERM;
 }
 
 /** 52 random bits. */

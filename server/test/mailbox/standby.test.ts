@@ -250,6 +250,23 @@ t.test(
   },
 );
 
+t.test('[STBY-6] a mailbox whose log has a gap makes way, and gets its mail back', async (t) => {
+  const { a, b } = await machines(t);
+  await b.hasCopy();
+  for (const from of [0, 2, 4]) await a.device().mail.ask('put', { items: [item(from, from + 1)] });
+  await a.stop();
+  const dir = `${a.dataDir}/mailbox.leveldb`;
+  const log = `${dir}/${readdirSync(dir).find((name) => name.endsWith('.log'))}`;
+  const bytes = readFileSync(log);
+  writeFileSync(log, bytes.with(bytes.indexOf(id(100)), 0));
+  await a.start();
+  await a.logs('has lost mail');
+  a.choose();
+  await a.serves();
+  await until('the standby has handed it over', async () => (await mailAt(a)).length === 3);
+  t.equal(String(await mailAt(a)), '0,1,2,3,4,5');
+});
+
 t.test('[STBY-5] an erased object does not come back, also after months', async (t) => {
   const { a, b, inStep } = await machines(t);
   const values = (byte: number) => kept(0, 1, { kind: 'values', data: Uint8Array.of(byte) });

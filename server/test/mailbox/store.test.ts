@@ -7,8 +7,8 @@ import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/pro
 import t, { type Test } from 'tap';
 import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
 import { openStore } from '../../src/mailbox/open-store.ts';
-import { type Asker, COUNTS_MAX } from '../../src/mailbox/requests.ts';
-import { rowRange } from '../../src/mailbox/rows.ts';
+import { type Asker, COUNTS_MAX, rowOf } from '../../src/mailbox/requests.ts';
+import { dataKey, encodeItem, itemKey, rowRange } from '../../src/mailbox/rows.ts';
 import { ERASE_EVERY_MS, type Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
@@ -265,7 +265,7 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
 });
 
 t.test(
-  'files without a row, rows without a file, and a damaged database are dropped',
+  'files without a row and rows without a file are dropped, and a damaged database is rebuilt',
   async (t) => {
     const box = await testStore(t);
     const path = (name = '') => join(box.dataDir, 'blocks', name);
@@ -281,8 +281,9 @@ t.test(
       [items.length, more, box.store.catalog.all.total.items, box.blocks().length],
       [1, 0, 2, 2],
     );
+    const before = [await box.listed(), box.blocks()];
     await box.restart(() => writeFileSync(join(box.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'));
-    t.same([await box.listed(), box.blocks()], [[], ['notes.txt']]);
+    t.same([await box.listed(), box.blocks()], before);
   },
 );
 
@@ -358,7 +359,20 @@ t.test('[STBY-9] drops are bounded and expire, and no dropped item is adopted', 
     await box.store.drop(as(1), [part(1, { from, to: from + 1 })]);
   await box.restart();
   t.same([(await rows('g')).length, await wanted()], [258, 0], 'too many drops stop the handover');
+  t.equal((await box.store.adopt(offered, () => true)).wanted.length, 1, 'but no repair');
   box.nowMs += 61 * DAY_MS;
   await box.store.sweep();
   t.same([await rows('g'), await wanted()], [[], 0]);
+});
+
+t.test('[STBY-8] no drop ends what a mailbox of 0.5.0 has stored after it', async (t) => {
+  const box = await testStore(t);
+  await box.store.drop(as(1), [part(1)]);
+  const row = { ...rowOf(as(1), item(0, 1), 7, 0), order: 1, isUnordered: true };
+  await box.store.replica.commit([
+    { key: itemKey(row.pool, row), payload: encodeItem(row) },
+    { key: dataKey(row.pool, row.id), payload: row.data },
+  ]);
+  await box.restart();
+  t.equal((await box.store.read(as(1), [part(1)])).items.length, 1);
 });

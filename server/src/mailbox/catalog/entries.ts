@@ -25,6 +25,8 @@ export interface ItemFacts {
 export interface ItemRow extends StreamName, ItemFacts {
   readonly pool: string;
   readonly reader: string | undefined;
+  /** A mailbox of 0.5.0 or earlier has stored it. Those record no drops, and their orders may go back. */
+  readonly isUnordered?: boolean;
 }
 
 export interface Item extends ItemFacts {

@@ -24,7 +24,7 @@ export class MemoryDisk implements StoreDisk {
 
   readonly rows = {
     ...{ hasFailed: false, isGone: async () => false, tableBytes: async () => 0 },
-    ...{ erase: async () => {}, close: async () => {} },
+    ...{ erase: async () => {}, verify: async () => {}, close: async () => {} },
     each: async (range: KeyRange, visit: (key: Buffer, payload: Buffer | undefined) => void) => {
       for (const key of await this.rows.keys(range, Infinity))
         visit(key, Buffer.from(this.stored.rows.get(hex(key))!));
