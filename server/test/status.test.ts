@@ -413,3 +413,16 @@ t.test('a machine that is cut off is told to repair the network first', async (t
   t.match(cutOff, /have one copy/);
   t.match(next(clusterOf({ peers: [peer(TWO!), peer(THREE!, AWAY)] })), /^Next: .*one copy/m);
 });
+
+t.test('a full disk comes before the one copy that it causes', async (t) => {
+  const services = [
+    { kind: 'mailbox', url: '10.0.0.1:7410', state: 'up', isOnlyCopy: true, trouble: 'full' },
+  ] as const;
+  const [sockets, cluster] = [
+    { anonymous: 0, device: 0 },
+    clusterOf({ peers: [peer(TWO!), peer(THREE!)] }),
+  ];
+  const status = { ready: true, pid: 7, unclaimed: false, sockets, cluster, services };
+  const text = statusText({ status, stun: undefined, nowMs: NOW_MS, everyGroup: false });
+  t.match(text, /^Next: the mailbox at 10.0.0.1:7410 takes nothing.*Free space/m);
+});

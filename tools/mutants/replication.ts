@@ -26,7 +26,7 @@ export const REPLICATION_MUTANTS = [
   ...of(
     'roster',
     'nobody waits for the only copy',
-    'isBest ? DOUBT_MS : RESTART_MAX_MS',
+    'isBest ? DOUBT_MS : awayMs',
     'DOUBT_MS',
   ),
   ...of(

@@ -6,7 +6,7 @@ import type { BackupState } from '../backup/daily-backups.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { nextSteps } from '../findings/next-step.ts';
 import { clockFindings } from '../findings/node-findings.ts';
-import { copyFindings, serviceFindings } from '../findings/service-findings.ts';
+import { copyFindings, healthFindings, serviceFindings } from '../findings/service-findings.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
 import { graceLines, lostLine } from './grace-period.ts';
@@ -106,8 +106,11 @@ function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
   // Without a quorum, this node cannot know whether other machines have copies.
   const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);
+  const ailing = (status.services ?? []).filter(({ trouble }) => trouble);
   const step =
     [
+      // A full disk is often the reason for one copy, and has the better remedy.
+      ...(hasQuorum ? ailing.flatMap(healthFindings) : []),
       ...(hasQuorum ? copyFindings(status.services ?? []) : []),
       ...steps,
       ...serviceFindings(status),

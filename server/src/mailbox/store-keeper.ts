@@ -136,17 +136,20 @@ export class StoreKeeper {
     return this.use(true, (store) => store.adopt(rows, this.#losses.has));
   }
 
+  /** This standby has all that the active mailbox has. */
+  forgetLosses(): void {
+    this.#losses.clear();
+  }
+
   async standBy(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
     this.#store.becomeCopy();
-    this.#losses.clear();
     return this.replica;
   }
 
   /** Loads the catalog of a copy. */
   async serve(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
-    if (this.#store.isCopy) this.#losses.clear();
     this.#store.hasFailed ||= this.#store.isCopy;
     const opening = this.#reopenIfNeeded();
     this.#sweeping = opening.catch((err) => this.#warn(err));

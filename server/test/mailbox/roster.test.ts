@@ -45,8 +45,8 @@ t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow sta
   t.equal(run(6, { b }), 'b');
 
   const [restarted, choice] = [node(), { term: 7, id: 'a', address: 'a:7410' }];
-  t.equal(restarted(58, { b: { choice } }), 'a');
-  t.equal(restarted(6, { b: { choice } }), 'b');
+  t.equal(restarted(9, { b: { choice } }), 'a');
+  t.equal(restarted(3, { b: { choice } }), 'b', 'after a power cut it takes seconds');
   const emptied = { address: 'a:7410', copiedMs: 0 } as const;
   t.equal(node()(64, { b: { choice }, emptied }), 'b', 'an empty disk does not take over');
 });
@@ -109,6 +109,6 @@ t.test('[STBY-2] a closed port is not waited for, if all standbys find it closed
 t.test('[STBY-2] nobody waits for a lost disk once every machine is back', async (t) => {
   const choice = { term: 7, id: 'a', address: 'a:7410' };
   const [standby, emptied] = [{ choice }, { address: 'a:7410', copiedMs: 0 }];
-  t.equal(node()(30, { b: standby, emptied }), 'a', 'the third machine may have more');
+  t.equal(node()(9, { b: standby, emptied }), 'a', 'the third machine may have more');
   t.equal(node()(5, { b: standby, c: standby, emptied }), 'b');
 });

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -332,6 +333,17 @@ t.test(
     t.same(await a.device().data(), [[0, 1]]);
   },
 );
+
+t.test('[STBY-3] a replaced mailbox that cannot write still passes requests on', async (t) => {
+  const { a, b } = await machines(t);
+  await b.hasCopy();
+  await a.device().mail.ask('put', { items: [item(0, 1)] });
+  rmSync(`${a.dataDir}/standby.json`);
+  mkdirSync(`${a.dataDir}/standby.json`);
+  b.choose();
+  await Promise.all([b.serves(), a.logs('is a standby')]);
+  t.same(await mailAt(a), [[0, 1]]);
+});
 
 t.test('[STBY-3] a standby says that it closes a connection, so no proxy reuses it', async (t) => {
   const { b } = await machines(t);

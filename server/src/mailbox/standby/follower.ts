@@ -38,6 +38,9 @@ export interface FollowerParts {
   isOutdated(): boolean;
   /** The active mailbox may be gone. */
   failed(): void;
+  /** It has compared all, and has got what it lacked. */
+  compared(): void;
+  hasRoom(): boolean;
   /** False if these bytes of mail do not fit. */
   takeSpace(bytes: number): boolean;
 }
@@ -147,6 +150,7 @@ export class Follower {
     while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
       await this.#drain();
       await this.#pause.wait(RETRY_AFTER_MS * 8);
+      if (this.#parts.hasRoom()) return;
     }
   }
 
@@ -157,6 +161,7 @@ export class Follower {
     await this.#compareMail();
     if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
     this.isInDoubt = this.#mustCompare;
+    if (this.#fullSinceMs === undefined) this.#parts.compared();
   }
 
   async #compareMail(): Promise<void> {

@@ -40,7 +40,7 @@ export interface RoleParts<L extends Link> {
   readonly address: string;
   readonly keeper: Pick<
     StoreKeeper,
-    'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom' | 'adopt'
+    'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom' | 'adopt' | 'forgetLosses'
   >;
   readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload' | 'resume' | 'pause'> | undefined;
   readonly clock: Clock;
@@ -59,6 +59,7 @@ export class Role<L extends Link> {
   readonly #pause: Waiters;
   readonly #requests: Waiters;
   #file: RoleFile;
+  #savedChoice: Choice | undefined;
   /** Undefined until the nodes have answered, and while the role changes. It ends when its store is opened anew. */
   #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; link?: L } | undefined;
   /** The id under which it has taken that role. */
@@ -79,7 +80,7 @@ export class Role<L extends Link> {
   constructor(parts: RoleParts<L>, file: RoleFile) {
     this.#parts = parts;
     [this.#pause, this.#requests] = [new Waiters(parts.clock), new Waiters(parts.clock)];
-    this.#file = file;
+    [this.#file, this.#savedChoice] = [file, file.choice];
     this.#copiedMs = file.copiedMs ?? 0;
     this.#workedMs = parts.clock.nowMs();
   }
@@ -226,7 +227,8 @@ export class Role<L extends Link> {
     if (choice === this.#file.choice && isSame) {
       report?.heard();
       const { copiedMs = -Infinity } = this.#file;
-      if (answer.choice && this.#copiedMs - copiedMs > SAVE_EVERY_MS) this.#save(choice);
+      const isOld = answer.choice && this.#copiedMs - copiedMs > SAVE_EVERY_MS;
+      if (isOld || choice !== this.#savedChoice) this.#save(choice);
       this.#hasWarned = false;
       return;
     }
@@ -255,7 +257,7 @@ export class Role<L extends Link> {
 
   #write(file: RoleFile): void {
     this.#parts.save(file);
-    this.#file = file;
+    [this.#file, this.#savedChoice] = [file, file.choice];
   }
 
   async #askNodes(beat: Uint8Array): Promise<Uint8Array> {
@@ -301,7 +303,13 @@ export class Role<L extends Link> {
 
   async #follow(choice: Choice): Promise<void> {
     await this.#leave();
-    if (choice !== this.#file.choice) this.#save(choice);
+    // A standby that cannot write still passes requests on. Its next heartbeats try to save the choice.
+    if (choice.id !== this.#file.id) this.#file = { ...this.#file, choice };
+    try {
+      if (choice !== this.#savedChoice) this.#save(choice);
+    } catch (error) {
+      if (choice.id === this.#file.id) throw error;
+    }
     this.#followed = this.#file.id;
     await (choice.id === this.#file.id ? this.#becomeActive(choice) : this.#standBy(choice));
     this.#requests.wake();
@@ -337,6 +345,8 @@ export class Role<L extends Link> {
     const follower = new Follower({
       ...{ id: this.#file.id, term, link, replica, objects: backups?.journal, clock, log },
       failed: () => void this.probe(),
+      compared: () => keeper.forgetLosses(),
+      hasRoom: () => this.#parts.health().trouble === undefined,
       takeSpace: (bytes) => keeper.hasRoom(bytes, false),
       isOutdated: () =>
         clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,

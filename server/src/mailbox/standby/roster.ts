@@ -13,6 +13,8 @@ import {
 const SILENCE_MAX_MS = 6_000;
 /** A successor that was not in step lacks mail, so a restart is worth waiting for. */
 const RESTART_MAX_MS = 60_000;
+/** After a power cut no node knows who was in step. Nearly always all were, and a late machine hands over what it has. */
+const POWER_CUT_MS = 10_000;
 /** A leader that was paused or cut off hears the active mailbox again within this time. */
 const DOUBT_MS = 3_000;
 /** An active mailbox that has merely lost its standbys' connections says so within this time. */
@@ -117,7 +119,9 @@ export class Roster {
     }
     const isNobodyAway = standbys.length >= Math.max(machines, all.length);
     const isBest = choice === undefined || next?.isHolder || isNobodyAway;
-    return { next, waitMs: isBest ? DOUBT_MS : RESTART_MAX_MS };
+    const awayMs =
+      this.holders === undefined && active === undefined ? POWER_CUT_MS : RESTART_MAX_MS;
+    return { next, waitMs: isBest ? DOUBT_MS : awayMs };
   }
 }
 

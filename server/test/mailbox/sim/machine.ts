@@ -125,6 +125,7 @@ export class Machine {
         },
         hasFailed: false,
         hasRoom: () => true,
+        forgetLosses() {},
         adopt: (rows: readonly StoredRow[]) => keeper.store.adopt(rows, () => false),
         async standBy() {
           keeper.store.becomeCopy();

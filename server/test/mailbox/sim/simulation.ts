@@ -1,6 +1,7 @@
 // Three machines go through rounds of faults while devices write. It throws if
 // - an answer is given for one copy although no node says so,
-// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute,
+// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or for ten
+//   seconds after a power cut,
 // - a mailbox without room goes on serving although a standby has room, or
 // - after a round the machines differ from the ledger, or do not get in step.
 
@@ -12,7 +13,8 @@ import { Time } from './time.ts';
 
 const ROUNDS = 6;
 const REQUEST_EVERY_MS = 700;
-const RESTART_MS = 60_000;
+/** [STBY-2] How long the nodes wait for a machine that may have more. */
+const WAIT_MS = { restart: 60_000, powerCut: 10_000 };
 /** The nodes hear a mailbox within this time. */
 const HEARD_MS = 8_000;
 const SETTLED_MS = 180_000;
@@ -36,6 +38,7 @@ export class Simulation implements World {
   #active: Machine | undefined;
   /** When the active machine failed in this round. */
   #struckMs = 0;
+  #waitMs = 0;
   #isWriting = true;
 
   constructor(seed: number) {
@@ -76,7 +79,7 @@ export class Simulation implements World {
     // A machine that is further behind agrees with more drops, because it has never had those items.
     const hasMore = ({ stored }: Machine) => lost.some((it) => it.isThere && agrees(stored, it));
     const better = this.machines.filter(isHeard).find(hasMore);
-    if (better || this.time.nowMs - this.#struckMs < RESTART_MS)
+    if (better || this.time.nowMs - this.#struckMs < this.#waitMs)
       this.#fail(`${machine.name} has taken over without`, lost);
     this.counts.handedOver += lost.length;
     for (const entry of lost) this.#stranded.add(entry);
@@ -132,7 +135,9 @@ export class Simulation implements World {
     await time.pass(random.between(0, 20));
     this.#struckMs = time.nowMs;
     const healActive = this.#strike(active, fault);
-    if (random.chance(0.15)) {
+    const isPowerCut = random.chance(0.15);
+    this.#waitMs = isPowerCut && !active.node?.isAvailable ? WAIT_MS.powerCut : WAIT_MS.restart;
+    if (isPowerCut) {
       for (const heal of heals.splice(0)) heal();
       for (const machine of standbys) heals.push(this.#strike(machine, 'power'));
     }
