@@ -6,9 +6,10 @@ import type { FailWith, StoreFailureCode } from './store-failure.ts';
 import { isSystemError } from './system-error.ts';
 
 const ACCESS_DENIED = {
-  codes: ['EACCES', 'EPERM', 'EROFS'],
-  words: /Permission denied|Operation not permitted|Read-only file system|Access is denied/,
+  codes: ['EACCES', 'EPERM'],
+  words: /Permission denied|Operation not permitted|Access is denied/,
 };
+const READ_ONLY = { codes: ['EROFS'], words: /Read-only file system/ };
 
 /** `defaultCode` is the code for a reason that is neither a shortage nor a missing permission. */
 export function fileFailure<E extends Error>(
@@ -21,6 +22,8 @@ export function fileFailure<E extends Error>(
 ): E {
   const shortage = shortageOf(cause);
   if (shortage !== undefined) return failWith('STORE_SHORTAGE', `${place}: ${shortage}`, { cause });
+  if (isSystemError(cause, READ_ONLY))
+    return failWith('STORE_OPEN_FAILED', `${place}: the disk is read-only`, { cause });
   if (isSystemError(cause, ACCESS_DENIED)) {
     return failWith('STORE_OPEN_FAILED', `${place}: access is denied`, { cause });
   }

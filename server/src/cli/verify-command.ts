@@ -1,5 +1,6 @@
 // `rockpool verify`: checks a backup for damage.
 
+import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { command, UsageError } from '@rockpool/cli';
@@ -7,6 +8,7 @@ import { NodeError } from '@rockpool/cluster';
 import { contentsText, readContents } from '../backup/backup-contents.ts';
 import { codeOf } from '../backup/backup-file.ts';
 import { isBackupName } from '../backup/backup-names.ts';
+import { MIRROR_FOLDER } from '../backup/mirror-names.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
@@ -52,6 +54,11 @@ export const verifyCommand = command({
       terminal.out(contentsText(counts));
       const mirror = mirrorIn(dirname(path));
       if (mirror !== undefined) return await verifyMirror(terminal, mirror);
+      const folder = join(dirname(path), MIRROR_FOLDER);
+      if (existsSync(folder)) {
+        terminal.error(operatorMessage('CLI_BACKUP_POOLS', `${folder} is empty. Copy it again.`));
+        return 1;
+      }
       terminal.error('No backups of pools lie beside it, so it restores no messages or files.');
       return 0;
     } catch (error) {

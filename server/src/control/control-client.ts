@@ -235,7 +235,7 @@ function whyUnreachable(dataDir: string, error: unknown): string {
   if (code === 'EACCES' || code === 'EPERM') return `${dataDir} belongs to another user.`;
   if (code === 'ETIMEDOUT') return 'The node does not answer.';
   if (code === 'EPROTO') return 'The node runs a newer version of Rockpool.';
-  return `No node is running on ${dataDir}, or it is still starting.`;
+  return `No node is running on ${dataDir}, or it is still starting. If it fails, its log says why.`;
 }
 
 function refusalMessage({ code, detail }: Extract<ControlAnswer, { ok: false }>): string {

@@ -53,6 +53,8 @@ t.test('the printed restore brings the history to an empty machine', async (t) =
   const file = join(backupDir, 'now.backup');
   await run('backup', file, '--data', cluster.dataDir('1'));
   t.match(await run('verify', file), { code: 0, errors: /restores no messages or files/ });
+  await mkdir(copy);
+  t.match(await run('verify', file), { code: 1, errors: /pool-backups is empty/ });
   const env = {
     ...{ ROCKPOOL_ALL_IN_ONE: 'yes', ROCKPOOL_HOST: 'localhost', ROCKPOOL_MAILBOX_FREE_MIN: '0' },
     ...{ ROCKPOOL_DATA: join(dir, 'data'), ROCKPOOL_BACKUP_DIR: backupDir },
@@ -67,6 +69,7 @@ t.test('the printed restore brings the history to an empty machine', async (t) =
     return { device, stop };
   };
   const before = await start();
+  await until(async () => (await run('verify', file)).code === 0);
   await before.device.put(item(0, 1), item(1, 2), item(2, 3));
   await before.device.ask('drop', { parts: [part(1, { to: 1 })] });
   await before.stop();
