@@ -23,12 +23,7 @@ export const REPLICATION_MUTANTS = [
     'other.term - one.term || byHolding || other.index - one.index || b.copiedMs - a.copiedMs',
     'one.index - other.index',
   ),
-  ...of(
-    'roster',
-    'nobody waits for the only copy',
-    'isBest ? DOUBT_MS : awayMs',
-    'DOUBT_MS',
-  ),
+  ...of('roster', 'nobody waits for the only copy', 'isBest ? DOUBT_MS : awayMs', 'DOUBT_MS'),
   ...of(
     'feed',
     'a damaged mailbox disowns its standbys',

@@ -20,7 +20,7 @@ import { asBuffer, FORMAT, FORMAT_KEY } from './rows.ts';
 
 const ROWS_PER_READ = 4096;
 
-export class DatabaseFailure extends Error {
+class DatabaseFailure extends Error {
   readonly code: StoreFailureCode;
 
   constructor(code: StoreFailureCode, detail: string, options?: ErrorOptions) {
