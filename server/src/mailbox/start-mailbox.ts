@@ -51,7 +51,7 @@ export interface RunningMailbox {
   stop(): Promise<void>;
 }
 
-/** Rejects with a DatabaseFailure, or the error of a port or directory. */
+/** Rejects with the error of the database, a port or a directory. */
 export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
   const { dataDir, nodes, peer, diskBytes, boxBytes, accountBytes, nowMs = Date.now } = options;
   const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, options.logSink, {
