@@ -16,7 +16,7 @@ const MINUTES = 20;
 const LINES_SHOWN = 12;
 /** The mutants of tools/mutants/replication.ts, and the fault that shows each. */
 const MUTANTS: Readonly<Record<string, Fault>> = {
-  'standby/feed.ts: no answer waits for a standby': 'partition',
+  'standby/feed.ts: no answer waits for a standby': 'partition and lost disk',
   'standby/role.ts: the lease is not checked again': 'only copy',
   'standby/roster.ts: a stale standby takes over': 'stale standby',
 };

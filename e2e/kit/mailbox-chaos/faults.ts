@@ -75,6 +75,15 @@ export const FAULTS = {
     ({ machines }) => machines.isolate(),
   ),
 
+  'partition and lost disk': untilReplaced(
+    ({ machines, active }) => machines.isolate(active),
+    async ({ machines, active }) => {
+      await active.loseDisk();
+      await machines.isolate();
+      active.start();
+    },
+  ),
+
   'nearly full disk': untilReplaced(({ active }) => active.disk.leaveFree(NEARLY_FULL_BYTES), free),
   'full disk': untilReplaced(({ active }) => active.disk.leaveFree(0), free),
 
@@ -101,11 +110,19 @@ export const FAULTS = {
     await machines.inStep();
   },
 
-  'stale standby': untilReplaced(async ({ active, standbys: [stale] }) => {
+  'stale standby': untilReplaced(async (scene) => {
+    const {
+      machines,
+      active,
+      standbys: [stale, other],
+    } = scene;
     await stale.cutPort(true);
     await sleep(BEHIND_MS);
     await active.loseDisk();
     await stale.cutPort(false);
+    await takeover(scene);
+    const isStale = (await machines.activeFor(stale)) !== other;
+    assert.ok(!isStale, 'the ledger differs from the mail of the stale successor');
   }, start),
 
   'crashed mailboxes': ({ machines, devices }: Scene) =>
@@ -160,7 +177,7 @@ export const FAULTS = {
     for (const standby of standbys) await standby.cutPort(false);
     await takeover(scene);
     replaced.resolve();
-    await slowUpload;
+    assert.ok(!(await slowUpload), 'the ledger differs: a replaced mailbox has acknowledged a put');
     await machines.isolate();
   },
 } as const;

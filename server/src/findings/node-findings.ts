@@ -112,7 +112,7 @@ function freeSpace({ disk, status: { cluster } }: NodeFacts): Finding {
   }
   if (freeBytes >= FREE_FACTOR * freeBytesMin) return { check: 'space', tone: 'good', words };
   const least = Math.round(freeBytesMin / MEGABYTE);
-  const remedy = `Free some space: below ${least} MB it counts as full, and changes need a majority of nodes with room.`;
+  const remedy = `Free some space. Below 1 GB the mailbox takes no files by default, and below ${least} MB this disk takes nothing.`;
   return { check: 'space', tone: 'bad', words, remedy };
 }
 

@@ -1,5 +1,5 @@
 // Three machines go through rounds of faults while devices write. It throws if
-// - an answer is given for one copy although no node says so,
+// - an answer is given for one copy although no node says so, or by a mailbox that has been replaced,
 // - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or for ten
 //   seconds after a power cut,
 // - a mailbox without room goes on serving although a standby has room, or
@@ -95,6 +95,8 @@ export class Simulation implements World {
     void this.#ledger.request(mailbox, uploadMs).then((entry) => {
       if (entry === undefined) return;
       this.counts.acknowledged += 1;
+      if (mailbox !== this.#active?.mailbox && !agrees(this.#active!.stored, entry))
+        this.#fail('a replaced mailbox has acknowledged', [entry]);
       // A machine that has never had an item has no copy of its deletion, but neither can it bring the item back.
       if (this.machines.filter(({ stored }) => agrees(stored, entry)).length > 1) return;
       this.counts.withOneCopy += 1;
