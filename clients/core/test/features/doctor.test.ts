@@ -122,7 +122,10 @@ t.test('the summary names the worst finding', async (t) => {
   t.match(summary({}, [peer]), /fine/);
   t.match(summary({}, [peer, { ...rest, path: 'unreachable' }]), /One device cannot be reached/);
   t.match(summary({ mapping: 'changing' }, [peer]), /only devices on some networks/);
-  t.match(summary({ servers: silent }, []), /no direct connections out/);
+  t.match(
+    summary({ servers: silent }, []),
+    /This network or the server may block direct connections/,
+  );
   t.match(summary({ mapping: 'unknown' }, []), /Not everything/);
   t.match(summary({}, [peer], false), /servers are out of reach/);
 });
