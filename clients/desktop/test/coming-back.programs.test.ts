@@ -80,8 +80,11 @@ t.test('it waits for the keyring, comes back after a crash, and says why it ends
   const [former] = watchdogs();
   process.kill(Math.min(...agents()), 'SIGKILL');
   // The socket of a dying agent may still take a connection. The watchdog ends once its command has started a new one.
-  await until('it is back', () => watchdogs().every((pid) => pid !== former));
-  await isWatched();
+  // While it turns from a shell into Node, it has no command line, so its absence from the list proves nothing.
+  await until('it is back', () => {
+    const found = watchdogs();
+    return found.length === 1 && found[0] !== former;
+  });
   t.ok(await isRunning(agent.data));
   t.match(textOf(`/proc/${watchdogs()[0]}/cmdline`), /^\/bin\/sh\0/, 'no second Node waits');
   t.match(textOf(`/proc/${watchdogs()[0]}/environ`), 'WATCHDOG_CRASHES=1\0');

@@ -37,9 +37,9 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   writeFileSync(join(here, 'note'), 'first');
   writeFileSync(join(here, 'large/film'), randomBytes(20 * 2 ** 20));
   // A file that is replaced goes to the bin first, so it may vanish between a check and a read.
-  const noteThere = () => {
+  const noteIn = (folder: string) => {
     try {
-      return readFileSync(join(there, 'note'), 'utf8');
+      return readFileSync(join(folder, 'note'), 'utf8');
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return false;
       throw cause;
@@ -69,7 +69,7 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   await b.end('SIGKILL');
   writeFileSync(join(here, 'note'), 'second');
   b.start();
-  await until('the change arrives', () => noteThere() === 'second');
+  await until('the change arrives', () => noteIn(there) === 'second');
   t.match((await folders(b, 'get', 'Papers')).out, /files here: 2/);
   t.ok(readFileSync(join(there, 'large/film')).equals(readFileSync(join(here, 'large/film'))));
 
@@ -79,7 +79,7 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
     (await folders(b, 'restore', 'Papers', 'note', '--at', `${version.version}`)).out,
     'Restored note\n',
   );
-  await until('the old version is back', () => treeOf(here, '')['note'] === 'first');
+  await until('the old version is back', () => noteIn(here) === 'first');
 
   t.match((await folders(a, 'set', 'Papers', '--bin', '5MB', '--json')).events[0], {
     binBytes: 5e6,
