@@ -31,6 +31,7 @@ import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/orig
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
 import { KeptFiles } from '../../clients/web/src/shell/composer/kept-files.ts';
+import { branchEvidenceRow } from '../../server/src/directory/branch-rows.ts';
 import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
 import { prefixOf } from '../../server/src/directory/keys.ts';
 import { restoredPushKeysRow } from '../../server/src/directory/push-key-row.ts';
@@ -478,6 +479,8 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.same(await overruledLinks(cluster, 0), { links: 1, chains: 1 });
       const outbox = await cluster.scanGroup(0, { prefix: prefixOf('outbox'), limit: 9 });
       t.equal(outbox.map(({ value }) => outboxRow.decode(value)).length, 1);
+      const pieces = await cluster.scanGroup(0, { prefix: prefixOf('branchEvidence'), limit: 9 });
+      for (const { value } of pieces) t.equal(branchEvidenceRow.decode(value).author.seq, 1);
       const { ref } = (await collectedChains(cluster, 0).next()).value;
       t.ok(await pendingAccount(cluster, ref));
       t.has(await pairingTries(cluster, ref), { count: 1 });

@@ -19,7 +19,7 @@ export const CHAIN_RESERVED_LINKS = 256;
 export const CHAIN_RESERVED_BYTES = 512 * 1024;
 /** The stored state of one user or pool, which has at most one device entry per link. */
 export const STATE_ROW_BYTES_MAX = 2 * 1024 * 1024;
-/** Links of the signer's user chain that are sent with a pool command. */
+/** Links of the signer's user chain that are sent with one pool command. More go ahead in pieces. */
 export const EVIDENCE_BYTES_MAX = 64 * 1024;
 
 /** Devices of a user; those that have expired or were shut out do not count. */

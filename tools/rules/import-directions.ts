@@ -225,6 +225,13 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'e2e', files: ['e2e', 'tools/longest.ts'], packages: 'any', node: true },
   // It asks nodes and signs tickets without any account.
   { path: 'e2e/kit/mailbox-chaos', files: ['e2e', 'server/src'], packages: 'any', node: true },
+  // It signs in hundreds of times over the server tests' bare socket, and then runs the desktop's engine.
+  {
+    path: 'e2e/test/long-account.test.ts',
+    files: ['e2e', 'clients/desktop', 'server/test/kit'],
+    packages: 'any',
+    node: true,
+  },
   // These give each stored form to the module that reads or writes it. Most of those are not exported.
   ...[
     'e2e/kit/released',

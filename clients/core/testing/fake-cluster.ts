@@ -6,7 +6,6 @@ import {
   type ClientFrame,
   ERRORS,
   type ErrorCode,
-  EVIDENCE_BYTES_MAX,
   encodeCbor,
   equalBytes,
   equalRefs,
@@ -246,8 +245,6 @@ export class FakeCluster {
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
     const isJoin = peeked.value.statement.kind === 'pool.join';
     const isNewMember = isJoin || chain.links.length === 0;
-    if (isNewMember && state.chainBytes > EVIDENCE_BYTES_MAX)
-      return refuse('CHAIN_QUOTA', 'the author has too many links that this pool does not know');
     if (isNewMember && this.poolsOf(author.user).length >= this.poolsMax)
       return refuse('CHAIN_QUOTA', 'the user is in too many pools');
     this.pools.set(id, chain);

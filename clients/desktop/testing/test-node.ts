@@ -52,6 +52,7 @@ export class TestNode {
     for (const node of nodes) await node.#ready();
     return {
       origin,
+      firstPort: ports[0] ?? 0,
       adminFragment: async () => (await nodes[0]?.adminFragment()) ?? '',
       stop: () => Promise.all([door.close(), ...nodes.map((node) => node.stop())]),
     };

@@ -491,6 +491,9 @@ for (const branch of [anna.fork(), anna, pending]) {
   branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);
   assert.deepEqual(restored.offerUserLinks(branch, 0), ['ok']);
 }
+// A node has stopped between a piece of evidence and the lost link that needs it.
+const piece = { ref: pool.ref, envelope: pool.invite(anna).envelope, evidence: anna.links };
+restored.apply(pool.ref[0], { kind: 'addEvidence', ...piece });
 restored.endGracePeriod();
 await restored.settle(anna.ref);
 assert.equal(await restored.settle(anna.ref, anna.head[1]), 'ok');

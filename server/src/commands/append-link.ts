@@ -6,7 +6,6 @@ import {
   accept,
   type Bytes,
   type ClientFrame,
-  EVIDENCE_BYTES_MAX,
   equalBytes,
   equalRefs,
   isDeviceActive,
@@ -19,22 +18,26 @@ import {
   type Refusal,
   type Result,
   refuse,
-  type StoredLink,
   takesBack,
   type UserState,
   validatePoolLink,
   validateUserLink,
 } from '@rockpool/protocol';
-import { EVIDENCE_LINKS_MAX } from '../directory/commands.ts';
 import { type GraceRow, isCollecting } from '../directory/grace.ts';
 import { mayAppend } from '../directory/within-level.ts';
 import { checkMembership, readAccount } from './check-membership.ts';
 import { withCluster } from './cluster-refusal.ts';
 import { type Appended, type CommandContext, submitCommand } from './command-context.ts';
 import { offerLinks } from './offer-links.ts';
+import { readPiece, sendPieces } from './send-evidence.ts';
 
 /** Devices get new keys in the last 30 days before they expire. */
 const RENEWAL_MS = 30 * 24 * 3600 * 1000;
+
+const OTHER_HEAD = refuse(
+  'CHAIN_STALE',
+  "the link does not cite the newest head of its author's chain",
+);
 
 export type StatementFrame = Extract<ClientFrame, { type: 'statement' }>;
 
@@ -187,25 +190,36 @@ async function proposePoolLink(
     view.memberEvidence(pool, author.user),
     readAccount(view, author.user),
   ]);
-  const refusal =
-    refusalInGrace(grace, state, hash, nowMs()) ??
-    refusalForPoolLink(context, state, account.state, author, envelope);
-  if (refusal !== undefined) return refusal;
-  const evidence = await evidenceLinks(context, author, known === undefined ? 0 : known.seq + 1);
-  if (!evidence.ok) return evidence;
-  const links = { envelope, evidence: evidence.value };
-  if (statement.kind !== 'pool.genesis' && statement.kind !== 'pool.join') {
-    return submitCommand(context, pool[0], { kind: 'appendPoolLink', ref: pool, ...links });
-  }
-  const membership = await checkMembership(view, account, statement.kind);
+  const early = refusalInGrace(grace, state, hash, nowMs());
+  if (early !== undefined) return early;
+  const refusal = refusalForPoolLink(context, state, account.state, author, envelope);
+  // A conflict may be with this link itself, if its first answer was lost. Apply finds out, and also judges by an older head.
+  const isLeftToApply = refusal === OTHER_HEAD || refusal?.code === 'CHAIN_CONFLICT';
+  if (refusal !== undefined && !isLeftToApply) return refusal;
+  const range = { user: author.user, from: (known?.seq ?? -1) + 1, last: author.head[0] };
+  const piece = await readPiece(context, range);
+  if (!piece.ok) return piece;
+  const fits = range.from + piece.value.length > range.last;
+  if (!fits && refusal !== undefined) return refusal;
+  const { kind } = statement;
+  const membership =
+    kind === 'pool.genesis' || kind === 'pool.join'
+      ? await checkMembership(view, account, kind)
+      : accept({});
   if (!membership.ok) return membership;
-  const { value } = membership;
-  return statement.kind === 'pool.genesis'
-    ? submitCommand(context, pool[0], { kind: 'putPoolGenesis', ...links })
-    : submitCommand(context, pool[0], { kind: 'appendPoolLink', ref: pool, ...links, ...value });
+  const sent = fits ? undefined : await sendPieces(context, { ref: pool, envelope }, range);
+  if (sent?.ok === false) return sent;
+  const links = { envelope, evidence: fits ? piece.value : [] };
+  return submitCommand(
+    context,
+    pool[0],
+    kind === 'pool.genesis'
+      ? { kind: 'putPoolGenesis', ...links }
+      : { kind: 'appendPoolLink', ref: pool, ...links, ...membership.value },
+  );
 }
 
-/** Validates the link only if it cites the head that this node has of the author's chain. Apply validates it in any case. */
+/** Validates the link with the head that this node has of the author's chain. */
 function refusalForPoolLink(
   context: CommandContext,
   state: PoolState | undefined,
@@ -213,36 +227,11 @@ function refusalForPoolLink(
   author: OpenPoolEnvelope['author'],
   envelope: Bytes,
 ): Refusal | undefined {
-  if (user === undefined || !equalBytes(user.head, author.head[1])) return undefined;
+  if (user === undefined || !equalBytes(user.head, author.head[1])) return OTHER_HEAD;
   const validated = validatePoolLink(state, envelope, context.nowMs(), user);
   const checked = mayAppend(validated, context.cluster.level);
-  if (!checked.ok) {
-    // The conflict may be with this link itself, if its first answer was lost. Apply finds out.
-    return checked.code === 'CHAIN_CONFLICT' ? undefined : checked;
-  }
+  if (!checked.ok) return checked;
   return context.verify(checked.value.checks)
     ? undefined
     : refuse('CHAIN_SIGNATURE', 'a signature is invalid');
-}
-
-/** The author's links from seq `from` to the head that the statement cites. */
-async function evidenceLinks(
-  context: CommandContext,
-  { user, head: [last] }: OpenPoolEnvelope['author'],
-  from: number,
-): Promise<Result<readonly StoredLink[]>> {
-  const links: StoredLink[] = [];
-  let bytes = 0;
-  while (from + links.length <= last && links.length <= EVIDENCE_LINKS_MAX) {
-    const page = await context.view.page('user', user, from + links.length);
-    if (page === undefined) return refuse('CHAIN_UNKNOWN', 'no such user');
-    if (page.links.length === 0)
-      return refuse('CHAIN_STALE', 'the link cites a head that this node does not know');
-    const wanted = page.links.slice(0, last + 1 - from - links.length);
-    for (const link of wanted) bytes += link.envelope.length;
-    links.push(...wanted);
-  }
-  return links.length > EVIDENCE_LINKS_MAX || bytes > EVIDENCE_BYTES_MAX
-    ? refuse('CHAIN_QUOTA', 'the author has too many links that this pool does not know')
-    : { ok: true, value: links };
 }

@@ -16,7 +16,6 @@ import {
   revokedBy,
   type SignatureCheck,
   type StoredLink,
-  toHex,
 } from '@rockpool/protocol';
 import type { GraceRow } from '../directory/grace.ts';
 import type { ChainName } from '../directory/queries.ts';
@@ -25,7 +24,8 @@ import type { LostLink } from '../health/lost-changes.ts';
 import { appendLink } from './append-link.ts';
 import { withCluster } from './cluster-refusal.ts';
 import type { CommandContext } from './command-context.ts';
-import { checkFounder, evidenceFor, knownAuthors, type OfferFrame } from './offer-links.ts';
+import { authorsOfOffer } from './offer-evidence.ts';
+import { checkFounder, type OfferFrame } from './offer-links.ts';
 
 interface Offered {
   readonly link: StoredLink;
@@ -147,11 +147,8 @@ async function validate(
   const base = state && head && { state: { ...state, seq, head, timeMs: 0 }, authors: [] };
   if (base === undefined && (seq >= 0 || !(await checkFounder(context, ref, links)).ok))
     return LACKING;
-  const known = await knownAuthors(context, ref, links, base);
-  const evidence = await evidenceFor(context, grace, known, frame.evidence);
-  if (!evidence.ok) return evidence;
-  const kept = (user: Bytes) => known.get(toHex(user))?.state;
-  return validatePoolBranch(base, links, { kept, evidence: evidence.value }, rules);
+  const authors = await authorsOfOffer(context, grace, { ...frame, links }, base);
+  return authors.ok ? validatePoolBranch(base, links, authors.value, rules) : authors;
 }
 
 async function appendIfRevoking(

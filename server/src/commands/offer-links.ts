@@ -6,7 +6,6 @@ import {
   accept,
   type Bytes,
   type ClientFrame,
-  EVIDENCE_BYTES_MAX,
   equalBytes,
   equalRefs,
   peekPoolStatement,
@@ -21,12 +20,13 @@ import {
 } from '@rockpool/protocol';
 import type { PoolBranchState } from '../directory/branch-rows.ts';
 import { isCollected } from '../directory/collected.ts';
-import { EVIDENCE_LINKS_MAX } from '../directory/commands.ts';
-import { type GraceRow, isCollecting, lostLinkTime } from '../directory/grace.ts';
+import { type GraceRow, isCollecting } from '../directory/grace.ts';
 import { validatePoolBranch, validateUserBranch } from '../directory/validate-branch.ts';
 import { checkMembership, readAccount } from './check-membership.ts';
 import { withCluster } from './cluster-refusal.ts';
 import { type CommandContext, submitCommand } from './command-context.ts';
+import { authorsOfOffer } from './offer-evidence.ts';
+import { sendPieces } from './send-evidence.ts';
 
 export type OfferFrame = Extract<ClientFrame, { type: 'offer' }>;
 type OfferResult = Promise<Result<unknown>>;
@@ -102,16 +102,16 @@ async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferF
   }
   const founder = parent === undefined ? await checkFounder(context, ref, links) : accept({});
   if (!founder.ok) return founder;
-  const known = await knownAuthors(context, ref, links, base);
-  const evidence = await evidenceFor(context, grace, known, frame.evidence);
-  if (!evidence.ok) return evidence;
-  const kept = (user: Bytes) => known.get(toHex(user))?.state;
-  const from = { kept, evidence: evidence.value };
-  const checked = validatePoolBranch(base, links, from, branchContext(context, grace));
+  const authors = await authorsOfOffer(context, grace, frame, base);
+  if (!authors.ok) return authors;
+  const checked = validatePoolBranch(base, links, authors.value, branchContext(context, grace));
   if (!checked.ok) return checked;
   if (await isKnown(context, ref, checked.value.entries)) return accept(undefined);
   if (!verify(checked.value.checks)) return invalidSignature();
-  const command = { kind: 'collectPoolLinks', ref, links, evidence: evidence.value } as const;
+  const { evidence, ahead } = authors.value;
+  const sent = ahead && (await sendPieces(context, { ref, envelope: ahead.envelope }, ahead.range));
+  if (sent?.ok === false) return sent;
+  const command = { kind: 'collectPoolLinks', ref, links, evidence } as const;
   const more = parent === undefined ? {} : { parent };
   const taken = await submitCommand(context, ref[0], { ...command, ...more });
   view.poolChanged(ref);
@@ -144,66 +144,6 @@ async function poolBase(
   const isCurrent = parent === undefined || (state !== undefined && equalBytes(state.head, parent));
   if (isCurrent) return state && { state, authors: [] };
   return view.poolBranch(ref, parent);
-}
-
-interface KnownAuthor {
-  readonly user: Ref;
-  /** The state that the pool's shard keeps. */
-  readonly state: UserState | undefined;
-  /** The newest seq that the shard or the branch knows; -1 for none. */
-  readonly seq: number;
-}
-
-export async function knownAuthors(
-  { view }: CommandContext,
-  pool: Ref,
-  links: readonly StoredLink[],
-  base: PoolBranchState | undefined,
-): Promise<ReadonlyMap<string, KnownAuthor>> {
-  const known = new Map<string, KnownAuthor>();
-  for (const { envelope } of links) {
-    const opened = peekPoolStatement(envelope);
-    if (!opened.ok) continue;
-    const { user } = opened.value.author;
-    const name = toHex(user[1]);
-    if (known.has(name)) continue;
-    const state = await view.memberEvidence(pool, user);
-    const newer = base?.authors.find(({ ref }) => equalBytes(ref[1], user[1]));
-    known.set(name, { user, state, seq: (newer ?? state)?.seq ?? -1 });
-  }
-  return known;
-}
-
-/** The newer links of the authors: first those that this cluster has, with their log times, then those that only the client has. */
-export async function evidenceFor(
-  { view, nowMs }: CommandContext,
-  grace: GraceRow,
-  known: ReadonlyMap<string, KnownAuthor>,
-  brought: readonly StoredLink[],
-): Promise<Result<readonly StoredLink[]>> {
-  const links: StoredLink[] = [];
-  for (const { user, seq } of known.values()) {
-    const here = await view.page('user', user, seq + 1);
-    const lostAfter = here === undefined ? -1 : seq + here.links.length;
-    links.push(...(here?.links ?? []), ...lostLinks(brought, user, Math.max(seq, lostAfter)));
-  }
-  let bytes = 0;
-  for (const { envelope } of links) bytes += envelope.length;
-  if (links.length > EVIDENCE_LINKS_MAX || bytes > EVIDENCE_BYTES_MAX) {
-    return refuse('CHAIN_QUOTA', 'the authors have too many links that this pool does not know');
-  }
-  return accept(
-    links.map((link) =>
-      brought.includes(link) ? { ...link, time: lostLinkTime(grace, link.time, nowMs()) } : link,
-    ),
-  );
-}
-
-function lostLinks(brought: readonly StoredLink[], user: Ref, after: number): StoredLink[] {
-  return brought.filter(({ envelope }) => {
-    const opened = peekUserStatement(envelope);
-    return opened.ok && equalBytes(opened.value.user[1], user[1]) && opened.value.seq > after;
-  });
 }
 
 async function isKnown(

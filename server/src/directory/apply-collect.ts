@@ -14,6 +14,7 @@ import {
   refuse,
   userHandle,
 } from '@rockpool/protocol';
+import { authorFromPieces } from './apply-evidence.ts';
 import { genesisEvents, restorePoolGenesis, restoreUserGenesis } from './begin-lost-chain.ts';
 import {
   type BranchesRow,
@@ -27,6 +28,7 @@ import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { type GraceRow, graceIn, isCollecting } from './grace.ts';
 import {
+  branchEvidenceKey,
   branchesKey,
   branchStateKey,
   GRACE_KEY,
@@ -111,7 +113,9 @@ export const collectPoolLinks: Handler<PoolOffer> = {
     const tip = peekPoolStatement(links.at(-1)?.envelope ?? NO_BYTES);
     const authors = links.flatMap(({ envelope }) => {
       const opened = peekPoolStatement(envelope);
-      return opened.ok ? [memberEvidenceKey(id, opened.value.author.user[1])] : [];
+      if (!opened.ok) return [];
+      const [, user] = opened.value.author.user;
+      return [memberEvidenceKey(id, user), branchEvidenceKey(id, user)];
     });
     const keys = branchKeys(id, parent, tip.ok ? tip.value.hash : undefined);
     return [...keys, poolStateKey(id), ...authors];
@@ -135,12 +139,16 @@ export const collectPoolLinks: Handler<PoolOffer> = {
       const evidenceRow = rows(memberEvidenceKey(id, user));
       return evidenceRow && userStateRow.decode(evidenceRow);
     };
-    const checked = validatePoolBranch(base.value, links, { kept, evidence }, branchContext);
+    const opened = peekPoolStatement(links[0]?.envelope ?? NO_BYTES);
+    const isHere = opened.ok && equalRefs(opened.value.pool, ref);
+    const first = isHere ? authorFromPieces(rows, opened.value) : undefined;
+    const checked = validatePoolBranch(base.value, links, { kept, evidence, first }, branchContext);
     if (!checked.ok) return refused(checked, current && headOf(current));
     if (!context.verify(checked.value.checks)) return invalidSignature();
     const { genesis, state } = checked.value;
     if (genesis !== undefined && !equalRefs(genesis.state.state.ref, ref)) return otherChain();
-    const writes = genesis === undefined ? [] : restorePoolGenesis(genesis);
+    const writes = genesis === undefined ? [] : [...restorePoolGenesis(genesis)];
+    if (first !== undefined) writes.push({ key: branchEvidenceKey(id, first.ref[1]), value: null });
     const keptState = rows(branchStateKey(id, state.state.head));
     const isStateKept =
       keptState !== undefined && poolBranchRow.decode(keptState).state.timeMs <= state.state.timeMs;

@@ -99,6 +99,26 @@ export const poolBranchRow: RowCodec<PoolBranchState> = codec(
   },
 );
 
+/** An author's state, as far as the pieces of evidence for the pool link with this hash have led. */
+interface BranchEvidence {
+  readonly link: Uint8Array;
+  readonly author: UserState;
+}
+
+const branchEvidenceShape = map({ v, link: bytes(32), author: bytesUpTo(STATE_ROW_BYTES_MAX, 1) });
+
+export const branchEvidenceRow: RowCodec<BranchEvidence> = codec(
+  ({ link, author }) => encodeCbor({ v: 1, link, author: encodeUserState(author) }),
+  (row) => {
+    const decoded = decodeCbor(row, branchEvidenceShape, BRANCH_BYTES_MAX);
+    if (!decoded.ok) return decoded;
+    const author = decodeUserState(decoded.value.author);
+    return author.ok
+      ? { ok: true, value: { link: decoded.value.link, author: author.value } }
+      : author;
+  },
+);
+
 /** The newest link of each branch: the links that no other link follows. */
 export function tipsOf(links: readonly Pick<BranchLink, 'hash' | 'prev'>[]): readonly Uint8Array[] {
   const followed = new Set(links.map(({ prev }) => toHex(prev)));

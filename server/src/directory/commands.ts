@@ -65,6 +65,8 @@ export const commandShape = union('kind', {
     /** Log time from which the link is refused: its author's account may be dropped after that. */
     { joinBy: uint() },
   ),
+  /** Level 4. Sent to the pool's slot: a piece of evidence that is too long for the command of this link, which follows. */
+  addEvidence: map({ v, kind: oneOf('addEvidence'), ref: refShape, envelope, evidence }),
   /** Sent to the user's slot, from a pool's outbox: the user is a member now. */
   memberJoined: map(
     { v, kind: oneOf('memberJoined'), user: refShape, pool: refShape },

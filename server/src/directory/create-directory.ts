@@ -11,6 +11,7 @@ import {
 } from './apply-account.ts';
 import { claimAdmin, setAdmin, setFirstAdmin } from './apply-admin.ts';
 import { collectPoolLinks, collectUserLinks } from './apply-collect.ts';
+import { addEvidence } from './apply-evidence.ts';
 import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
 import { memberJoined, memberLeft } from './apply-membership.ts';
 import { tryMeeting } from './apply-pairing-try.ts';
@@ -50,6 +51,7 @@ const HANDLERS: Handlers = {
   tryMeeting,
   putPoolGenesis,
   appendPoolLink,
+  addEvidence,
   memberJoined,
   memberLeft,
   outboxDone,

@@ -17,7 +17,7 @@ import {
 import { withinLevel } from './within-level.ts';
 
 export interface Evidence {
-  /** The author's state at exactly the head that the statement cites. */
+  /** The author's state after the links. */
   readonly author: UserState;
   /** Signatures of the links that the shard did not know. */
   readonly checks: readonly SignatureCheck[];
@@ -25,6 +25,19 @@ export interface Evidence {
 
 /** Advances the kept state to the head that the statement cites, with the links that the command carries. */
 export function advanceAuthor(
+  kept: UserState | undefined,
+  cited: Author,
+  links: readonly StoredLink[],
+  level: number,
+): Result<Evidence> {
+  const advanced = advanceTowards(kept, cited, links, level);
+  return advanced.ok && advanced.value.author.seq < cited.head[0]
+    ? refuse('CHAIN_STALE', 'the evidence ends before the cited head')
+    : advanced;
+}
+
+/** Like `advanceAuthor`, but the links may end before the cited head. */
+export function advanceTowards(
   kept: UserState | undefined,
   cited: Author,
   links: readonly StoredLink[],
@@ -48,8 +61,7 @@ export function advanceAuthor(
       'CHAIN_STALE',
       "the pool has seen a newer head of the author's chain than the link cites",
     );
-  if (seq > state.seq) return refuse('CHAIN_STALE', 'the evidence ends before the cited head');
-  return equalBytes(hash, state.head)
+  return seq > state.seq || equalBytes(hash, state.head)
     ? accept({ author: state, checks })
     : refuse('CHAIN_FORK', "two links of the author's chain have the same seq");
 }

@@ -31,6 +31,8 @@ export const KEY_PREFIXES = {
   poolLink: 0x50,
   /** `e` pool id, user id -> newest state of a member's user chain that this pool has seen. */
   memberEvidence: 0x65,
+  /** `E` pool id, user id -> the state to which pieces of evidence have led for one lost link of this author. */
+  branchEvidence: 0x45,
   /** `o` outbox id -> message for another shard, until it is delivered. */
   outbox: 0x6f,
   /** `g` (one per group) -> the grace period after a restore or recovery: its id, start and end. */
@@ -81,6 +83,8 @@ export const poolLinkKey = (poolId: Bytes, seq: number): Bytes =>
   key('poolLink', poolId, uint32(seq));
 export const memberEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
   key('memberEvidence', poolId, userId);
+export const branchEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
+  key('branchEvidence', poolId, userId);
 export const outboxKey = (id: Bytes): Bytes => key('outbox', id);
 export const branchesKey = (chainId: Bytes): Bytes => key('branches', chainId);
 export const branchLinkKey = (chainId: Bytes, hash: Bytes): Bytes =>

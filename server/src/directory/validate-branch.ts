@@ -69,16 +69,22 @@ export function validateUserBranch(
   return accept({ state, entries, checks, ...(genesis === undefined ? {} : { genesis }) });
 }
 
-/** The state of an author that the pool's shard keeps. */
-export type KeptAuthor = (user: Bytes) => UserState | undefined;
+export interface AuthorSources {
+  /** The state of an author that the pool's shard keeps. */
+  readonly kept: (user: Bytes) => UserState | undefined;
+  /** A newer state of the first link's author, to which pieces of evidence lead. */
+  readonly first?: UserState | undefined;
+  readonly evidence: readonly StoredLink[];
+}
 
 export function validatePoolBranch(
   base: PoolBranchState | undefined,
   links: readonly StoredLink[],
-  from: { readonly kept: KeptAuthor; readonly evidence: readonly StoredLink[] },
+  from: AuthorSources,
   { level, grace, nowMs }: BranchContext,
 ): Result<ValidatedBranch<PoolBranchState>> {
   const authors = new Map((base?.authors ?? []).map((author) => [toHex(author.ref[1]), author]));
+  if (from.first !== undefined) authors.set(toHex(from.first.ref[1]), from.first);
   const brought = byUser(from.evidence);
   let state = base?.state;
   let genesis: ValidatedBranch<PoolBranchState>['genesis'];

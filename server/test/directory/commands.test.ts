@@ -36,6 +36,7 @@ const anyCommand = fc.oneof(
   fc.record({ kind: kind('appendUserLink'), ref, envelope }),
   fc.record({ kind: kind('putPoolGenesis'), envelope, evidence }),
   fc.record({ kind: kind('appendPoolLink'), ref, envelope, evidence }),
+  fc.record({ kind: kind('addEvidence'), ref, envelope, evidence }),
   fc.record({ kind: kind('memberJoined'), user: ref, pool: ref }),
   fc.record({ kind: kind('outboxDone'), id: bytes32 }),
   fc.record({ kind: kind('dropPending'), user: ref }),

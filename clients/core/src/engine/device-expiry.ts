@@ -7,13 +7,11 @@ import type { Scope } from '../base/scope.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import { joined, type Text } from '../base/text/wording.ts';
 import type { Account } from '../identity/account.ts';
-import { newestState } from '../identity/chains/held-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
 import { retireKeys } from '../identity/retired-keys.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import { accountWarning } from '../pool/members/wear.ts';
 import type { EngineContext } from './context.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_WARNING_MS } from './limits.ts';
 import { say } from './texts.ts';
@@ -85,10 +83,6 @@ export class DeviceExpiry {
       this.#refusal = undefined;
       await retireKeys(this.#host, account);
       await this.#host.replaceDevice(renewed.value);
-      // The lasting warning is in "My devices", which some people never open.
-      const chain = this.#host.chains.user(account.user);
-      const warning = chain && accountWarning(newestState(chain));
-      if (warning !== undefined) this.#host.notify('bad', warning);
     } else this.#refusal = renewed === 'offline' ? undefined : renewed.code;
     this.#host.changed();
   }

@@ -10,9 +10,6 @@ export const say = textsOf({
   poolLimit: 'You have as many pools and private chats as this server allows: {count}.',
   'poolLimit.remedy':
     'Leave a pool or a chat that you no longer need. Archiving one does not free its place.',
-  signInsLimit: 'Your account has had too many sign-ins to create or join further pools and chats.',
-  'signInsLimit.remedy':
-    'You can still write in those that you have. For others, make a new account in a browser that keeps its data.',
   signInExpired: 'The sign-in of this device has expired. Sign in again to go on.',
   signInEnds: 'This device could not renew its sign-in, which ends on {day}.',
   signInEnded: 'This device could not renew its sign-in, which ended on {day}.',

@@ -9,6 +9,4 @@ export const say = textsOf({
   notReadUnnamed: 'Older messages of a pool could not be read. Reload to try again.',
   poolWorn:
     'This pool has nearly used up its room for changes of members and devices. Make a new pool, and invite the members there. What was written here stays readable.',
-  accountWorn:
-    'Your account has had so many sign-ins that it will soon be unable to create, join, manage or leave pools and chats. Make a new account, have it invited to your pools, and make it an owner where you are one.',
 });

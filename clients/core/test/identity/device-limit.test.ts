@@ -160,37 +160,64 @@ t.test('a device that adds another one at the limit names that limit', async (t)
   });
 });
 
-t.test(
-  '[DIR-8] after months of daily sign-ins only new pools are refused, with the reason',
-  async (t) => {
-    const { club, time, ada, authenticator, client, thingsOf } = await forgetful(1);
-    let today = client;
-    for (let bytes = 0; bytes <= EVIDENCE_BYTES_MAX; ) {
-      await today.stop();
-      time.jump(DAY_MS);
-      today = club.device(authenticator).open();
-      const { rockpool, engine } = today;
-      const first = await time.settled(rockpool.signIn());
-      const suggested = first.ok ? [] : (first.error.devices ?? []).filter((it) => it.isSuggested);
-      if (!first.ok)
-        await today.succeeds(
-          rockpool.signIn(
-            undefined,
-            suggested.map((it) => it.deviceId),
-          ),
-        );
-      bytes = engine.chains.user(engine.account()!.user)!.states.at(-1)!.chainBytes;
-    }
-    await thingsOf(today);
-    t.match(await time.settled(today.rockpool.createPool('Choir')), {
-      error: { code: 'CHAIN_QUOTA', message: /too many sign-ins/ },
-    });
-    await today.sendText('Still here');
-    await time.pass(3_000);
+t.test('after months of daily sign-ins a person still makes pools, and writes', async (t) => {
+  const { club, time, ada, authenticator, client, thingsOf } = await forgetful(1);
+  let today = client;
+  for (let bytes = 0; bytes <= EVIDENCE_BYTES_MAX; ) {
     await today.stop();
-    t.same(await club.visit(ada, (it) => it.texts), ['Still here']);
-  },
-);
+    time.jump(DAY_MS);
+    today = club.device(authenticator).open();
+    const { rockpool, engine } = today;
+    const first = await time.settled(rockpool.signIn());
+    const suggested = first.ok ? [] : (first.error.devices ?? []).filter((it) => it.isSuggested);
+    if (!first.ok)
+      await today.succeeds(
+        rockpool.signIn(
+          undefined,
+          suggested.map((it) => it.deviceId),
+        ),
+      );
+    bytes = engine.chains.user(engine.account()!.user)!.states.at(-1)!.chainBytes;
+  }
+  await thingsOf(today);
+  await today.sendText('Still here');
+  t.match(await time.settled(today.rockpool.createPool('Choir')), { ok: true });
+  t.equal(today.ownPool.alarm, undefined);
+  const { cluster } = club.world;
+  const { user } = today.engine.account()!;
+  const choir = today.view.pools.find(({ name }) => name === 'Choir')!.id;
+  cluster.restore(new Map([[choir, 0]]), DAY_MS);
+  await time.until('the pool is offered', () => cluster.recovery!.offers.length > 0);
+  t.same(
+    cluster.recovery!.offers[0]?.evidence.at(-1),
+    today.engine.chains.user(user)!.links.at(-1),
+    '[CLI-13] with the newest links of the account, which may be lost too',
+  );
+  cluster.endGrace();
+  await time.pass(3_000);
+  await today.stop();
+  t.same(await club.visit(ada, (it) => it.texts), ['Still here']);
+});
+
+t.test('[CLI-48] a browser that keeps forgetting is told so, and no other', async (t) => {
+  const { club, time, authenticator, client } = await forgetful(1);
+  await client.stop();
+  const isTold = async (days: number, lifeMs?: number, kind: 'browser' | 'phone' = 'browser') => {
+    time.jump(days * DAY_MS);
+    const it = Object.assign(club.device(authenticator), { kind }).open();
+    await it.succeeds(it.rockpool.signIn(lifeMs));
+    await time.pass(1_000);
+    const told = it.view.notices.some(({ text }) => /delete.*private windows/.test(text));
+    await it.stop();
+    return told;
+  };
+  const told = [];
+  for (const days of [1, 0, 0, 0, 8, 8, 8]) told.push(await isTold(days));
+  t.same(told, [false, false, false, false, false, false, true], 'on the fourth day');
+  t.notOk(await isTold(1, HOUR_MS), 'a borrowed computer');
+  t.notOk(await isTold(1, undefined, 'phone'), 'a new phone');
+  t.notOk(await isTold(50), 'a new browser, much later');
+});
 
 t.test('an account whose chain is full is told to make a new one', async (t) => {
   const { phone, client } = await forgetful(1);

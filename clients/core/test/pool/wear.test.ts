@@ -1,9 +1,8 @@
-// The warnings before time alone has filled a pool or an account.
+// The warnings before time alone has filled a pool.
 
-import { CHAIN_BYTES_MAX, CHAIN_LINKS_MAX, EVIDENCE_BYTES_MAX } from '@rockpool/protocol';
+import { CHAIN_BYTES_MAX, CHAIN_LINKS_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { RECORD_LOGS_MAX } from '../../src/records/limits.ts';
-import { DAY_MS } from '../../testing/apart.ts';
 import { stopAll } from '../../testing/own-devices.ts';
 import { pretend } from '../../testing/pretend.ts';
 import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
@@ -28,21 +27,5 @@ t.test('owners are warned while their pool still has room', async (t) => {
   ];
   t.match(all(a, 0.85), Array(3).fill(/Make a new pool/));
   t.same([...all(a, 0.75), ...all(b, 0.85)], Array(6).fill(undefined));
-  await stopAll(a, b);
-});
-
-t.test('[DIR-8] a person is warned while a pool still takes their whole chain', async (t) => {
-  const { world, a, b } = await twoInAPool();
-  const toldAfterRenewal = async (share: number) => {
-    const { self, deviceId } = a.room;
-    const chain = a.engine.chains.user(self.user);
-    Object.assign(chain?.states.at(-1) ?? {}, { chainBytes: share * EVIDENCE_BYTES_MAX });
-    world.time.jump(61 * DAY_MS);
-    await a.until('it has new keys', () => (a.view.me?.deviceId ?? deviceId) !== deviceId, DAY_MS);
-    await world.time.pass(2_000);
-    return [a.ownPool.alarm?.message, a.view.notices.at(-1)?.text];
-  };
-  t.same(await toldAfterRenewal(0.8), [undefined, undefined]);
-  t.match(await toldAfterRenewal(0.9), [/Make a new account/, /Make a new account/]);
   await stopAll(a, b);
 });

@@ -6,7 +6,6 @@ import {
   CHAIN_LINKS_MAX,
   CHAIN_RESERVED_BYTES,
   CHAIN_RESERVED_LINKS,
-  EVIDENCE_BYTES_MAX,
   MAILBOX_STREAMS_MAX,
 } from '@rockpool/protocol/limits';
 import type { SearchResult } from '../../src/index.ts';
@@ -39,8 +38,7 @@ export async function figuresOf(club: Club) {
     mailStreams: percent(streamsOf(mail), MAILBOX_STREAMS_MAX),
     poolLogs: percent(logs, RECORD_LOGS_MAX),
     poolChain: fullestOf([...pools.values()], CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
-    // Joining a pool sends the whole chain.
-    userChain: fullestOf([...users.values()], EVIDENCE_BYTES_MAX),
+    userChain: fullestOf([...users.values()], CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
   };
   return { backup, limitPercent, ...(await everydayCosts(club)), restore: await restore(club) };
 }

@@ -43,9 +43,9 @@ export class TestPerson {
       arrivalFragment: fragment,
     });
     const passkeys = new FakeAuthenticator(REAL_CRYPTO).port(origin);
-    const { platform } = desktop;
+    const platform = { ...desktop.platform, arrivalFragment: fragment, passkeys };
     watch?.(platform);
-    const rockpool = createRockpool({ ...platform, arrivalFragment: fragment, passkeys });
+    const rockpool = createRockpool(platform);
     const person = new TestPerson(origin, rockpool, desktop);
     await person.until('a server answers', ({ server }) => server.status === 'online');
     const made = await enter(rockpool);

@@ -13,5 +13,7 @@ export const say = textsOf({
   'accountFull.message': 'Your account has had as many sign-ins as it can hold.',
   'accountFull.remedy':
     'Ask a member of your pools for an invite link, and make a new account with it.',
+  browserForgets:
+    'This browser seems to delete Rockpool’s data, so you keep signing in anew. Avoid private windows, and let it keep this site’s data, or install Rockpool as an app.',
   alreadyMember: 'You are a member of this pool already.',
 });

@@ -114,7 +114,9 @@ function offerFrame(
       bytesOf([...links, link, ...more]) > OFFER_BYTES_MAX;
     if (isOverLimit && links.length > 0) break;
     links.push(link);
-    evidence = more.slice(0, OFFER_EVIDENCE_LINKS_MAX);
+    // The servers have the older links of a long account, and may have lost the newest.
+    evidence = more.slice(-OFFER_EVIDENCE_LINKS_MAX);
+    while (bytesOf(evidence) > OFFER_BYTES_MAX) evidence = evidence.slice(1);
   }
   const optional = {
     ...(parent === undefined ? {} : { parent }),

@@ -1,4 +1,4 @@
-// Chains and the list of logs never shrink, and each renewal of keys adds to them. So time alone fills a pool and an account, and
+// Chains and the list of logs never shrink, and each renewal of keys adds to them. So time alone fills a pool, and
 // whoever can act must hear of that while they still can.
 
 import {
@@ -6,7 +6,6 @@ import {
   CHAIN_LINKS_MAX,
   CHAIN_RESERVED_BYTES,
   CHAIN_RESERVED_LINKS,
-  EVIDENCE_BYTES_MAX,
 } from '@rockpool/protocol';
 import { type Text, worded } from '../../base/text/wording.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
@@ -22,15 +21,8 @@ interface RoomToCheck {
   readonly isOwner: boolean;
 }
 
-/** [DIR-8] A pool that knows nothing of a person yet needs their whole chain in one command. */
-export function accountWarning({ chainBytes }: { readonly chainBytes: number }): Text | undefined {
-  return chainBytes < WORN_SHARE * EVIDENCE_BYTES_MAX ? undefined : say('accountWorn');
-}
-
-/** "My devices" has the size of the person's own chain, and so shows the warning about that. */
 export function wearAlarm(room: RoomToCheck): Alarm | undefined {
-  const { state, isOwn } = room.members;
-  const message = isOwn ? accountWarning(state) : room.isOwner ? poolWarning(room) : undefined;
+  const message = room.isOwner && !room.members.isOwn ? poolWarning(room) : undefined;
   return message && { level: 'check', ...worded({ message }) };
 }
 

@@ -1,0 +1,25 @@
+// [CLI-48] A browser that deletes its data cannot remember having done so, but the account's chain shows its sign-ins.
+
+import { findDevice, toHex } from '@rockpool/protocol';
+import type { FeatureContext } from '../../engine/context.ts';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
+import { FORGETTING_DAYS_MIN, FORGETTING_WINDOW_DAYS } from './limits.ts';
+
+const DAY_MS = 86_400_000;
+
+export function keepsForgetting(engine: FeatureContext): boolean {
+  const account = engine.account();
+  const chain = account && engine.chains.user(account.user);
+  const own = chain && findDevice(newestState(chain), account.device);
+  if (!chain || own?.capability !== 'full' || !['browser', 'phone'].includes(own.keys.kind))
+    return false;
+  const { addedBy } = deviceEndings(chain);
+  const dayOf = (seq: number) => Math.floor((chain.links[seq]?.time ?? 0) / DAY_MS);
+  const days = newestState(chain)
+    .devices.filter((it) => it.keys.kind === own.keys.kind && it.capability === 'full')
+    .filter(({ id, addedSeq }) => addedSeq > 0 && !addedBy.has(toHex(id)))
+    .map(({ addedSeq }) => dayOf(addedSeq))
+    .filter((day) => day > dayOf(own.addedSeq) - FORGETTING_WINDOW_DAYS);
+  return new Set(days).size >= FORGETTING_DAYS_MIN;
+}

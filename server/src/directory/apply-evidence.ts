@@ -1,0 +1,125 @@
+// [DIR-34] Takes one piece of an author's links, for a pool link whose evidence is too long for one command. Outside a grace period it
+// advances the state that the pool keeps of the author. Within one it has a row of its own, because branches compete: one that cites a
+// newer head of an author must not make another branch stale.
+
+import {
+  accept,
+  equalBytes,
+  equalRefs,
+  findMember,
+  type OpenPoolEnvelope,
+  type PoolState,
+  peekPoolStatement,
+  type Result,
+  refuse,
+  type SignatureCheck,
+  signInput,
+  type UserState,
+} from '@rockpool/protocol';
+import { tooEarly } from './apply-account.ts';
+import { branchEvidenceRow, type PoolBranchState, poolBranchRow } from './branch-rows.ts';
+import { closingKeys, refusalIfClosed } from './closed-chain.ts';
+import type { CommandOf } from './commands.ts';
+import { advanceTowards } from './evidence.ts';
+import { graceIn, isCollecting } from './grace.ts';
+import { branchEvidenceKey, branchStateKey, memberEvidenceKey, poolStateKey } from './keys.ts';
+import { done, type Handler, type Rows, refused, refusedAs } from './outcome.ts';
+import { poolStateRow, userStateRow } from './rows.ts';
+
+export const EVIDENCE_PIECES_LEVEL = 4;
+
+export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
+  slotOf: ({ ref }) => accept(ref[0]),
+  reads({ ref: [, id], envelope }) {
+    const opened = peekPoolStatement(envelope);
+    if (!opened.ok) return [];
+    const { statement, author } = opened.value;
+    return [
+      poolStateKey(id),
+      memberEvidenceKey(id, author.user[1]),
+      branchEvidenceKey(id, author.user[1]),
+      ...closingKeys(id),
+      ...('prev' in statement ? [branchStateKey(id, statement.prev)] : []),
+    ];
+  },
+  apply(rows, { ref, envelope, evidence }, { ruleVersion, entryTimeMs, verify }) {
+    if (ruleVersion < EVIDENCE_PIECES_LEVEL) return tooEarly(ruleVersion);
+    const opened = peekPoolStatement(envelope);
+    if (!opened.ok) return refused(opened);
+    const { pool, author: cited, hash } = opened.value;
+    if (!equalRefs(pool, ref))
+      return refusedAs('CHAIN_MALFORMED', 'the link belongs to another chain or slot');
+    const [id, user] = [ref[1], cited.user[1]];
+    const row = rows(poolStateKey(id));
+    const current = row && poolStateRow.decode(row);
+    const isLost = current !== undefined && isCollecting(graceIn(rows), entryTimeMs);
+    const closed = current && !isLost ? refusalIfClosed(rows, current, entryTimeMs) : undefined;
+    if (closed !== undefined) return closed;
+    const base = baseOf(rows, opened.value, current);
+    if (!base.ok) return refused(base);
+    const admitted = checkWriter(opened.value, base.value?.state);
+    if (!admitted.ok) return refused(admitted);
+    const keptRow = rows(memberEvidenceKey(id, user));
+    const kept =
+      (isLost ? authorFromPieces(rows, opened.value) : undefined) ??
+      base.value?.authors.find((known) => equalRefs(known.ref, cited.user)) ??
+      (keptRow && userStateRow.decode(keptRow));
+    const advanced = advanceTowards(kept, cited, evidence, ruleVersion);
+    if (!advanced.ok) return refused(advanced);
+    const { author, checks } = advanced.value;
+    if (!verify([...admitted.value, ...checks]))
+      return refusedAs('CHAIN_SIGNATURE', 'a signature is invalid');
+    const write = isLost
+      ? {
+          key: branchEvidenceKey(id, user),
+          value: branchEvidenceRow.encode({ link: hash, author }),
+        }
+      : { key: memberEvidenceKey(id, user), value: userStateRow.encode(author) };
+    return { ...done(), writes: [write] };
+  },
+};
+
+/** The state of this lost link's author; undefined if no piece came for this link. */
+export function authorFromPieces(
+  rows: Rows,
+  { pool, author, hash }: OpenPoolEnvelope,
+): UserState | undefined {
+  const row = rows(branchEvidenceKey(pool[1], author.user[1]));
+  const pieces = row && branchEvidenceRow.decode(row);
+  return pieces && equalBytes(pieces.link, hash) ? pieces.author : undefined;
+}
+
+/** The state that the link continues; undefined for a genesis. */
+function baseOf(
+  rows: Rows,
+  { pool, statement }: OpenPoolEnvelope,
+  current: PoolState | undefined,
+): Result<PoolBranchState | undefined> {
+  if (statement.kind === 'pool.genesis') {
+    return current === undefined
+      ? accept(undefined)
+      : refuse('CHAIN_CONFLICT', 'the chain has a genesis already');
+  }
+  if (current === undefined) return refuse('CHAIN_UNKNOWN', 'no such pool');
+  if (equalBytes(current.head, statement.prev)) return accept({ state: current, authors: [] });
+  const row = rows(branchStateKey(pool[1], statement.prev));
+  return row === undefined
+    ? refuse('CHAIN_CONFLICT', `does not continue link ${current.seq}`)
+    : accept(poolBranchRow.decode(row));
+}
+
+/** Checks what needs no state of the author: that they found the pool, are a member, or hold an open invite. */
+function checkWriter(
+  { statement, envelope, author }: OpenPoolEnvelope,
+  state: PoolState | undefined,
+): Result<readonly SignatureCheck[]> {
+  if (state === undefined || findMember(state, author.user) !== undefined) return accept([]);
+  const named = statement.kind === 'pool.join' ? statement.invite : undefined;
+  const invite =
+    named && state.invites.find((it) => equalBytes(it.hash, named) || equalBytes(it.key, named));
+  const [signature] = envelope.sigs;
+  if (invite === undefined || invite.usesLeft === 0 || signature?.by !== 'invite')
+    return refuse('CHAIN_AUTHORITY', 'the author is no member, and has no open invite');
+  const message = signInput('stmt', envelope.link);
+  return accept([{ kind: 'p256', point: invite.key, message, signature: signature.sig }]);
+}
