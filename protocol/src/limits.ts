@@ -34,7 +34,9 @@ export const POOL_INVITES_OPEN_MAX = 500;
 /** People whom one invite admits. */
 export const INVITE_USES_MAX = 100;
 /** Device logs whose end one statement names. */
-export const LOG_ENDS_MAX = 64;
+export const LOG_ENDS_MAX = 39;
+/** The same in the statements that releases up to 0.5.0 signed. */
+export const EARLY_LOG_ENDS_MAX = 64;
 /** Origins at which a passkey may be used. */
 export const CREDENTIAL_ORIGINS_MAX = 8;
 /** A passkey's credential id (WebAuthn's own limit). */

@@ -104,6 +104,18 @@ export const poolStatement = fc.oneof(
     },
     { device: id },
   ),
+  kinded(
+    'pool.end',
+    {
+      v: fc.constant(2),
+      pool: ref,
+      ...later,
+      author,
+      user: ref,
+      logs: fc.array(fc.tuple(id, bytesOf(16), uints, id), { maxLength: 39 }),
+    },
+    { device: id, rulings: fc.array(id, { minLength: 1, maxLength: 39 }) },
+  ),
   kinded('pool.role', {
     pool: ref,
     ...later,

@@ -5,6 +5,7 @@ import {
   decodePoolState,
   encodePoolState,
   findMember,
+  LOG_ENDS_MAX,
   type LogEnd,
   type PoolState,
   toHex,
@@ -68,6 +69,24 @@ t.test('[POOL-9] members leave, and owners end memberships', async (t) => {
   t.strictSame(decodePoolState(encodePoolState(pool.state)), { ok: true, value: pool.state });
   t.equal(trying(pool)(mara, end(olga)), 'CHAIN_AUTHORITY', 'a former member signs nothing');
   t.equal(trying(pool)(olga, end(ben)), 'accepted', 'an owner corrects where logs end');
+});
+
+t.test('[POOL-15] a statement has room for its logs, however long they are', async (t) => {
+  const [olga, ben] = [person(), person()];
+  const attempt = trying(poolOf(olga, ben));
+  const { id: device } = ben.device;
+  const entry = [device, new Uint8Array(16), Number.MAX_SAFE_INTEGER, new Uint8Array(32)] as const;
+  const change = {
+    v: 2,
+    kind: 'pool.end',
+    user: ben.ref,
+    logs: Array(LOG_ENDS_MAX).fill(entry),
+  } as const;
+  t.equal(attempt(olga, change), 'accepted');
+  t.equal(attempt(olga, { ...change, device }), 'CHAIN_AUTHORITY', 'with a device, it is read too');
+  const mixed = (v: number, logs: unknown) => attempt(olga, { ...change, v, logs } as MemberChange);
+  t.equal(mixed(1, [entry]), 'CHAIN_UNKNOWN_KIND', 'version 1 names no device');
+  t.equal(mixed(2, [entry.slice(1)]), 'CHAIN_MALFORMED', 'version 2 names one');
 });
 
 t.test('[POOL-9] the last owner leaves only an empty pool', async (t) => {

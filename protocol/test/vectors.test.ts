@@ -238,6 +238,15 @@ function changes(): Record<string, string> {
       encodeCbor({ kind: 'user.change', ...userLink, devices: [secondId], recovery }),
     ),
     'pool end': toHex(encodeCbor({ kind: 'pool.end', ...poolLink, user, logs })),
+    'pool end 2': toHex(
+      encodeCbor({
+        kind: 'pool.end',
+        ...poolLink,
+        v: 2,
+        user,
+        logs: logs.map((it) => [id, ...it]),
+      }),
+    ),
     'pool role': toHex(encodeCbor({ kind: 'pool.role', ...poolLink, user, role: 'owner' })),
     'pool withdraw': toHex(
       encodeCbor({ kind: 'pool.withdraw', ...poolLink, invite: linkHash(made.invite) }),

@@ -60,7 +60,11 @@ export interface TestPool {
 }
 
 type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
-export type MemberChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
+export type MemberChange =
+  | Own<Extract<PoolEnd, { v: 1 }>>
+  | ({ readonly v: 2 } & Own<Extract<PoolEnd, { v: 2 }>>)
+  | Own<PoolRoleChange>
+  | Own<PoolWithdraw>;
 
 export interface TestPoolOptions {
   readonly nowMs?: number;

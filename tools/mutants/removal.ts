@@ -66,10 +66,10 @@ export const REMOVAL_MUTANTS = [
     ['what leads to no proven record is kept unasked', 'if (isProof(wire)) proven', 'proven'],
     [
       'an unnamed log is kept although the statement had room',
-      'return isFull && ',
-      'return subject && ',
+      ' || !chainEnds.isFull(subject.id)',
+      '',
     ],
-    ["a lost device's unnamed log is kept unasked", ' && !subject.isDevice && this', ' && this'],
+    ["a lost device's unnamed log is kept unasked", 'return !mayBeStolen && ', 'return '],
     ['anybody corrects the chain', ' || !hasSay(device, logKey)) continue', ') continue'],
   ]),
   ...mutantsOf('protocol/src/records/kinds/messages.ts', test('rulers'), [
@@ -82,26 +82,57 @@ export const REMOVAL_MUTANTS = [
   ...mutantsOf(source('chain-ends'), test('suspensions'), [
     [
       "a member's end overrides that of their lost device",
-      'this.#endIn(ofDevice, logKey) ?? this.#endIn(ofUser, logKey)',
-      'this.#endIn(ofUser, logKey) ?? this.#endIn(ofDevice, logKey)',
+      'this.#endIn(ofDevice?.logs, logKey) ?? this.#endIn(ofUser?.logs, logKey)',
+      'this.#endIn(ofUser?.logs, logKey) ?? this.#endIn(ofDevice?.logs, logKey)',
     ],
     ["a lost device's unnamed log goes on", 'ofDevice !== undefined || (', '('],
     ["a former member's unnamed log goes on", '!this.#host.isMember(user)', 'false'],
     ['the new log of somebody who has joined again ends', ' && !this.#host.isMember(user)', ''],
     [
-      'owners rule on the lost device of a former member',
-      'this.#ended.has(device) ? device : user',
+      'owners rule on a lost device after a removal in version 1',
+      'ofDevice && atSeq < (ofDevice.removedSeq ?? Infinity) ? device : user',
       "this.#ended.has(user ?? '') ? user : device",
     ],
     ['a correction ends earlier rulings', 'sinceSeq: ended.firstSeq', 'sinceSeq: ended.newest.seq'],
   ]),
   ...mutantsOf(source('chain-ends'), test('named-rulings'), [
-    ['any last record of a log counts as a named ruling', 'if (count === 0) ended', 'ended'],
+    ['any last record of a log counts as a named ruling', 'count === 0 ? [last] : []', '[last]'],
     ['a named ruling moves an end of the chain', ' && this.endOf(logKey)?.count === 0', ''],
   ]),
   ...mutantsOf('clients/core/src/records/logs/log-ends.ts', test('named-rulings'), [
     ['a named ruling hides records', '(keeps && host.chainLeavesTo', '(host.chainLeavesTo'],
     ['the ruling of a second try is ignored', ' && !isRepeated', ''],
+  ]),
+  ...mutantsOf(source('chain-ends'), test('replaced-ends'), [
+    ["a removal leaves the member's own ends", 'ended.logs.delete(name);', ''],
+    [
+      "the ends of a member's lost device stay",
+      'author === user || this.#hasLeft',
+      'this.#hasLeft',
+    ],
+    ["a correction vouches for a leaver's ends", ' || this.#hasLeft.get(user))', ')'],
+    ["a removal replaces another removal's ends", 'if (author === user || ', 'if (true || '],
+    [
+      "nobody rules on a removed member's lost device",
+      ' && atSeq < (ofDevice.removedSeq ?? Infinity)',
+      '',
+    ],
+  ]),
+  ...mutantsOf(source('member-ends'), test('replaced-ends'), [
+    ['a removal repeats a false count', 'log.length < count ?', 'false ?'],
+    ['a removal shortens an earlier one', 'room.chainEnds.lastingCount(log.key)', '0'],
+  ]),
+  ...mutantsOf(source('rulers'), test('replaced-ends'), [
+    [
+      "a removal takes back a person's disowning",
+      'subjectOf(logKey, header.poolSeq)',
+      'subjectOf(logKey)',
+    ],
+  ]),
+  ...mutantsOf('clients/core/src/records/logs/log-ends.ts', test('replaced-ends'), [
+    ["a removed member's rulings keep records", 'it.keeps && isEarlier(it) && isOwn(it)', 'false'],
+    ['a disowning hides what the remover lacked', 'return isShorter ?', 'return false ?'],
+    ['every removal takes back a disowning', 'return isShorter ?', 'return true ?'],
   ]),
   ...mutantsOf(source('signed-removal'), test('suspensions'), [
     ["the end of a device's logs suspends its person", ' || statement.device !== undefined', ''],

@@ -106,6 +106,7 @@ function withoutKey(changed: Result<PoolState>): Result<Change> {
 }
 
 function levelOf(statement: PoolStatement): number {
+  if (statement.kind === 'pool.end' && statement.v === 2) return 4;
   const isFirstKind = statement.kind === 'pool.genesis' || statement.kind === 'pool.join';
   return isFirstKind || (statement.kind === 'pool.invite' && statement.uses === 1) ? 1 : 2;
 }

@@ -13,6 +13,7 @@ import {
   type ShapeType,
   text,
   tuple,
+  twoVersions,
   uint,
   union,
 } from '../encoding/shape.ts';
@@ -21,6 +22,7 @@ import {
   CREDENTIAL_ID_BYTES_MAX,
   CREDENTIAL_ORIGINS_MAX,
   DISPLAY_NAME_BYTES_MAX,
+  EARLY_LOG_ENDS_MAX,
   ENROLMENT_BYTES_MAX,
   INVITE_USES_MAX,
   LOG_ENDS_MAX,
@@ -130,6 +132,18 @@ export type PoolRole = ShapeType<typeof poolRoleShape>;
 export const logEndShape = tuple(bytes(16), uint(), bytes(32));
 export type LogEnd = ShapeType<typeof logEndShape>;
 
+/** [device, incarnation, number of records that count, id of the last of them] */
+export const deviceLogEndShape = tuple(bytes(32), bytes(16), uint(), bytes(32));
+export type DeviceLogEnd = ShapeType<typeof deviceLogEndShape>;
+
+const endFields = {
+  kind: oneOf('pool.end'),
+  pool: refShape,
+  ...successorFields,
+  author: authorShape,
+  user: refShape,
+};
+
 export const poolStatementShape = union('kind', {
   'pool.genesis': map({
     v,
@@ -161,19 +175,20 @@ export const poolStatementShape = union('kind', {
     /** Link hash of the invite. */
     invite: bytes(32),
   }),
-  /** Level 2. Ends the membership of `user`, or only that of one device that the user's chain has shut out. */
-  'pool.end': map(
-    {
-      v,
-      kind: oneOf('pool.end'),
-      pool: refShape,
-      ...successorFields,
-      author: authorShape,
-      user: refShape,
-      /** Where the logs of the user, or of the device, end. Logs that are not listed keep the records that each device has. */
-      logs: array(logEndShape, LOG_ENDS_MAX),
-    },
-    { device: bytes(32) },
+  /**
+   * Ends the membership of `user`, or only that of one device that the user's chain has shut out. `logs` says where their logs
+   * end. Version 1 belongs to level 2, and version 2 to level 4.
+   */
+  'pool.end': twoVersions(
+    map({ v, ...endFields, logs: array(logEndShape, EARLY_LOG_ENDS_MAX) }, { device: bytes(32) }),
+    map(
+      { v: oneOf(2), ...endFields, logs: array(deviceLogEndShape, LOG_ENDS_MAX) },
+      {
+        device: bytes(32),
+        /** Ids of the rulings that list the logs for which `logs` has no room. */
+        rulings: array(bytes(32), LOG_ENDS_MAX, 1),
+      },
+    ),
   ),
   /** Level 2. Makes a member an owner, or an owner a member. */
   'pool.role': map({

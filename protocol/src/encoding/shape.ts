@@ -221,6 +221,16 @@ export function union<const M extends Readonly<Record<string, Shape<unknown>>>>(
   return Object.assign(check, { known, isNewer, outline: outlineOfAny(Object.values(members)) });
 }
 
+/** A map whose field `v` is 1 has the first shape, and any other value the second. */
+export function twoVersions<A, B>(first: Shape<A>, second: Shape<B>): Shape<A | B> {
+  const shapeOf = (value: unknown) => (isMap(value) && value['v'] === 1 ? first : second);
+  return Object.assign((value: unknown) => shapeOf(value)(value), {
+    known: (value: unknown) => shapeOf(value).known?.(value) ?? value,
+    isNewer: (value: unknown) => shapeOf(value).isNewer?.(value) === true,
+    outline: outlineOfAny([first, second]),
+  });
+}
+
 /** [slot, id]: every reference to a user or a pool carries its slot. */
 export const refShape = tuple(uint(SLOTS - 1), bytes(32));
 export type Ref = ShapeType<typeof refShape>;

@@ -13,6 +13,8 @@ import {
 
 /** The first level at which nodes keep the end of a chain free for links that take something back. */
 const RESERVING_LEVEL = 2;
+/** The first level with version 2 of `pool.end`. Version 1 leaves a removed member the ends that they have named themselves. */
+const PLAIN_END_LEVEL = 4;
 
 export function withinLevel<Link extends { readonly level: number }>(
   checked: Result<Link>,
@@ -29,5 +31,8 @@ export function mayAppend<
 >(checked: Result<Link>, level: number): Result<Link> {
   const within = withinLevel(checked, level);
   if (!within.ok || level < RESERVING_LEVEL) return within;
+  const { kind, v } = within.value.statement;
+  if (kind === 'pool.end' && v === 1 && level >= PLAIN_END_LEVEL)
+    return refuse('CHAIN_MALFORMED', 'a new pool.end must have version 2');
   return checkReservedRoom(within.value) ?? within;
 }

@@ -29,7 +29,12 @@ import { codeOf, NOW, RestoredCluster } from './restored-cluster.ts';
 type Fetch = Extract<ClientFrame, { type: 'fetch' }>;
 
 const person = () => createTestPerson({ nowMs: NOW });
-const end = ({ ref: user }: TestPerson): MemberChange => ({ kind: 'pool.end', user, logs: [] });
+const end = ({ ref: user }: TestPerson): MemberChange => ({
+  v: 2,
+  kind: 'pool.end',
+  user,
+  logs: [],
+});
 
 /** A pool of these people in a cluster. The first is the owner. */
 function clusterWithPool(...people: readonly [TestPerson, ...TestPerson[]]) {
@@ -107,6 +112,31 @@ t.test('[DIR-26] below level 2, nodes refuse what released nodes would not know'
 });
 
 t.test(
+  '[DIR-26] level 4 appends version 2 of an end, and version 1 only as a lost link',
+  async (t) => {
+    const [anna, ben] = [person(), person()];
+    const early: MemberChange = { kind: 'pool.end', user: ben.ref, logs: [] };
+    const codesAt = (level: number) =>
+      [early, end(ben)].map((change) => {
+        const { cluster, pool } = clusterWithPool(anna, ben);
+        cluster.level = level;
+        return codeOf(append(cluster, pool, pool.change(anna, change), anna));
+      });
+    t.same(codesAt(1), ['CHAIN_LEVEL', 'CHAIN_LEVEL']);
+    t.same(codesAt(3), ['ok', 'CHAIN_LEVEL']);
+    t.same(codesAt(4), ['CHAIN_MALFORMED', 'ok']);
+    const { cluster, pool } = clusterWithPool(anna, ben);
+    const [seq] = pool.head;
+    pool.append(pool.change(anna, early), anna);
+    cluster.startGracePeriod();
+    t.same(cluster.offerPoolLinks(pool, seq, [anna, ben]), ['ok']);
+    cluster.endGracePeriod();
+    t.equal(await cluster.settle(pool.ref), 'ok');
+    t.equal((await poolState(cluster, pool.ref))?.members.length, 1);
+  },
+);
+
+t.test(
   '[DIR-27] whoever leaves a pool has it no more in the list, until the next join',
   async (t) => {
     const [anna, ben] = [person(), person()];
@@ -170,7 +200,7 @@ t.test('[DIR-28] a former member reads the chain up to the end of the membership
   t.ok(page.ok);
   if (!page.ok) return;
   const last = peekPoolStatement(page.value.links.at(-1)?.envelope ?? new Uint8Array());
-  t.match(last, { value: { statement: { kind: 'pool.end' } } });
+  t.match(last, { value: { statement: { v: 2, kind: 'pool.end' } } });
   t.match(await readChain(context, reader, fetch('user', anna.ref)), { ok: true });
   t.match(
     await readChain(context, reader, fetch('user', cem.ref)),

@@ -17,7 +17,12 @@ import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
-const end = ({ ref: user }: TestPerson): MemberChange => ({ kind: 'pool.end', user, logs: [] });
+const end = ({ ref: user }: TestPerson): MemberChange => ({
+  v: 2,
+  kind: 'pool.end',
+  user,
+  logs: [],
+});
 const envelopes = (links: readonly StoredLink[]) => links.map(({ envelope }) => envelope);
 
 /** Anna, who has a phone too, owns a pool with Ben. The data directories are copied in that state. */

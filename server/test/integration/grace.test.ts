@@ -258,7 +258,7 @@ t.test('[BKP-18] no pool counts as ended while lost links may come back', async 
     const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}/mailbox-ended`, post);
     return decodeCbor(new Uint8Array(await answer.arrayBuffer()), endedShape, Infinity);
   };
-  const end = pool.change(anna, { kind: 'pool.end', user: anna.ref, logs: [] });
+  const end = pool.change(anna, { v: 2, kind: 'pool.end', user: anna.ref, logs: [] });
   await client.statement('pool', pool.ref, end);
   t.same(await ended(), { ok: true, value: { v: 1, ids: [pool.ref[1]] } });
   const file = join(cluster.dir, 'later');

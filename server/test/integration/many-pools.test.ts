@@ -59,7 +59,7 @@ t.test('[CMD-10] a node says which chains differ, and shows no more than `fetch`
   t.same(await compare(guest, ['pool', pool.ref, [[2, invited[1]]]]), [1], 'another history');
   t.same(await compare(guest, ['pool', pool.ref, [[3, pool.head[1]]]]), [0], 'the node is behind');
 
-  await append(pool.change(ada, { kind: 'pool.end', user: ben.ref, logs: [] }));
+  await append(pool.change(ada, { v: 2, kind: 'pool.end', user: ben.ref, logs: [] }));
   const ended = pool.head;
   await append(pool.invite(ada).envelope);
   t.same(await compare(guest, ['pool', pool.ref, [ended]], ['pool', pool.ref, []]), ['same', 4]);

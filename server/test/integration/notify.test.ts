@@ -88,7 +88,7 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
   await counted('unwanted', 2);
 
   const toAda = await node.pushTo(ada, endpoint);
-  const end = pool.change(ada, { kind: 'pool.end', user: ben.ref, logs: [] });
+  const end = pool.change(ada, { v: 2, kind: 'pool.end', user: ben.ref, logs: [] });
   t.match(await owner.statement('pool', pool.ref, end), { type: 'ok' });
   t.equal(await node.send(ben, [toAda]), 'SIGNAL_NOT_MEMBER');
   t.same(await node.send(ada, [push]), []);

@@ -50,7 +50,10 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
     for (const it of joins) await append(it, pool.join(it.person, await invite()));
     if (invites) await invite();
     for (const it of leaves)
-      await append(it, pool.change(it.person, { kind: 'pool.end', user: it.person.ref, logs: [] }));
+      await append(
+        it,
+        pool.change(it.person, { v: 2, kind: 'pool.end', user: it.person.ref, logs: [] }),
+      );
     return pool.ref[1];
   };
   const ended = {
@@ -133,7 +136,7 @@ t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => 
   await client.auth(person);
   const pool = createTestPool(person);
   await client.statement('pool', pool.ref, pool.genesis);
-  const end = pool.change(person, { kind: 'pool.end', user: person.ref, logs: [] });
+  const end = pool.change(person, { v: 2, kind: 'pool.end', user: person.ref, logs: [] });
   t.match(await client.statement('pool', pool.ref, end), { type: 'ok' });
   const isNamed = async () => {
     const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));

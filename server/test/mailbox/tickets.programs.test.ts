@@ -49,7 +49,7 @@ t.test('[BOX-1] members get tickets that the mailbox takes, also without Web Pus
   t.ok(beforeMs + 599_000 <= expiry && expiry <= Date.now() + 601_000, 'it lasts ten minutes');
   t.equal(await new Caller(origin, signed).status('put', { items: [item(0, 1)] }), 200);
 
-  const end = pool.change(ada, { kind: 'pool.end', user: ben.ref, logs: [] });
+  const end = pool.change(ada, { v: 2, kind: 'pool.end', user: ben.ref, logs: [] });
   await owner.statement('pool', pool.ref, end);
   t.same(owners(await ticketsOf(guest)), ['none', 'none', 1], 'after the removal');
 

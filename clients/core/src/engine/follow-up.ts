@@ -11,7 +11,7 @@ import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { mixedEntry } from '../pool/removal/end-names.ts';
+import { entryOf } from '../records/logs/log-ends.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
 import { LogEndWaits } from './log-end-waits.ts';
@@ -131,8 +131,11 @@ function endOfLogs(room: PoolRoom, { user, device, entry }: PoolDevice): PoolCha
   const id = toHex(device);
   if (entry.ended === undefined || entry.ended.by === 'device') return undefined;
   if (room.chainEnds.names(id)) return undefined;
-  const logs = room.logs.endsOf(id).slice(-LOG_ENDS_MAX);
-  return logs.length === 0 ? undefined : { kind: 'pool.end', user, device, logs };
+  const logs = room.logs
+    .endsOf(id)
+    .slice(-LOG_ENDS_MAX)
+    .map((end) => [device, ...end] as const);
+  return logs.length === 0 ? undefined : { v: 2, kind: 'pool.end', user, device, logs };
 }
 
 /** [POOL-11] An owner's device that was shut out may have made or known any invite of its time. */
@@ -168,6 +171,6 @@ function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   const kept = [...(room.review.keptEnds().get(subject) ?? [])];
   if (hasEffect || kept.length === 0) return undefined;
   // Statements add up, so the next one goes on where this one has no room.
-  const logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
-  return { kind: 'pool.end', user, ...(device && { device }), logs };
+  const logs = kept.slice(0, LOG_ENDS_MAX).map(entryOf);
+  return { v: 2, kind: 'pool.end', user, ...(device && { device }), logs };
 }

@@ -112,7 +112,10 @@ export function resultOf(submitted: Submitted): ActionResult {
 }
 
 type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
-export type PoolChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
+export type PoolChange =
+  | ({ readonly v: 2 } & Own<Extract<PoolEnd, { v: 2 }>>)
+  | Own<PoolRoleChange>
+  | Own<PoolWithdraw>;
 
 /**
  * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each try, and

@@ -39,6 +39,7 @@ export function logRules(room: RoomWithChains) {
     }),
     readChainEnds: () => chainEnds.read(chains.pool(pool)?.links ?? []),
     chainEndOf: (logKey) => chainEnds.endOf(logKey),
+    removalOf: (logKey) => chainEnds.removalOf(logKey),
     mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
     chainLeavesTo: (ruling, logKey) => chainEnds.leavesTo(ruling, logKey),
     formerOf: (device) => members.formerOf(device),

@@ -59,7 +59,7 @@ t.test('a lost device is shut out with one prompt', async (t) => {
   t.same(b.texts, ['from the lost device']);
   const links = b.engine.chains.pool(b.room.ref)?.links ?? [];
   const [end] = links.slice(-1).map(({ envelope }) => peekPoolStatement(envelope));
-  t.match(end, { ok: true, value: { statement: { kind: 'pool.end', logs: [[{}, 1]] } } });
+  t.match(end, { ok: true, value: { statement: { kind: 'pool.end', logs: [[{}, {}, 1]] } } });
   await second.stop();
   const thief = laptop.open();
   await thief.until('it is refused again', () => thief.view.server.isDeviceUnknown === true);

@@ -198,7 +198,7 @@ t.test('the same holds for a device that was shut out, and after a restart', asy
 async function passOnRemoval(signer: TestClient, of: TestClient, to: TestClient) {
   const { ref: pool, head } = signer.room;
   const place = { v: 1, pool, seq: head[0] + 1, prev: head[1], time: 0 };
-  const change = { kind: 'pool.end', user: of.engine.account()!.user, logs: [] };
+  const change = { v: 2, kind: 'pool.end', user: of.engine.account()!.user, logs: [] };
   const link = encodeCbor({ ...place, author: ownAuthor(signer.engine), ...change });
   const envelope = await signer.world.time.settled(signStatement(signer.engine, link));
   const connection = signer.engine.mesh.connections().find(({ device }) => device === idOf(to));

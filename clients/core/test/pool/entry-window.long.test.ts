@@ -257,7 +257,7 @@ t.test('[REC-16] a disowned log loses its old offers, and older messages are sho
   await b.stop();
   const narrow = await openNarrow(placeB);
   await a.succeeds(a.rockpool.setRole(a.pool.id, narrow.view.me?.userId ?? '', 'owner'));
-  const end = { kind: 'pool.end', user: a.room.self.user, logs: [] } as const;
+  const end = { v: 2, kind: 'pool.end', user: a.room.self.user, logs: [] } as const;
   await world.time.settled(changePool(a.engine, a.room.ref, end));
   await narrow.until('asked', () => narrow.pool.unconfirmed !== undefined);
   const question = narrow.pool.unconfirmed?.[0]?.id ?? '';

@@ -1,6 +1,6 @@
 // Who rules on the records beyond the end of a log, and which of them count. tools/mutants/ checks each condition.
 
-import { type ChannelFrame, LOG_ENDS_MAX, NO_RECORD, type WireRecord } from '@rockpool/protocol';
+import { type ChannelFrame, NO_RECORD, type WireRecord } from '@rockpool/protocol';
 import t from 'tap';
 import type { Peer } from '../../src/net/mesh/peer.ts';
 import type { PoolRoom } from '../../src/pool/pool-room.ts';
@@ -253,10 +253,8 @@ t.test("[POOL-15] only a member's log for which a statement had no room is kept"
     return [...logs.ends.ruledLogs()].includes(logKey);
   };
   t.notOk(await isKept(), 'it had room');
-  const [statement, subject] = [chainEnds.newest(userOf(c)), chainEnds.subjectOf(logKey)];
-  pretend(chainEnds, 'newest', () => ({ ...statement, logs: { length: LOG_ENDS_MAX } }));
-  const ofDevice = { ...subject, user: userOf(a), isDevice: true };
-  const undo = pretend(chainEnds, 'subjectOf', () => ofDevice);
+  pretend(chainEnds, 'isFull', () => true);
+  const undo = pretend(chainEnds, 'names', () => true);
   t.notOk(await isKept(), 'a lost device');
   undo();
   t.ok(await isKept());

@@ -1,8 +1,7 @@
 // A remover may lack what others have received from the removed. Nothing that they have seen vanishes for that reason.
 
-import { LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
+import { EARLY_LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { changePool } from '../../src/identity/submit-link.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../../src/records/limits.ts';
 import {
   act,
@@ -14,6 +13,7 @@ import {
   threeInAPool,
   userOf,
 } from '../../testing/conversation.ts';
+import { endInVersion1 } from '../../testing/early-end.ts';
 import { fileOf, furtherDevice, reopen, stopAll, type TestClient } from '../../testing/index.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -264,11 +264,10 @@ t.test('leaving from a device that is behind takes nothing from the others', asy
 t.test('[POOL-15] logs for which a statement has no room reach newcomers too', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   await say(c, 'in the 65th log');
-  const logs = Array.from({ length: LOG_ENDS_MAX }, (_, at) => {
+  const logs = Array.from({ length: EARLY_LOG_ENDS_MAX }, (_, at) => {
     return [new Uint8Array(16).fill(at), 1, new Uint8Array(32)] as const;
   });
-  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs } as const;
-  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  await endInVersion1(a, c.room.self.user, logs);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
   for (const client of [a, b, newcomer]) t.same(shown(client), ['in the 65th log']);
@@ -282,8 +281,7 @@ t.test('a log that ends with another record than the chain names is not confirme
   const logs = a.room.logs
     .endsOf(c.view.me?.deviceId ?? '')
     .map(([incarnation, count]) => [incarnation, count, new Uint8Array(32).fill(1)] as const);
-  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs } as const;
-  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  await endInVersion1(a, c.room.self.user, logs);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
   t.same([shown(b), shown(newcomer)], [['one of two versions ?'], []]);
@@ -325,8 +323,7 @@ t.test('[POOL-15] it also stays where b3f8dd52 has given those logs one name', a
   const { world, placeB, a, b, c } = await withRenewedKeys();
   const devices = [...(a.room.members.all().get(userOf(c))?.devices.keys() ?? [])];
   const logs = devices.reverse().flatMap((id) => a.room.logs.endsOf(id));
-  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs } as const;
-  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  await endInVersion1(a, c.room.self.user, logs);
   const restarted = await restart(b, placeB);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
@@ -343,8 +340,7 @@ t.test('[POOL-15] a log ends at its own last record among those of one name', as
   const short = [log.incarnation, log.length - 1, records.at(-2)!.id] as const;
   const longer = [log.incarnation, log.length + 5, new Uint8Array(32).fill(1)] as const;
   const ends = [...later.reverse().flatMap((id) => logs.endsOf(id)), longer, short];
-  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs: ends } as const;
-  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  await endInVersion1(a, c.room.self.user, ends);
   const fragment = await a.inviteFragment();
   await stopAll(a, b, c);
   const newcomer = world.device().open(fragment);

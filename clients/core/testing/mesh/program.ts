@@ -150,6 +150,7 @@ export class Program implements Client {
       chainEndOf: () => undefined,
       mayRule: () => false,
       chainLeavesTo: () => false,
+      removalOf: () => undefined,
       formerOf: () => undefined,
       isRenewedTwice: () => false,
       isFormerSelf: () => false,

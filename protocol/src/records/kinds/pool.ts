@@ -1,6 +1,6 @@
 // The rules of a pool, and the records that say how other records are read.
 
-import { logEndShape } from '../../chain/statements.ts';
+import { deviceLogEndShape, logEndShape } from '../../chain/statements.ts';
 import { array, bytes, bytesUpTo, lines, map, text, tuple, uint } from '../../encoding/shape.ts';
 import {
   CLOSED_LOGS_MAX,
@@ -52,7 +52,7 @@ export const POOL_KINDS = {
   ruling: {
     ...LOG_STRUCTURE,
     isSent: true,
-    body: map({ v, keeps: on, logs: array(tuple(id, bytes(16), uint(), id), RULING_LOGS_MAX, 1) }),
+    body: map({ v, keeps: on, logs: array(deviceLogEndShape, RULING_LOGS_MAX, 1) }),
     isState: true,
   },
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */

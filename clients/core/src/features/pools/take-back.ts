@@ -27,8 +27,8 @@ export async function endMembership(
   const submitted = await changePool(engine, room.ref, () => {
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;
-    const logs = entriesOfMember(room, userId, rulings);
-    return { kind: 'pool.end', user: member.entry.user, logs };
+    const entries = entriesOfMember(room, userId, rulings);
+    return { v: 2, kind: 'pool.end', user: member.entry.user, ...entries };
   });
   const isDone = submitted !== 'offline' && !room.members.all().has(userId);
   return isDone ? succeeded() : resultOf(submitted);

@@ -1,5 +1,5 @@
-// [POOL-15] The names of logs in a `pool.end`. An entry has no field for the device, and a device keeps its incarnations when it
-// renews its keys. So the logs of a member get names that mix both.
+// [POOL-21] Reads the names of logs in version 1 of `pool.end`. Its entries have no field for the device, and a device keeps its
+// incarnations when it renews its keys. So the logs of a member have names that mix both.
 
 import { type Bytes, type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import { logIdOf } from '../../records/logs/device-log.ts';
@@ -9,16 +9,6 @@ import type { End } from '../../records/logs/log-ends.ts';
 export function mixedName(logKey: string): Bytes {
   const [device, incarnation] = logIdOf(logKey);
   return incarnation.map((byte, at) => byte ^ (device[at] ?? 0));
-}
-
-/** An entry under the incarnation would also end the logs of other keys, at a record that they do not have. */
-export function mixedEntry([logKey, { count, id }]: readonly [string, End]): LogEnd {
-  return [mixedName(logKey), count, id];
-}
-
-/** An entry that refers to a ruling by its id. */
-export function rulingEntry(id: Bytes): LogEnd {
-  return [id.slice(0, 16), 0, id];
 }
 
 /**

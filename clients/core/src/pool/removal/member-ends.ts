@@ -1,34 +1,34 @@
-// [POOL-15] The entries of the `pool.end` about a member. Each renewal of keys adds two logs, so after some years they do not
+// [POOL-15] The entries of the `pool.end` about a member. Each device and each renewal of keys adds two logs, so they may not
 // all fit. Owners name the rest afterwards. Whoever leaves can add nothing later, and so lists them in rulings beforehand.
 
-import { type Bytes, LOG_ENDS_MAX, type LogEnd, toHex } from '@rockpool/protocol';
+import { type Bytes, type DeviceLogEnd, LOG_ENDS_MAX } from '@rockpool/protocol';
 import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
-import { logIdOf } from '../../records/logs/device-log.ts';
-import type { End } from '../../records/logs/log-ends.ts';
+import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { Room } from '../room.ts';
-import { mixedEntry, rulingEntry } from './end-names.ts';
 
 /**
  * This device's logs come first, because its rulings count only for those who accept the log that has them. Those of the newest
  * keys follow.
  */
-function endsOf(room: Room, user: string): readonly (readonly [logKey: string, End])[] {
+function endsOf(room: Room, user: string): readonly DeviceLogEnd[] {
   const isOwn = (device: string) => Number(device === room.deviceId);
-  return [...(room.members.all().get(user)?.devices.keys() ?? [])]
+  return [...(room.members.all().get(user)?.devices ?? [])]
     .reverse()
-    .sort((a, b) => isOwn(b) - isOwn(a))
-    .flatMap((device) =>
-      room.logs
-        .endsOf(device)
-        .map(([log, count, id]) => [`${device}/${toHex(log)}`, { count, id }] as const),
-    );
+    .sort(([a], [b]) => isOwn(b) - isOwn(a))
+    .flatMap(([id, { device }]) => room.logs.endsOf(id).map((end) => [device, ...end] as const));
+}
+
+/** The member may have named an end beyond a log's last record, so their remover repeats only as much of it as is held here. */
+function heldPart(room: Room, end: DeviceLogEnd): readonly DeviceLogEnd[] {
+  const [device, incarnation, count] = end;
+  const log = room.logs.log(logKeyOf(device, incarnation));
+  if (!log || Math.min(log.length, count) <= room.chainEnds.lastingCount(log.key)) return [];
+  return [log.length < count ? [device, incarnation, log.length, log.head] : end];
 }
 
 /** Lists the ends of this person's logs in rulings, unless a statement has room for them. Resolves with the rulings' ids. */
 export async function ruleOnOwnLogs(room: Room): Promise<readonly Bytes[]> {
-  const all = endsOf(room, room.userId).map(
-    ([logKey, { count, id }]) => [...logIdOf(logKey), count, id] as const,
-  );
+  const all = endsOf(room, room.userId);
   const rulings: Bytes[] = [];
   for (let at = 0; all.length > LOG_ENDS_MAX && at < all.length; at += RULING_LOGS_MAX) {
     const logs = all.slice(at, at + RULING_LOGS_MAX);
@@ -39,7 +39,12 @@ export async function ruleOnOwnLogs(room: Room): Promise<readonly Bytes[]> {
 }
 
 /** `user` is hex. */
-export function entriesOfMember(room: Room, user: string, rulings: readonly Bytes[]): LogEnd[] {
-  const named = endsOf(room, user).slice(0, LOG_ENDS_MAX - rulings.length);
-  return [...named.map(mixedEntry), ...rulings.map(rulingEntry)];
+export function entriesOfMember(room: Room, user: string, rulings: readonly Bytes[]) {
+  const ends = endsOf(room, user).flatMap((end) =>
+    user === room.userId ? [end] : heldPart(room, end),
+  );
+  return {
+    logs: ends.slice(0, LOG_ENDS_MAX - rulings.length),
+    ...(rulings.length > 0 && { rulings }),
+  };
 }

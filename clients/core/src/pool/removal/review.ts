@@ -4,7 +4,6 @@
 
 import {
   type ChannelFrame,
-  LOG_ENDS_MAX,
   RECORDS_PER_FRAME_MAX,
   type SecondBodies,
   toHex,
@@ -22,7 +21,7 @@ import {
   logKeyOf,
   type Position,
 } from '../../records/logs/device-log.ts';
-import type { End } from '../../records/logs/log-ends.ts';
+import { type End, entryOf } from '../../records/logs/log-ends.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { firstPage } from '../../records/sync/peer-sync.ts';
 import type { PersonView } from '../../view/entries.ts';
@@ -264,13 +263,16 @@ export class Review {
     if (!this.#host.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
   }
 
-  /** A statement can end at most 64 logs. If this device holds further logs itself, it rules to keep them without asking. */
+  /** A statement has room for only so many logs. If this device holds further logs itself, it rules to keep them without asking. */
   async #keepUnnamed(): Promise<void> {
     const { logs, chainEnds } = this.#host;
-    const unnamed = [...logs.logs()].filter(({ key }) => {
+    const unnamed = [...logs.logs()].filter(({ key, length }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
-      const isFull = subject && chainEnds.newest(subject.id)?.logs.length === LOG_ENDS_MAX;
-      return isFull && !subject.isDevice && this.openEndOf(key)?.count === 0;
+      if (subject === undefined || !chainEnds.isFull(subject.id)) return false;
+      // Of a lost device, only what its own person had named is free of a thief's records.
+      const mayBeStolen =
+        chainEnds.names(deviceOf(key)) && length > (chainEnds.removalOf(key)?.replacedCount ?? 0);
+      return !mayBeStolen && this.openEndOf(key)?.count === 0;
     });
     const ends = unnamed.map(
       ({ key, length, head }) => [key, { count: length, id: head }] as const,
@@ -279,7 +281,7 @@ export class Review {
   }
 
   async #rule(ends: readonly (readonly [logKey: string, End])[], keeps: boolean): Promise<void> {
-    const all = ends.map(([key, { count, id }]) => [...logIdOf(key), count, id] as const);
+    const all = ends.map(entryOf);
     for (let at = 0; at < all.length; at += RULING_LOGS_MAX) {
       const logs = all.slice(at, at + RULING_LOGS_MAX);
       await this.#host.writeRuling({ v: 1, keeps: keeps ? 1 : 0, logs });

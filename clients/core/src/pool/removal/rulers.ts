@@ -31,7 +31,7 @@ export function mayRule(
 ): boolean {
   const { header } = ruling;
   const device = deviceOf(ruling.logKey);
-  const subject = chainEnds.subjectOf(logKey);
+  const subject = chainEnds.subjectOf(logKey, header.poolSeq);
   if (subject === undefined || header.poolSeq < subject.sinceSeq) return false;
   const ownEnd = chainEnds.endOf(ruling.logKey);
   // The logs of a lost device end only once its remover has caught up. Until then, what it decided before must hold.

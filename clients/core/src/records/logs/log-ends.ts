@@ -1,8 +1,8 @@
 // Where logs end. A device that gets new keys closes the logs of its old keys. A removal ends logs in the pool's chain, at the
 // lengths that the remover held. A ruling then decides about the records that other devices held beyond those lengths.
 
-import { type Bytes, NO_RECORD, toHex } from '@rockpool/protocol';
-import { deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
+import { type Bytes, type DeviceLogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
+import { deviceOf, type HeldRecord, logIdOf, logKeyOf } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
 /** The part of a log that counts: its length, and the id of its last record. */
@@ -19,7 +19,20 @@ export const NOTHING: End = { count: 0, id: NO_RECORD };
 /** An empty end that is permanent, unlike NOTHING, so the author begins a new log. */
 const EMPTIED: End = { ...NOTHING };
 
+/** An end as statements and rulings name it. */
+export function entryOf([logKey, { count, id }]: readonly [string, End]): DeviceLogEnd {
+  return [...logIdOf(logKey), count, id];
+}
+
+/** [POOL-20] The newest link by which an owner has removed a log's author, and the end that it has replaced. */
+export interface Removal {
+  readonly seq: number;
+  readonly replacedCount: number;
+}
+
 export interface LogEndsHost {
+  userOf(device: Bytes): string | undefined;
+  removalOf(logKey: string): Removal | undefined;
   /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
   chainEndOf(logKey: string): End | undefined;
   /** Whether the author of a ruling may decide about this log. */
@@ -146,10 +159,29 @@ export class LogEnds {
     const rulings = this.#rulings.get(logKey);
     if (rulings === undefined) return [];
     const host = this.#host;
-    return [...rulings.values()].filter(
+    const valid = [...rulings.values()].filter(
       ({ record, keeps }) =>
         host.mayRule(record, logKey) || (keeps && host.chainLeavesTo(record.id, logKey)),
     );
+    const removal = host.removalOf(logKey);
+    return removal === undefined ? valid : this.#afterRemoval(valid, logKey, removal);
+  }
+
+  /**
+   * [POOL-20] What the removed member had kept no longer counts. If the log is shorter for that, neither does an earlier
+   * disowning, which would now delete records that are no thief's.
+   */
+  #afterRemoval(rulings: readonly Ruling[], logKey: string, removal: Removal): readonly Ruling[] {
+    const { userOf, chainEndOf } = this.#host;
+    const isEarlier = ({ record }: Ruling) => record.header.poolSeq < removal.seq;
+    const isOwn = ({ record }: Ruling) =>
+      userOf(record.header.device) === userOf(logIdOf(logKey)[0]);
+    const furthest = (among: readonly Ruling[], count: number) =>
+      Math.max(count, ...among.map((it) => (it.keeps ? it.count : 0)));
+    const left = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
+    const isShorter =
+      furthest(left, chainEndOf(logKey)?.count ?? 0) < furthest(rulings, removal.replacedCount);
+    return isShorter ? left.filter((it) => it.keeps || !isEarlier(it)) : left;
   }
 
   /** Logs that a closed device did not name do not count. */
