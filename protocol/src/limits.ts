@@ -49,7 +49,13 @@ export const DEVICE_LIFE_MAX_MS = 90 * 24 * 3600 * 1000;
 export const TEMPORARY_DEVICE_LIFE_MAX_MS = 24 * 3600 * 1000;
 /** A passkey's certificate for a new device. */
 export const ENROLMENT_LIFE_MAX_MS = 10 * 60 * 1000;
-export const INVITE_LIFE_MAX_MS = 7 * 24 * 3600 * 1000;
+/** How long an invite link lasts unless its maker chooses otherwise. Below level 4, no invite lasts longer. */
+export const INVITE_LIFE_DEFAULT_MS = 7 * 24 * 3600 * 1000;
+/** How long an invite can last that anybody with its link may use. */
+export const INVITE_DAYS_MAX = 30;
+export const INVITE_LIFE_MAX_MS = INVITE_DAYS_MAX * 24 * 3600 * 1000;
+/** An invite that names the people who may use it. */
+export const PERSONAL_INVITE_LIFE_MAX_MS = 365 * 24 * 3600 * 1000;
 /** Clients choose expiries this much below the maximum, since their clock may be ahead. */
 export const EXPIRY_MARGIN_MS = 60 * 1000;
 /** Tolerated difference between an author's clock and a node's. */
@@ -220,7 +226,7 @@ export const PUSHES_PER_REQUEST_MAX = 32;
 /** How long a node holds a push, which its sender may replace or cancel meanwhile. */
 export const PUSH_HOLD_MAX_MS = 30_000;
 /** How long a node holds a push that waits for somebody to join. */
-export const JOIN_HOLD_MAX_MS = 7 * 24 * 3600 * 1000;
+export const JOIN_HOLD_MAX_MS = 30 * 24 * 3600 * 1000;
 /** What a browser decrypts. Every push is padded to this length. */
 export const PUSH_PAYLOAD_BYTES = 2048;
 /** The beginning of a message in a push. */

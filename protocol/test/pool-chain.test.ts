@@ -1,11 +1,15 @@
 import t from 'tap';
 import {
   type Bytes,
+  decodePoolState,
   encodeCbor,
+  encodePoolState,
   findMember,
   findUsableInvite,
+  INVITE_LIFE_DEFAULT_MS,
   INVITE_LIFE_MAX_MS,
   linkHash,
+  PERSONAL_INVITE_LIFE_MAX_MS,
   POOL_MEMBERS_MAX,
   type PoolState,
   peekPoolStatement,
@@ -146,7 +150,7 @@ t.test('[POOL-4] owners invite owners and members; members do not invite', async
 });
 
 t.test(
-  '[POOL-4] an invite lasts at most seven days, admits up to 100, has one key, and no approval',
+  '[POOL-4] an invite lasts at most 30 days, admits up to 100, has one key, and no approval',
   async (t) => {
     const { envelope } = pool.invite(olga);
     const changed = (change: Record<string, unknown>) =>
@@ -170,6 +174,60 @@ t.test(
     );
   },
 );
+
+t.test(
+  '[POOL-4] an invite that names its users lasts a year, and new forms have level 4',
+  async (t) => {
+    const { envelope } = pool.invite(olga);
+    const levelWith = (change: Record<string, unknown>) => {
+      const checked = validatePoolLink(
+        pool.state,
+        withStatement(envelope, change),
+        NOW,
+        olga.state,
+      );
+      return checked.ok ? checked.value.level : checked.code;
+    };
+    const [one, other] = [person().ref[1], person().ref[1]];
+    t.equal(levelWith({ expiry: NOW + INVITE_LIFE_DEFAULT_MS }), 1);
+    t.equal(levelWith({ expiry: NOW + INVITE_LIFE_DEFAULT_MS + 1 }), 4);
+    t.equal(levelWith({ hides: 1 }), 4);
+    t.equal(levelWith({ for: [one] }), 4);
+    t.equal(levelWith({ for: [one], expiry: NOW + PERSONAL_INVITE_LIFE_MAX_MS }), 4);
+    t.equal(
+      levelWith({ for: [one], expiry: NOW + PERSONAL_INVITE_LIFE_MAX_MS + 1 }),
+      'CHAIN_MALFORMED',
+    );
+    t.equal(levelWith({ for: [one, other] }), 'CHAIN_MALFORMED');
+    t.equal(levelWith({ for: [one, one], uses: 2 }), 'CHAIN_MALFORMED');
+  },
+);
+
+t.test('[POOL-5] only those whom an invite names join, and each of them once', async (t) => {
+  const mine = createTestPool(olga, { nowMs: NOW });
+  const [ben, cy, stranger] = [person(), person(), person()];
+  const expiry = NOW + PERSONAL_INVITE_LIFE_MAX_MS;
+  const invite = mine.invite(olga, { for: [ben, cy], uses: 2, expiry });
+  mine.append(invite.envelope, olga);
+  t.equal(validate(mine.state, mine.join(stranger, invite), stranger.state), 'CHAIN_AUTHORITY');
+  mine.append(mine.join(ben, invite), ben);
+  t.match(mine.state.invites, [{ expiry }]);
+  t.strictSame(mine.state.invites[0]?.for, [cy.ref[1]]);
+  mine.append(mine.join(cy, invite), cy);
+  t.match(mine.state.invites, [{ usesLeft: 0, expiry: NOW + INVITE_LIFE_DEFAULT_MS }]);
+  t.strictSame(decodePoolState(encodePoolState(mine.state)), { ok: true, value: mine.state });
+});
+
+t.test('[POOL-6] an invite names up to 100 people, and all invites together 1000', async (t) => {
+  const mine = createTestPool(olga, { nowMs: NOW });
+  const named = Array.from({ length: 100 }, (_, at) => ({
+    ref: [0, new Uint8Array(32).fill(at)] as const,
+  }));
+  const invite = () => mine.invite(olga, { for: named, uses: named.length }).envelope;
+  for (let count = 0; count < 10; count++) mine.append(invite(), olga);
+  t.equal(validate(mine.state, invite(), olga.state), 'CHAIN_QUOTA');
+  t.equal(validate(mine.state, mine.invite(olga).envelope, olga.state), 'accepted');
+});
 
 t.test('[POOL-5] a user with the invite key joins once, with the role of the invite', async (t) => {
   const mine = createTestPool(olga, { nowMs: NOW });
@@ -211,10 +269,14 @@ t.test('[POOL-5] an invite that has expired by log time is refused', async (t) =
   const join = mine.join(joiner, invite);
   t.equal(validate(mine.state, join, joiner.state, NOW + 999), 'accepted');
   t.equal(validate(mine.state, join, joiner.state, NOW + 1000), 'CHAIN_EXPIRED');
-  t.ok(findUsableInvite(mine.state, invite.hash, NOW).ok, 'found by hash');
-  t.ok(findUsableInvite(mine.state, invite.key.point, NOW + 999).ok, 'found by key');
-  t.match(findUsableInvite(mine.state, invite.key.point, NOW + 1000), { code: 'CHAIN_EXPIRED' });
-  t.match(findUsableInvite(mine.state, new Uint8Array(32), NOW), { code: 'CHAIN_EXPIRED' });
+  t.ok(findUsableInvite(mine.state, invite.hash, mara.ref, NOW).ok, 'found by hash');
+  t.ok(findUsableInvite(mine.state, invite.key.point, mara.ref, NOW + 999).ok, 'found by key');
+  t.match(findUsableInvite(mine.state, invite.key.point, mara.ref, NOW + 1000), {
+    code: 'CHAIN_EXPIRED',
+  });
+  t.match(findUsableInvite(mine.state, new Uint8Array(32), mara.ref, NOW), {
+    code: 'CHAIN_EXPIRED',
+  });
   mine.append(mine.invite(olga).envelope, olga, NOW + 1000);
   t.equal(mine.state.invites.length, 1, 'and is removed from the state');
   const late = mine.join(joiner, invite);

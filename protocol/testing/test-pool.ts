@@ -9,7 +9,7 @@ import {
   equalHeads,
   equalRefs,
   type Head,
-  INVITE_LIFE_MAX_MS,
+  INVITE_LIFE_DEFAULT_MS,
   linkHash,
   type PoolEnd,
   type PoolRole,
@@ -37,6 +37,7 @@ export interface TestInvite {
 export interface InviteOptions {
   readonly role?: PoolRole;
   readonly uses?: number;
+  readonly for?: readonly { readonly ref: Ref }[];
   readonly expiry?: number;
   readonly key?: TestKey;
   readonly device?: TestDevice;
@@ -129,7 +130,14 @@ export function createTestPool(owner: TestPerson, options: TestPoolOptions = {})
     },
     invite: (
       by,
-      { role = 'member', key = createTestKey(), device = by.device, expiry, uses = 1 } = {},
+      {
+        role = 'member',
+        key = createTestKey(),
+        device = by.device,
+        expiry,
+        uses = 1,
+        ...rest
+      } = {},
     ) => {
       const link = encodeCbor({
         ...successorFields(),
@@ -138,8 +146,9 @@ export function createTestPool(owner: TestPerson, options: TestPoolOptions = {})
         key: key.point,
         role,
         uses,
-        expiry: expiry ?? nowMs + INVITE_LIFE_MAX_MS - EXPIRY_MARGIN_MS,
+        expiry: expiry ?? nowMs + INVITE_LIFE_DEFAULT_MS - EXPIRY_MARGIN_MS,
         approval: 0,
+        ...(rest.for && { for: rest.for.map(({ ref }) => ref[1]) }),
       });
       const envelope = encodeEnvelope({ v: 1, link, sigs: [deviceSignature(device, link)] });
       return { envelope, hash: linkHash(link), key };

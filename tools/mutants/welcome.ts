@@ -19,11 +19,7 @@ export const WELCOME_MUTANTS = [
       'false',
     ],
     ['a welcome has history that the rule hides', '!isHidden && ', ''],
-    [
-      'a welcome has history that its invite hides',
-      ' && expiry - time !== INVITE_LIFE_MS.sinceJoining',
-      '',
-    ],
+    ['a welcome has history that its invite hides', ' && !hides', ''],
     ['a private chat has a welcome', ' || room.authors.chatPeople !== undefined', ''],
   ]),
   ...mutantsOf(source('upload'), TEST, [

@@ -101,6 +101,6 @@ async function admittedByInvite(
   const message = admitInput(realm, user.handle);
   const signed = ports.verify([{ kind: 'p256', point: key, message, signature: sig }]);
   const state = await ports.poolState(pool);
-  const isUsable = state !== undefined && findUsableInvite(state, key, nowMs).ok;
+  const isUsable = state !== undefined && findUsableInvite(state, key, user.ref, nowMs).ok;
   return signed && isUsable ? { by: 'pool', pool } : undefined;
 }

@@ -72,6 +72,10 @@ t.test('a pool is made, filled and emptied by commands', async (t) => {
   t.match(unknown, { code: 1, errors: /"Zoe": there are Ben \([0-9a-f]{8}\)/ });
   t.match(await agent.run(['pools', 'remove', 'film']), { code: 2, errors: /takes POOL PERSON/ });
   t.match(await agent.run(['pools', 'invite', 'film', '--people', '0']), { code: 2 });
+  t.match(await agent.run(['pools', 'invite', 'film', '--days', '31']), { code: 2 });
+  const askedMs = Date.now();
+  const long = await agent.run(['pools', 'invite', 'film', '--days', '30', '--json']);
+  t.equal(Math.round((JSON.parse(long.out).expiryMs - askedMs) / 86_400_000), 30);
 });
 
 t.test('a text and a file go to one of the own devices, and come from there', async (t) => {

@@ -333,7 +333,7 @@ t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (
     ...pushOf(id, id),
     timeMs: Date.now() - days * 86_400_000,
   });
-  state = { ...STATE, pushed: [aged('invited', 6), aged('expired', 8)] };
+  state = { ...STATE, pushed: [aged('invited', 364), aged('expired', 366)] };
   t.same(await take(), ['invited'], '[CHAT-11] that of a chat which is not joined yet stays');
 });
 

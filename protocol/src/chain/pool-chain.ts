@@ -1,11 +1,17 @@
 // Validates the links of a pool's chain, which define its members. Each link cites the head of its author's user chain,
 // and the caller provides the author's state at exactly that head.
 
-import { type Bytes, equalBytes } from '../encoding/bytes.ts';
+import { type Bytes, equalBytes, toHex } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
-import type { Head } from '../encoding/shape.ts';
-import { INVITE_LIFE_MAX_MS, POOL_INVITES_OPEN_MAX, POOL_MEMBERS_MAX } from '../limits.ts';
+import type { Head, Ref } from '../encoding/shape.ts';
+import {
+  INVITE_LIFE_DEFAULT_MS,
+  INVITE_LIFE_MAX_MS,
+  PERSONAL_INVITE_LIFE_MAX_MS,
+  POOL_INVITES_OPEN_MAX,
+  POOL_MEMBERS_MAX,
+} from '../limits.ts';
 import { type OpenPoolEnvelope, peekPoolStatement } from './envelope.ts';
 import { isP256Point } from './p256-point.ts';
 import {
@@ -76,7 +82,7 @@ export function validatePoolLink(
     seq: statement.seq,
     hash,
     checks: checks.value,
-    level: levelOf(statement),
+    level: levelOf(statement, position.value.timeMs),
   });
 }
 
@@ -105,7 +111,11 @@ function withoutKey(changed: Result<PoolState>): Result<Change> {
   return changed.ok ? accept({ state: changed.value }) : changed;
 }
 
-function levelOf(statement: PoolStatement): number {
+function levelOf(statement: PoolStatement, nowMs: number): number {
+  if (statement.kind === 'pool.invite') {
+    const isLong = statement.expiry > nowMs + INVITE_LIFE_DEFAULT_MS;
+    if (isLong || statement.hides || statement.for) return 4;
+  }
   if (statement.kind === 'pool.end' && statement.v === 2) return 4;
   const isFirstKind = statement.kind === 'pool.genesis' || statement.kind === 'pool.join';
   return isFirstKind || (statement.kind === 'pool.invite' && statement.uses === 1) ? 1 : 2;
@@ -176,12 +186,16 @@ function addInvite(
   const inviter = findMember(state, statement.author.user);
   if (inviter?.role !== 'owner') return refuse('CHAIN_AUTHORITY', 'only owners may invite');
   if (statement.approval !== 0) return refuse('CHAIN_MALFORMED', 'approval is not supported yet');
-  const { key, role, uses, expiry } = statement;
+  const { key, role, uses, expiry, for: named } = statement;
   if (uses === 0 || (uses > 1 && role === 'owner')) {
     return refuse('CHAIN_MALFORMED', 'an invite admits one owner, or up to 100 members');
   }
+  if (named && (named.length !== uses || new Set(named.map(toHex)).size !== uses)) {
+    return refuse('CHAIN_MALFORMED', 'an invite names another user for each use, or nobody');
+  }
   if (!isP256Point(key)) return refuse('CHAIN_MALFORMED', 'the invite key is not a P-256 point');
-  const expiryRefusal = checkExpiry('invite', expiry, state.timeMs, INVITE_LIFE_MAX_MS);
+  const lifeMaxMs = named ? PERSONAL_INVITE_LIFE_MAX_MS : INVITE_LIFE_MAX_MS;
+  const expiryRefusal = checkExpiry('invite', expiry, state.timeMs, lifeMaxMs);
   if (expiryRefusal !== undefined) return expiryRefusal;
   if (state.invites.some((invite) => equalBytes(invite.key, key))) {
     return refuse('CHAIN_USED', 'another invite has the same key');
@@ -189,25 +203,41 @@ function addInvite(
   const open = state.invites.filter((invite) => invite.usesLeft > 0);
   if (open.length >= POOL_INVITES_OPEN_MAX || state.invites.length >= POOL_INVITES_MAX)
     return refuse('CHAIN_QUOTA', 'too many open invites');
-  const invite: InviteEntry = { hash: opened.hash, key, role, usesLeft: uses, expiry };
-  return accept({ state: { ...state, invites: [...state.invites, invite] } });
+  const invite = { hash: opened.hash, key, role, usesLeft: uses, expiry };
+  const invites: InviteEntry[] = [...state.invites, named ? { ...invite, for: named } : invite];
+  // The state must fit into its row.
+  if (invites.reduce((sum, it) => sum + (it.for?.length ?? 0), 0) > POOL_INVITES_MAX)
+    return refuse('CHAIN_QUOTA', 'the open invites name too many people');
+  return accept({ state: { ...state, invites } });
 }
 
 function addMember(state: PoolState, statement: PoolJoin): Result<Change> {
   if (findMember(state, statement.author.user) !== undefined) {
     return refuse('CHAIN_USED', 'the user is a member already');
   }
-  const found = findUsableInvite(state, statement.invite, state.timeMs);
+  const found = findUsableInvite(state, statement.invite, statement.author.user, state.timeMs);
   if (!found.ok) return found;
   if (state.members.length >= POOL_MEMBERS_MAX) return refuse('CHAIN_QUOTA', 'the pool is full');
   const invite = found.value;
-  const invites = state.invites.map((entry) =>
-    entry === invite ? { ...entry, usesLeft: entry.usesLeft - 1 } : entry,
-  );
   const { user, head } = statement.author;
+  const invites = state.invites.map((entry) =>
+    entry === invite ? afterUse(entry, user, state.timeMs) : entry,
+  );
   const member = { user, role: invite.role, joinedSeq: statement.seq, userHead: head };
   const next = { ...state, members: [...state.members, member], invites };
   return accept({ state: next, inviteKey: invite.key });
+}
+
+/** A used-up invite stays for a while, because its key still opens the welcome. It must not take its room for a year. */
+function afterUse(invite: InviteEntry, [, userId]: Ref, nowMs: number): InviteEntry {
+  const usesLeft = invite.usesLeft - 1;
+  const endMs = usesLeft > 0 ? Infinity : nowMs + INVITE_LIFE_DEFAULT_MS;
+  return {
+    ...invite,
+    usesLeft,
+    expiry: Math.min(invite.expiry, endMs),
+    ...(invite.for && { for: invite.for.filter((id) => !equalBytes(id, userId)) }),
+  };
 }
 
 /** Requires the signature of the invite key if an invite is used, then that of the author's full device. */
@@ -242,10 +272,11 @@ function requiredSignatures(
   return accept(checks);
 }
 
-/** The invite with this link hash or key, if it can still be used at `nowMs`. */
+/** The invite with this link hash or key, if this user can still use it at `nowMs`. */
 export function findUsableInvite(
   state: PoolState,
   hashOrKey: Bytes,
+  [, userId]: Ref,
   nowMs: number,
 ): Result<InviteEntry> {
   const invite = state.invites.find(
@@ -255,6 +286,9 @@ export function findUsableInvite(
     return refuse('CHAIN_EXPIRED', 'there is no such invite, or it has expired');
   }
   if (invite.usesLeft === 0) return refuse('CHAIN_USED', 'the invite has been used');
+  if (invite.for?.some((id) => equalBytes(id, userId)) === false) {
+    return refuse('CHAIN_AUTHORITY', 'the invite is for somebody else');
+  }
   return accept(invite);
 }
 

@@ -87,7 +87,7 @@ export function withdrawInvite(
   return accept({ ...state, invites: state.invites.filter((invite) => invite !== withdrawn) });
 }
 
-/** An owner may have made any of the invites, or know them. They live at most 7 days, so all are dropped. */
+/** An owner may have made any of the invites, or know them. The state does not say which, so all are dropped. */
 function withoutInvitesOf(state: PoolState, member: MemberEntry): PoolState {
   return member.role === 'owner' ? { ...state, invites: [] } : state;
 }

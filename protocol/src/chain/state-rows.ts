@@ -24,7 +24,7 @@ import {
 } from '../limits.ts';
 import { capabilityShape, credentialShape, deviceShape, poolRoleShape } from './statements.ts';
 
-/** Invites in a pool's state: open ones, and used ones until they expire. */
+/** Invites in a pool's state: open ones, and used ones for up to a week. They also name at most this many people. */
 export const POOL_INVITES_MAX = POOL_INVITES_OPEN_MAX + POOL_MEMBERS_MAX;
 
 const position = {
@@ -90,14 +90,18 @@ export const formerMemberShape = map({ ...membership, endedSeq: uint() });
 /** A membership that has ended. Who joins again has several. */
 export type FormerMember = ShapeType<typeof formerMemberShape>;
 
-export const inviteEntryShape = map({
-  hash: bytes(32),
-  key: bytes(65),
-  role: poolRoleShape,
-  usesLeft: uint(INVITE_USES_MAX),
-  expiry: uint(),
-});
-/** An invite that had not expired when the newest link was added. Used invites stay in the list until they expire. */
+export const inviteEntryShape = map(
+  {
+    hash: bytes(32),
+    key: bytes(65),
+    role: poolRoleShape,
+    usesLeft: uint(INVITE_USES_MAX),
+    expiry: uint(),
+  },
+  /** The ids of those whom the invite names and who have not used it. */
+  { for: array(bytes(32), INVITE_USES_MAX) },
+);
+/** An invite that had not expired when the newest link was added. Used invites stay in the list for up to a week. */
 export type InviteEntry = ShapeType<typeof inviteEntryShape>;
 
 const poolStateFields = {

@@ -151,21 +151,29 @@ export const poolStatementShape = union('kind', {
     salt: bytes(16),
     author: authorShape,
   }),
-  'pool.invite': map({
-    v,
-    kind: oneOf('pool.invite'),
-    pool: refShape,
-    ...successorFields,
-    author: authorShape,
-    /** Public key of the invite. The private key is only in the fragment of the invite link. */
-    key: point,
-    role: poolRoleShape,
-    /** How many people it admits. More than one only from level 2 on. */
-    uses: uint(INVITE_USES_MAX),
-    expiry: uint(),
-    /** 1 is refused: no kind of statement can approve a join yet. */
-    approval: oneOf(0, 1),
-  }),
+  'pool.invite': map(
+    {
+      v,
+      kind: oneOf('pool.invite'),
+      pool: refShape,
+      ...successorFields,
+      author: authorShape,
+      /** Public key of the invite. The private key is only in the fragment of the invite link. */
+      key: point,
+      role: poolRoleShape,
+      /** How many people it admits. More than one only from level 2 on. */
+      uses: uint(INVITE_USES_MAX),
+      expiry: uint(),
+      /** 1 is refused: no kind of statement can approve a join yet. */
+      approval: oneOf(0, 1),
+    },
+    {
+      /** Level 4. The pool hides its history from whoever joins with this invite. */
+      hides: oneOf(1),
+      /** Level 4. The ids of the only users who may join, one for each use. */
+      for: array(bytes(32), INVITE_USES_MAX, 1),
+    },
+  ),
   'pool.join': map({
     v,
     kind: oneOf('pool.join'),

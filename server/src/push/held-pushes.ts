@@ -12,6 +12,9 @@ const DRAIN_WAIT_MS = 3_000;
 /** Never rejects. */
 type Send = () => Promise<void>;
 
+/** Node runs a timer at once if it is set for longer than this, which is less than 25 days. */
+const TIMEOUT_MAX_MS = 2 ** 31 - 1;
+
 interface Held {
   readonly send: Send;
   readonly timer: NodeJS.Timeout;
@@ -45,7 +48,12 @@ export class HeldPushes {
   holdUntilJoin(pool: string, device: string, lifeMs: number, send: Send): void {
     this.#endWait(pool, device);
     if (this.#awaitingCount >= AWAITING_JOIN_MAX) return;
-    const timer = setTimeout(() => this.#endWait(pool, device), lifeMs).unref();
+    const restMs = lifeMs - TIMEOUT_MAX_MS;
+    const timer = setTimeout(
+      () =>
+        restMs > 0 ? this.holdUntilJoin(pool, device, restMs, send) : this.#endWait(pool, device),
+      Math.min(lifeMs, TIMEOUT_MAX_MS),
+    ).unref();
     const ofPool = this.#awaitingJoin.get(pool) ?? new Map<string, Held>();
     this.#awaitingJoin.set(pool, ofPool.set(device, { send, timer }));
     this.#awaitingCount += 1;

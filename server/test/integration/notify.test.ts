@@ -4,10 +4,15 @@ import { randomBytes } from 'node:crypto';
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ref } from '@rockpool/protocol';
 import { MAILBOX_KEY_PATH } from '@rockpool/protocol/mailbox';
-import { NOTIFY_REQUEST_BYTES_MAX, PUSH_HOLD_MAX_MS } from '@rockpool/protocol/push';
+import {
+  JOIN_HOLD_MAX_MS,
+  NOTIFY_REQUEST_BYTES_MAX,
+  PUSH_HOLD_MAX_MS,
+} from '@rockpool/protocol/push';
 import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
@@ -152,6 +157,20 @@ t.test('[PUSH-12] a push waits for a join, if it is for its own sender', async (
   t.equal(stub.requests.length, before);
   await guest.statement('pool', pool.ref, pool.join(cleo, invite));
   t.same((await stub.next()).body, own.body);
+});
+
+t.test('[PUSH-12] a push waits for 30 days, which no single timer can', async (t) => {
+  mock.timers.enable({ apis: ['setTimeout'] });
+  t.teardown(() => mock.timers.reset());
+  const held = new HeldPushes();
+  let sent = 0;
+  held.holdUntilJoin('pool', 'device', JOIN_HOLD_MAX_MS, async () => void sent++);
+  for (const days of [29, 2]) {
+    for (let day = 0; day < days; day++) mock.timers.tick(24 * 3_600_000);
+    held.onJoined('pool');
+  }
+  await held.drain();
+  t.equal(sent, 1);
 });
 
 t.test('[PUSH-12] each join sends it again', async (t) => {

@@ -1,4 +1,4 @@
-import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol';
+import { INVITE_LIFE_DEFAULT_MS } from '@rockpool/protocol';
 import t from 'tap';
 import { FakeAuthenticator, fileOf, TestWorld, twoInAPool } from '../../testing/index.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
@@ -63,7 +63,7 @@ t.test('an invite that has expired or is gone says so, with or without an accoun
     t.same(accepted, { ok: false, error: { code: codes[1], message, remedy, wording } });
     await late.stop();
   };
-  world.time.jump(INVITE_LIFE_MAX_MS);
+  world.time.jump(INVITE_LIFE_DEFAULT_MS);
   await world.time.pass(60_000);
   await refuses(
     ['CHAIN_EXPIRED', 'CHAIN_EXPIRED'],

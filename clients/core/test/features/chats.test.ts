@@ -115,77 +115,54 @@ t.test(
   },
 );
 
-t.test(
-  '[CHAT-9] a partner who comes after seven days has a request, and loses nothing',
-  async (t) => {
-    const { world, b, c, userB, userC, toBen } = await apart();
-    await visit(b, (it) => begin(it, userC, 'Hello'));
-    await world.time.pass(8 * DAY_MS);
-    await visit(c, async (it) => {
-      t.same([groupOf(it).chatRequests?.length, tracesAt(it)], [1, 1]);
-      await open(it, userB);
-      t.ok(chatOf(it).chat?.awaitsFirst);
-      await write(it, 'I was away');
-    });
-    t.equal(toBen().length, 1);
-    for (const place of [b, c]) t.same(await visit(place, read), ['Hello', 'I was away']);
-  },
-);
-
-t.test(
-  '[CHAT-15] accepting after a week wakes the sender, whose visit wakes the partner',
-  async (t) => {
-    const { world, b, c, userB, userC, toBen, toCy } = await apart();
-    const id = await visit(b, async (it) => {
-      await it.succeeds(it.rockpool.setNotifyLevel(it.pool.id, 'none'));
-      await begin(it, userC, 'The key is under the mat');
-      return chatOf(it).id;
-    });
-    await world.time.pass(8 * DAY_MS);
-    await visit(c);
-    t.same(toBen(), [], 'a request that is not accepted wakes nobody');
-    const cy = c.open();
-    await world.time.pass(3_000);
-    const own = await open(cy, userB);
-    await world.time.pass(2_000);
-    await cy.stop();
-    t.match(toBen(), [{ says: 'chat', message: { pool: own, poolName: 'Cy' } }]);
-    await visit(b);
-    t.match(toCy()[1], { says: 'chat', message: { pool: id, poolName: 'Ben' } });
-    t.same(await visit(c, read), ['The key is under the mat']);
-    await world.time.pass(8 * DAY_MS);
-    for (const place of [b, c]) t.equal(await visit(place, tracesAt), 0);
-    t.same([toBen().length, toCy().length], [1, 2]);
-  },
-);
-
-t.test('[CHAT-8] a renewal that was cut off is finished, also after a new sign-in', async (t) => {
+t.test('[CHAT-8] a first message waits for its reader, without its author', async (t) => {
   const { world, b, c, userC } = await apart();
   await visit(b, (it) => begin(it, userC, 'Hello'));
-  await world.time.pass(100 * DAY_MS);
-  const signIn = (it: TestClient) => it.succeeds(it.rockpool.signIn());
-  await visit(c, signIn);
+  await world.time.pass(50 * DAY_MS);
+  await visit(c, async (it) => t.same([await read(it), tracesAt(it)], [['Hello'], 0]));
+});
+
+t.test('[CHAT-9] a partner who comes after the mail has expired loses nothing', async (t) => {
+  const { world, b, c, userC, toBen } = await apart();
   await visit(b, async (it) => {
-    await signIn(it);
-    // The invite is in the chain, but its whisper was never written.
-    await it.until('the chat is listed', () => chatsOf(it).length > 0);
-    const room = await it.engine.sleep.wake(chatOf(it).id);
-    if (room === undefined) throw new Error('the chat did not open');
-    await it.succeeds(signInvite(it.engine, room, 1, 'owner'));
+    await it.succeeds(it.rockpool.setBackup(await open(it, userC), false));
+    await write(it, 'Hello');
   });
+  await world.time.pass(50 * DAY_MS);
+  await visit(c, async (it) => {
+    t.same([chatOf(it).chat?.awaitsFirst, tracesAt(it)], [true, 0]);
+    await write(it, 'I was away');
+  });
+  t.equal(toBen().length, 1);
+  for (const place of [b, c]) t.same(await visit(place, read), ['Hello', 'I was away']);
+});
+
+t.test('[CHAT-8] a missing invite is made up for, also after a new sign-in', async (t) => {
+  const { world, b, c, userC } = await apart();
+  const ben = b.open();
+  await world.time.pass(3_000);
+  await begin(ben, userC, 'Hello');
+  const { id, invites } = chatOf(ben);
+  // The open invite is in the chain, but its whisper was never written.
+  await ben.succeeds(signInvite(ben.engine, roomOf(ben, id), { userIds: [userC] }, 'owner'));
+  await ben.succeeds(ben.rockpool.withdrawInvite(id, invites[0]?.id ?? ''));
+  await ben.stop();
+  await world.time.pass(100 * DAY_MS);
+  for (const place of [c, b]) await visit(place, (it) => it.succeeds(it.rockpool.signIn()));
   await visit(b);
   t.same(await visit(c, read), ['Hello']);
 });
 
-t.test('[CHAT-8] the invite is renewed while a message waits, but not for ever', async (t) => {
+t.test('[CHAT-8] one invite lasts for a year, and is not renewed', async (t) => {
   const { world, b, userC } = await apart();
-  await visit(b, (it) => begin(it, userC, 'Hello'));
-  const open: number[] = [];
-  for (const days of [1, 7, 8, 50, 62, 62, 62, 62, 62]) {
+  const first = await visit(b, (it) => begin(it, userC, 'Hello').then(() => chatOf(it).invites));
+  t.equal(first.length, 1);
+  for (const days of [8, 54, 62, 62, 62, 62, 54]) {
     await world.time.pass(days * DAY_MS);
-    open.push(await visit(b, (it) => chatOf(it).invites.length));
+    t.same(await visit(b, (it) => chatOf(it).invites), first);
   }
-  t.same(open, [1, 1, 1, 1, 1, 1, 1, 1, 0]);
+  await world.time.pass(2 * DAY_MS);
+  t.same(await visit(b, (it) => chatOf(it).invites), []);
 });
 
 t.test(
@@ -224,15 +201,30 @@ t.test(
   },
 );
 
-t.test("[CHAT-7] whoever joins with the partner's invite is a third person", async (t) => {
-  const { world, a, b, userC } = await apart();
-  const [id, whispered] = await visit(b, async (it) => {
+t.test("[POOL-5] nobody else joins with the partner's invite", async (t) => {
+  const { a, b, c, userC } = await apart();
+  const whispered = await visit(b, async (it) => {
     await begin(it, userC, 'Secret');
     const group = await it.engine.sleep.wake(groupOf(it).id);
-    return [chatOf(it).id, group?.entries.privateTexts()[0]?.text ?? ''] as const;
+    return group?.entries.privateTexts()[0]?.text ?? '';
+  });
+  const fragment = whispered.split('#')[1];
+  t.equal(
+    await visit(a, (it) => it.failureOf(it.rockpool.acceptInvite(fragment))),
+    'CHAIN_AUTHORITY',
+  );
+  t.same(await visit(c, read), ['Secret']);
+});
+
+t.test('[CHAT-7] whoever joins with an invite that names nobody is a third person', async (t) => {
+  const { world, a, b, userC } = await apart();
+  const [id, { link }] = await visit(b, async (it) => {
+    await begin(it, userC, 'Secret');
+    const { id } = chatOf(it);
+    return [id, await it.succeeds(signInvite(it.engine, roomOf(it, id), {}, 'owner'))] as const;
   });
   const [ada, ben] = [a.open(), b.open()];
-  await ada.succeeds(ada.rockpool.acceptInvite(whispered.split('#')[1]));
+  await ada.succeeds(ada.rockpool.acceptInvite(link.split('#')[1]));
   await world.time.pass(10_000);
   await ben.succeeds(ben.rockpool.sendText(id, 'Who is this?'));
   await world.time.pass(10_000);
@@ -532,7 +524,7 @@ for (const days of [0, 122]) {
     const club = new Club();
     const [ben, dee] = [club.device(), club.device()];
     await club.found({ Ben: ben, Dee: dee }, { hasBackup: true });
-    const [benId, deeId] = [await club.visit(ben, userOf), await club.visit(dee, userOf)];
+    const deeId = await club.visit(dee, userOf);
     const lost = await club.visit(dee, ({ view }) => view.me?.deviceId ?? '');
     await club.visit(ben, (it) => begin(it, deeId, 'Can you drive me?'));
     club.world.time.jump(days * DAY_MS);
@@ -541,10 +533,6 @@ for (const days of [0, 122]) {
       await it.succeeds(it.rockpool.signIn());
       await it.succeeds(it.rockpool.shutOutDevice(lost));
     });
-    if (days > 0) {
-      await club.visit(phone, (it) => open(it, benId));
-      await club.visit(ben);
-    }
     t.same(await club.visit(phone, read), ['Can you drive me?']);
   });
 }

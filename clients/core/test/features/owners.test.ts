@@ -88,11 +88,29 @@ t.test('[CHAT-16] a member starts anew, and the others join only if they accept'
     t.same([poolAt(it, formerId).poolRequests, poolAt(it, formerId).unread], [undefined, 0]);
   });
   const id = await visit(a, ({ pool }) => pool.poolRequests?.[0]?.id ?? '');
-  await world.time.pass(8 * DAY_MS);
+  for (const days of [8, 54, 62, 62, 62, 62, 54]) {
+    await world.time.pass(days * DAY_MS);
+    t.equal(await visit(a, ({ pool }) => pool.poolRequests?.length), 1);
+    t.match(await visit(b, (it) => poolAt(it, poolId).invites), [{ usesLeft: 1 }]);
+  }
+  await world.time.pass(2 * DAY_MS);
   await visit(a, async (it) => {
     t.equal(it.pool.poolRequests, undefined);
     t.equal(await it.failureOf(it.rockpool.acceptPoolRequest(formerId, id)), 'REQUEST_ENDED');
   });
+});
+
+t.test('[CHAT-16] a request of 0.5.0 is shown for the week that its invite lasts', async (t) => {
+  const { world, b, c, userC } = await apart();
+  await visit(b, async (it) => {
+    const formerId = it.pool.id;
+    const { link } = await it.succeeds(it.rockpool.invite((await it.createPool('Cove')).poolId));
+    const text = `I have started a new pool with the same people: ${link}`;
+    await it.succeeds(it.rockpool.sendText(formerId, text, { whisperTo: userC }));
+  });
+  t.equal(await visit(c, ({ pool }) => pool.poolRequests?.length), 1);
+  await world.time.pass(8 * DAY_MS);
+  t.equal(await visit(c, ({ pool }) => pool.poolRequests), undefined);
 });
 
 t.test('[CHAT-16] the request of a blocked person is not shown', async (t) => {

@@ -228,6 +228,23 @@ t.test('[WEL-6] a welcome goes with its invite, whose link then says whom to ask
   }
 });
 
+t.test(
+  '[POOL-4] [WEL-6] a link for 30 days admits and welcomes somebody on its last day',
+  async (t) => {
+    const { world, a, join } = await club();
+    const { id, link } = await visit(a, async (it) => {
+      for (const days of [0, 1.5, 31])
+        t.equal(await it.failureOf(it.rockpool.invite(it.pool.id, 1, days)), 'INVITE_DAYS_REFUSED');
+      await say(it, 'Hello');
+      return it.succeeds(it.rockpool.invite(it.pool.id, 1, 30));
+    });
+    world.time.jump(29.5 * DAY_MS);
+    await join({ id, fragment: new URL(link).hash.slice(1) }, 'Dan', (it) =>
+      t.ok(it.texts.includes('Hello')),
+    );
+  },
+);
+
 t.test('[WEL-6] a full welcome gives up old messages for new ones', async (t) => {
   const { world, a, invite, onDisk } = await club();
   const link = await invite();

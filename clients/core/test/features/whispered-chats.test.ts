@@ -35,7 +35,7 @@ takeAllForJoiningOnRequest(t);
 
 /** Resolves with the fragment of an invite to a chat, as releases up to 0.3.0 made one. */
 async function inviteToChat(client: TestClient, id: Id): Promise<string> {
-  const invite = signInvite(client.engine, roomOf(client, id), 1, 'member');
+  const invite = signInvite(client.engine, roomOf(client, id), {}, 'member');
   return new URL((await client.succeeds(invite)).link).hash.slice(1);
 }
 
@@ -461,25 +461,26 @@ t.test('[CHAT-3] two people who are never online together chat from the first vi
   t.same(heard, ['12', '123', '1234', '12345', '123456', '1234567']);
 });
 
-t.test(
-  '[CHAT-5] an expired invite is renewed once, and accepting a dead one works too',
-  async (t) => {
-    const { world, b, c, userB, userC } = await threeApart();
-    const invitesAfter = async (days: number) => {
-      await world.time.pass(days * DAY_MS);
-      return visit(b, (it) => chatOf(it).invites.length);
-    };
-    await visit(b, (it) => open(it, userC).then(() => write(it, 'Hello')));
-    t.same([await invitesAfter(8), await invitesAfter(8)], [1, 0]);
-    await visit(c, (it) => open(it, userB).then(() => write(it, 'Sorry, I was away')));
-    for (const place of [b, c]) {
-      await visit(place, (it) => {
-        t.same(textsIn(chatOf(it)), ['Hello', 'Sorry, I was away']);
-        t.equal(it.engine.rooms.get(chatOf(it).id)?.members.all().size, 2);
-      });
-    }
-  },
-);
+t.test('[CHAT-5] an invite lasts for weeks, and accepting a dead one works too', async (t) => {
+  const { world, b, c, userB, userC } = await threeApart();
+  const invitesAfter = async (days: number) => {
+    await world.time.pass(days * DAY_MS);
+    return visit(b, (it) => chatOf(it).invites.length);
+  };
+  await visit(b, (it) => open(it, userC).then(() => write(it, 'Hello')));
+  t.same([await invitesAfter(8), await invitesAfter(8)], [1, 1]);
+  await visit(b, (it) => {
+    const { id, invites } = chatOf(it);
+    return it.succeeds(it.rockpool.withdrawInvite(id, invites[0]?.id ?? ''));
+  });
+  await visit(c, (it) => open(it, userB).then(() => write(it, 'Sorry, I was away')));
+  for (const place of [b, c]) {
+    await visit(place, (it) => {
+      t.same(textsIn(chatOf(it)), ['Hello', 'Sorry, I was away']);
+      t.equal(it.engine.rooms.get(chatOf(it).id)?.members.all().size, 2);
+    });
+  }
+});
 
 t.test('a second device knows the chat, and whispers keep the order of sending', async (t) => {
   const { a, b, c, world, placeC } = await chatting();

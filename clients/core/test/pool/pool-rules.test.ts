@@ -2,6 +2,7 @@
 
 import t from 'tap';
 import { EXPIRY_CHECK_MS } from '../../src/pool/limits.ts';
+import { hidesHistory } from '../../src/pool/rules/hiding-invite.ts';
 import {
   act,
   join,
@@ -306,6 +307,11 @@ t.test('[CON-4] the invite tells the rule to those who have not heard of it', as
   await world.time.pass(30_000);
   t.same(newcomer.texts, ['earlier words, corrected', 'welcome']);
   await stopAll(owner, member, newcomer);
+});
+
+t.test('[CON-4] an invite of 0.5.0 tells the rule by its lifetime', async (t) => {
+  const hides = (lifeMs: number) => hidesHistory({ time: 1_000, expiry: 1_000 + lifeMs });
+  t.same([hides(604_679_999), hides(604_740_000)], [true, false]);
 });
 
 t.test('[CON-4] a newcomer deletes earlier messages when the rule arrives', async (t) => {

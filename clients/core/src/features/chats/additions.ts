@@ -51,7 +51,7 @@ export function askToJoin(
     if (former) await takeOverAlias(former, room);
     while (ways.length > 0) {
       const some = ways.splice(0, INVITE_USES_MAX);
-      const made = await createInvite(engine, room, some.length);
+      const made = await createInvite(engine, room, { userIds: some.map((it) => it.userId) });
       if (!made.ok) return made;
       const text = inviteText('request', made.value.namedLink);
       for (const { userId, sharedId } of some) {

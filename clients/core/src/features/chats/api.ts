@@ -50,8 +50,6 @@ declare module '../../view/entries.ts' {
   interface MessageMarks {
     /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
     readonly isChatInvite?: true;
-    /** The whisper invites to this pool of a chat, and answers an invite of its recipient. */
-    readonly resumesChat?: Id;
     /** The whisper adds its recipient to this pool, or with `isRequest` asks them. `name` is empty if the pool has none. */
     readonly addsTo?: { readonly poolId: Id; readonly name: string; readonly isRequest?: true };
     /** The whisper is shown in a private chat, where it need not be told from other messages. It still takes no notes. */

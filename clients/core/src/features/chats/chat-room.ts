@@ -23,7 +23,7 @@ export class ChatRoom implements ChatPool {
   readonly room: Room;
   readonly marker: Marker = {
     notes: [],
-    fields: ['isChatInvite', 'resumesChat', 'addsTo'],
+    fields: ['isChatInvite', 'addsTo'],
     mark: ({ entry, origin }) => {
       const invite = inviteIn(this.room.id, entry);
       if (invite || origin.answers !== undefined) this.#mayHaveThreads = true;
@@ -31,8 +31,7 @@ export class ChatRoom implements ChatPool {
       const { kind, isRequest, poolId, link } = invite;
       if (kind === 'pool')
         return { addsTo: { poolId, name: link.name ?? '', ...(isRequest && { isRequest }) } };
-      const isAnswer = kind === 'chat' && origin.answers !== undefined;
-      return { isChatInvite: true, ...(isAnswer && { resumesChat: poolId }) };
+      return { isChatInvite: true };
     },
   };
   readonly #named: NewestRecords<{ readonly partner: Id; readonly device: Id }>;

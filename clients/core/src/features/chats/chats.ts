@@ -108,7 +108,7 @@ function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<
       const chat = part.waiting?.isFromHere ? list.of(room.id) : undefined;
       const isRecent = engine.session.nowMs() < (part.waiting?.timeMs ?? 0) + DAY_MS;
       const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
-      return mayInvite && !isInvited(chat, part, engine.session.nowMs());
+      return mayInvite && !isInvited(engine, chat, part);
     },
     onOpened: () => part.nameInvitee(),
     onMembersChanged: () => part.nameInvitee(),
@@ -198,7 +198,7 @@ async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): A
   const whisper = await asWhisper(engine, chat, replyTo);
   if (whisper) return whisper.ok ? to(whisper.value.poolId, whisper.value.options) : whisper;
   const { session, platform } = engine;
-  if (through && !main.hasPartner && session.online && !isInvited(chat, main, session.nowMs())) {
+  if (through && !main.hasPartner && session.online && !isInvited(engine, chat, main)) {
     const invited = await whisperInvite(engine, 'chat', { room, shared: through.room, userId });
     if (!invited.ok) logOf(platform, 'chats').warn('An invite is sent later.', invited.error.code);
   }

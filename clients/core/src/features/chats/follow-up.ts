@@ -1,24 +1,24 @@
-// Finishes chats in the background: follows invites, renews those that have expired, and keeps a chat's several pools as one.
+// Finishes chats in the background: follows invites, makes up for those that are missing, and keeps a chat's several pools as one.
 
+import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
 import { nextStep } from './by-whisper/next-step.ts';
 import { copiesOfRead } from './by-whisper/whispered.ts';
 import type { Chat, ChatList, OpenChat } from './chat-list.ts';
 import type { ChatPool } from './chat-pool.ts';
-import { type Invite, type InviteKind, isFresh } from './invites.ts';
+import type { Invite } from './invites.ts';
 import { Joiner } from './joiner.ts';
 import {
   CHAT_CHECK_DELAY_MS,
-  CHAT_RENEWAL_PAUSE_MS,
-  CHAT_RENEWED_FOR_MS,
+  CHAT_INVITE_PAUSE_MS,
+  CHAT_INVITE_WAIT_MS,
   CHAT_RETRY_MS,
 } from './limits.ts';
 import {
@@ -136,11 +136,9 @@ export class FollowUp {
 
   #stepFor(chat: Chat): ((chat: OpenChat) => Promise<ActionResult<unknown>>) | undefined {
     const uninvited = [chat.main, ...chat.others].find((it) => this.#lacksInvite(chat, it));
-    if (uninvited) return (it) => this.#renew(it, uninvited.room.id, 'chat');
-    if (this.#awaitsRenewal(chat)) return (it) => this.#renew(it, chat.main.room.id, 'chat');
+    if (uninvited) return (it) => this.#invite(it, uninvited.room.id);
     if (unusedOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
     const step = nextStep(chat, (it) => this.#joiner.mayTry(it));
-    if (step === 'invite') return (it) => this.#renew(it, chat.main.room.id, 'released');
     return step && (() => this.#joiner.follow(step));
   }
 
@@ -148,27 +146,19 @@ export class FollowUp {
   #lacksInvite(chat: Chat, pool: ChatPool): boolean {
     const { waiting, room } = pool;
     const nowMs = this.#engine.session.nowMs();
-    if (!waiting || nowMs > waiting.timeMs + CHAT_RENEWED_FOR_MS || !room.isMember) return false;
+    if (!waiting || nowMs > waiting.timeMs + PERSONAL_INVITE_LIFE_MAX_MS || !room.isMember)
+      return false;
     if (!chat.through || this.#paused.has(room.id) || this.#list.isBlocked(chat.partner))
       return false;
     if (!pool.hasOpenInvite) return true;
     // The whisper was not written, or has expired with its pool. Another device may just not have it yet, so at first
     // only the message's own device makes up for it. That one may be lost, or have other keys after a new sign-in.
-    const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + INVITE_LIFE_MS.all;
+    const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + CHAT_INVITE_WAIT_MS;
     const partner = chat.through.room.view().members.find((it) => it.userId === chat.partner);
-    return isInCharge && !!partner?.devices.length && !isInvited(chat, pool, nowMs);
+    return isInCharge && !!partner?.devices.length && !isInvited(this.#engine, chat, pool);
   }
 
-  /** [CHAT-15] The person has accepted an invite that has expired, and its author does not know that yet. */
-  #awaitsRenewal({ main, invites, through, partner }: Chat): boolean {
-    const last = invites.at(-1);
-    if (last?.kind !== 'chat' || isFresh(last, this.#engine.session.nowMs())) return false;
-    const mayInvite =
-      !!through && !this.#paused.has(main.room.id) && !this.#list.isBlocked(partner);
-    return mayInvite && main.isMadeHere && !main.wasJoined && this.#list.isUnanswered(last);
-  }
-
-  async #renew(chat: OpenChat, poolId: Id, kind: InviteKind): Promise<ActionResult<unknown>> {
+  async #invite(chat: OpenChat, poolId: Id): Promise<ActionResult<unknown>> {
     const engine = this.#engine;
     const [room, shared] = [engine.rooms.get(poolId), chat.through?.room];
     if (room === undefined || shared === undefined) return succeeded();
@@ -176,23 +166,10 @@ export class FollowUp {
     const [read] = await Promise.all([engine.chains.refreshPool(room.ref), shared.allEntries()]);
     // The partner may have joined while this device was away, and the shared pool may not have been read yet.
     const [now, pool] = [this.#list.with(chat.partner), this.#list.pool(poolId)];
-    const isDue = now && pool && !isInvited(now, pool, engine.session.nowMs());
+    const isDue = now && pool && !isInvited(engine, now, pool);
     if (read !== 'ok' || room.head[0] !== seq || !isDue) return succeeded();
-    // [CHAT-15] A message that was written since the partner's invite has woken them already.
-    const last = now.invites.at(-1);
-    const isAwaited =
-      last?.kind === 'chat' &&
-      !last.whisper.mine &&
-      last.sharedId === shared.id &&
-      last.whisper.timeMs > (pool.waiting?.timeMs ?? 0);
-    const replyTo = kind === 'chat' && isAwaited ? last.whisper.id : undefined;
-    const invited = await whisperInvite(engine, kind, {
-      room,
-      shared,
-      userId: chat.partner,
-      replyTo,
-    });
-    if (room.head[0] !== seq) this.#pause(poolId, CHAT_RENEWAL_PAUSE_MS);
+    const invited = await whisperInvite(engine, 'chat', { room, shared, userId: chat.partner });
+    if (room.head[0] !== seq) this.#pause(poolId, CHAT_INVITE_PAUSE_MS);
     return invited;
   }
 }

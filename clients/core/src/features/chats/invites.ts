@@ -1,7 +1,7 @@
 // The whispers that invite one person to a chat or a pool.
 
 import { decodeInviteLink, type InviteLink, toHex } from '@rockpool/protocol';
-import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { INVITE_LIFE_DEFAULT_MS, PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -14,10 +14,12 @@ const WORDS = {
   /** [CHAT-13] */
   pool: 'I have added you to a pool: ',
   /** [CHAT-16] */
-  request: 'I have started a new pool with the same people: ',
+  request: 'I have started a new pool with the same people, which you can join for a year: ',
+  /** Releases up to 0.5.0 wrote this request, whose invite lasted a week. */
+  weekRequest: 'I have started a new pool with the same people: ',
 } as const;
 
-export type InviteKind = Exclude<keyof typeof WORDS, 'request'>;
+export type InviteKind = Exclude<keyof typeof WORDS, 'request' | 'weekRequest'>;
 
 export interface Invite {
   readonly kind: InviteKind;
@@ -37,7 +39,8 @@ export function inviteText(kind: keyof typeof WORDS, link: string): string {
 }
 
 export function isFresh({ whisper }: Invite, nowMs: number): boolean {
-  return nowMs < whisper.timeMs + INVITE_LIFE_MAX_MS;
+  const isShort = whisper.kind === 'text' && whisper.text.startsWith(WORDS.weekRequest);
+  return nowMs < whisper.timeMs + (isShort ? INVITE_LIFE_DEFAULT_MS : PERSONAL_INVITE_LIFE_MAX_MS);
 }
 
 /** Each view asks for all invites, so each is decoded once. */
@@ -47,10 +50,10 @@ export function inviteIn(sharedId: Id, whisper: Message): Invite | undefined {
   if (whisper.kind !== 'text' || whisper.whisperTo === undefined) return undefined;
   if (decoded.has(whisper)) return decoded.get(whisper);
   const { text, mine, whisperTo, author } = whisper;
-  const words = (['chat', 'released', 'pool', 'request'] as const).find((it) =>
+  const words = (['chat', 'released', 'pool', 'request', 'weekRequest'] as const).find((it) =>
     text.startsWith(WORDS[it]),
   );
-  const isRequest = words === 'request';
+  const isRequest = words === 'request' || words === 'weekRequest';
   const kind = isRequest ? 'pool' : words;
   const read = kind && decodeInviteLink(text.slice(text.indexOf('#') + 1));
   const link = read?.ok ? read.value : undefined;

@@ -17,7 +17,6 @@ import { readBoxes } from '../../mailbox/pool-boxes.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
-import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -69,30 +68,31 @@ export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise
 export async function whisperInvite(
   engine: FeatureContext,
   kind: InviteKind,
-  {
-    room,
-    shared,
-    userId,
-    replyTo,
-  }: { room: Room; shared: Room; userId: Id; replyTo?: Id | undefined },
+  { room, shared, userId }: { room: Room; shared: Room; userId: Id },
 ): Acted<{ readonly entryId: Id }> {
-  const write = await prepareMessage(shared, { whisperTo: userId, ...(replyTo && { replyTo }) });
+  const write = await prepareMessage(shared, { whisperTo: userId });
   if (!write.ok) return write;
   shared.activate();
   const made = await (kind === 'pool'
-    ? createInvite(engine, room, 1)
-    : signInvite(engine, room, 1, 'owner'));
+    ? createInvite(engine, room, { userIds: [userId] })
+    : signInvite(engine, room, { userIds: [userId] }, 'owner'));
   if (!made.ok) return made;
   const { link, namedLink } = made.value;
   return write.value({ text: inviteText(kind, kind === 'pool' ? namedLink : link) });
 }
 
 /** [CHAT-8] Whether the partner has been sent an invite to this pool of the chat that still works. */
-export function isInvited({ invites }: Chat, pool: ChatPool, nowMs: number): boolean {
-  const sinceMs = Math.max(pool.leftMs, nowMs - INVITE_LIFE_MS.all);
-  const isCurrent = ({ kind, poolId, whisper }: Invite) =>
-    kind === 'chat' && whisper.mine && poolId === pool.room.id && whisper.timeMs > sinceMs;
-  return pool.hasOpenInvite && invites.some(isCurrent);
+export function isInvited(engine: FeatureContext, { invites }: Chat, pool: ChatPool): boolean {
+  return invites.some((it) => {
+    const isOwn = it.kind === 'chat' && it.whisper.mine && it.poolId === pool.room.id;
+    const entry = isOwn ? entryOf(engine.chains, it) : undefined;
+    return !!entry?.usesLeft && entry.expiry > engine.session.nowMs();
+  });
+}
+
+function entryOf(chains: FeatureContext['chains'], { link }: Invite) {
+  const state = chains.pool(link.pool)?.states.at(-1);
+  return state?.invites.find(({ key }) => equalBytes(key, link.pub));
 }
 
 /** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if that cannot be used. */
@@ -147,7 +147,7 @@ export function exposedId(
   { chains, pools, session }: FeatureContext,
   invite: Invite,
 ): Id | undefined {
-  const { kind, whisper, link, poolId, sharedId, other } = invite;
+  const { kind, whisper, poolId, sharedId, other } = invite;
   const [view, shared] = [pools.get(poolId)?.view(), pools.get(sharedId)];
   if (
     kind === 'released' ||
@@ -158,10 +158,7 @@ export function exposedId(
     view.invites.length === 0
   )
     return undefined;
-  const made = chains
-    .pool(link.pool)
-    ?.states.at(-1)
-    ?.invites.find(({ key }) => equalBytes(key, link.pub));
+  const made = entryOf(chains, invite);
   const member = chains
     .pool(shared.ref)
     ?.states.at(-1)

@@ -43,12 +43,9 @@ export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): bo
   return isMentioned(entry, reader) || entry.replyTo?.author?.userId === reader.userId;
 }
 
-/**
- * [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows.
- * An invite that answers another one has no such message.
- */
+/** [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows. */
 export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entry[]): boolean {
-  if (entry.kind === 'text') return !entry.isChatInvite || entry.resumesChat !== undefined;
+  if (entry.kind === 'text') return !entry.isChatInvite;
   const before = entries.slice(
     0,
     Math.max(
@@ -67,8 +64,8 @@ export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entr
 }
 
 /** [PUSH-17] The fixed sentence that a notification says in place of an invite. */
-export function sayingOf(entry: TextEntry | FileEntry): 'chat' | 'anew' | undefined {
-  return entry.resumesChat ? 'chat' : entry.addsTo?.isRequest ? 'anew' : undefined;
+export function sayingOf(entry: TextEntry | FileEntry): 'anew' | undefined {
+  return entry.addsTo?.isRequest ? 'anew' : undefined;
 }
 
 /**

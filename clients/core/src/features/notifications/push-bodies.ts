@@ -29,7 +29,6 @@ export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
 const SAYINGS = {
   owner: 'I have made you an owner of this pool.',
   anew: 'I have started a new pool with the same people. Will you join?',
-  chat: 'Open Rockpool, so that our chat can begin.',
 } as const;
 
 /** The newest of `count` messages. */
@@ -65,10 +64,7 @@ export async function payloadFor(
     author,
     text: beginningOf(text),
   };
-  if (says) {
-    const place = entry.resumesChat && { pool: entry.resumesChat, entry: NO_ENTRY };
-    return saying(says, { ...message, ...place });
-  }
+  if (says) return saying(says, message);
   if (entry.addsTo && !entry.addsTo.isRequest) {
     const { poolId: pool, name } = entry.addsTo;
     const about = {

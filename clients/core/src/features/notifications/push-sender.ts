@@ -276,8 +276,7 @@ export class PushSender {
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
         : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
-      const isInvite = entry.addsTo || entry.resumesChat;
-      const level = isInvite ? 'all' : (wishes.level ?? defaultNotifyLevel());
+      const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWanted(level, isMeantFor(entry, member)) || known.has(key)) continue;
       // Its push has no content, and this device may be about to learn that the person has signed in again.
       if (isExpired && known.has(`${key}/expired`)) continue;

@@ -51,6 +51,10 @@ const ERRORS = {
     message: 'Nobody else can be invited to a private chat.',
     remedy: 'Create a pool, and invite everybody to that.',
   },
+  INVITE_DAYS_REFUSED: {
+    message: 'An invite link cannot last for that time.',
+    remedy: 'Choose 1 to 30 days.',
+  },
   RULE_REFUSED: {
     message: 'This setting has no such value.',
     remedy: 'Choose 1 to 10 owners, or 0 to 3650 days.',
@@ -71,8 +75,8 @@ export const pools = {
   actions: {
     createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'inTurn' }),
     renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
-    /** `uses`: how many people the link admits; 1 by default. A private chat takes no invite. */
-    invite: inPool<(poolId: Id, uses?: number) => Acted<InviteView>>({
+    /** `uses`: how many people the link admits; 1 by default. `days`: 1 to 30; 7 by default. A private chat takes no invite. */
+    invite: inPool<(poolId: Id, uses?: number, days?: number) => Acted<InviteView>>({
       isNotForOwnPool: true,
       order: 'inTurn',
     }),

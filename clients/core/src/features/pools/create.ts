@@ -2,10 +2,15 @@
 
 import {
   DISPLAY_NAME_BYTES_MAX,
+  EXPIRY_MARGIN_MS,
   encodeCbor,
   encodeInviteLink,
+  fromHex,
+  INVITE_DAYS_MAX,
+  INVITE_LIFE_DEFAULT_MS,
   type InviteLink,
   linkHash,
+  PERSONAL_INVITE_LIFE_MAX_MS,
   poolRef,
   toHex,
   utf8,
@@ -17,7 +22,8 @@ import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
 import type { Room } from '../../pool/room.ts';
-import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
+import { DAY_MS } from '../../pool/rules/rules.ts';
+import type { Id } from '../../view/entries.ts';
 import { failed, type InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
@@ -56,31 +62,38 @@ export async function createPool(
   return failed('CHAIN_STALE');
 }
 
+/** Whom an invite admits: the users with these ids for a year, or whoever has its link. */
+type Admitted =
+  | { readonly userIds: readonly Id[] }
+  | { readonly uses?: number | undefined; readonly days?: number | undefined };
+
 /** [CHAT-7] */
 export async function createInvite(
   engine: FeatureContext,
   room: Room,
-  uses = 1,
+  admitted: Admitted = {},
 ): Promise<ActionResult<InviteView>> {
   if (room.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
-  return signInvite(engine, room, uses, 'member');
+  return signInvite(engine, room, admitted, 'member');
 }
 
 /** Unlike `createInvite`, it also invites into a private chat, so there only the partner may get the link. */
 export async function signInvite(
   engine: FeatureContext,
   room: Room,
-  uses: number,
+  admitted: Admitted,
   role: 'member' | 'owner',
 ): Promise<ActionResult<InviteView>> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
+  const terms = termsOf(admitted);
+  if (terms === undefined) return failed('INVITE_DAYS_REFUSED');
   const { priv, pub } = await engine.platform.crypto.createInviteKey();
   let [id, expiry] = ['', 0];
   const submitted = await submitPoolLink(engine, room.ref, async (chain) => {
     const state = newestState(chain);
     const time = engine.session.nowMs();
-    expiry = time + INVITE_LIFE_MS[room.rules.current.history];
+    expiry = time + terms.lifeMs - EXPIRY_MARGIN_MS;
     const statement = encodeCbor({
       v: 1,
       kind: 'pool.invite',
@@ -91,9 +104,10 @@ export async function signInvite(
       author: ownAuthor(engine),
       key: pub,
       role,
-      uses,
+      ...terms.fields,
       expiry,
       approval: 0,
+      ...(room.rules.current.history !== 'all' && { hides: 1 }),
     });
     id = toHex(linkHash(statement));
     return { ok: true, value: await signStatement(engine, statement) };
@@ -109,6 +123,16 @@ export async function signInvite(
     namedLink: urlOf({ v: 2, ...secret, ...namesIn(room) }),
     expiryMs: expiry,
   });
+}
+
+function termsOf(admitted: Admitted) {
+  if ('userIds' in admitted) {
+    const fields = { uses: admitted.userIds.length, for: admitted.userIds.map(fromHex) };
+    return { fields, lifeMs: PERSONAL_INVITE_LIFE_MAX_MS };
+  }
+  const { uses = 1, days = INVITE_LIFE_DEFAULT_MS / DAY_MS } = admitted;
+  const fits = Number.isInteger(days) && days > 0 && days <= INVITE_DAYS_MAX;
+  return fits ? { fields: { uses }, lifeMs: days * DAY_MS } : undefined;
 }
 
 /** A name for this pool alone may be too long for a link. The usual name must not stand in, because it may be a secret. */

@@ -73,7 +73,7 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
         summary: () => ({ memos: { pools: { hasLeft: left.has(room.id) } } }),
         actions: {
           renamePool: (name) => renamePool(room, name),
-          invite: (uses) => createInvite(engine, room, uses),
+          invite: (uses, days) => createInvite(engine, room, { uses, days }),
           withdrawInvite: (inviteId) => withdrawInvite(engine, room, inviteId),
           endMembership: (userId) => endMembership(engine, room, userId),
           setRole: (userId, role) => setRole(engine, room, userId, role),

@@ -4,6 +4,7 @@ import {
   type Bytes,
   equalBytes,
   findMember,
+  INVITE_LIFE_MAX_MS,
   peekPoolStatement,
   peekUserStatement,
   type Ref,
@@ -13,7 +14,7 @@ import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { Room } from '../../pool/room.ts';
-import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
+import { hidesHistory } from '../../pool/rules/hiding-invite.ts';
 import type { Id } from '../../view/entries.ts';
 import { USED_UP_WAIT_MS, WELCOMES_MAX } from './limits.ts';
 
@@ -23,7 +24,9 @@ export interface Invite {
   readonly key: Bytes;
   /** As its author has signed it. */
   readonly time: number;
+  /** When its welcome ends. */
   readonly expiry: number;
+  readonly hides: boolean;
 }
 
 const statesOf = ({ host, ref }: Room) => host.chains.pool(ref)?.states ?? [];
@@ -33,7 +36,10 @@ export function inviteAt({ host, ref }: Room, seq: number): Invite | undefined {
   const peeked = link && peekPoolStatement(link.envelope);
   if (!peeked?.ok) return undefined;
   const { statement, hash } = peeked.value;
-  return statement.kind === 'pool.invite' ? { ...statement, hash } : undefined;
+  if (statement.kind !== 'pool.invite') return undefined;
+  // An invite that nobody uses must not cost a further upload of every message for a year.
+  const expiry = Math.min(statement.expiry, statement.time + INVITE_LIFE_MAX_MS);
+  return { ...statement, hash, expiry, hides: hidesHistory(statement) };
 }
 
 function inviteWithId(room: Room, id: string): Invite | undefined {
@@ -59,7 +65,7 @@ export function invitesToFill(parts: Parts): readonly Invite[] {
     .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
     .flatMap(({ id }) => inviteWithId(room, id) ?? [])
-    .filter((invite) => !hasAnybodyEndedSince(room, invite))
+    .filter((it) => it.expiry > room.host.session.nowMs() && !hasAnybodyEndedSince(room, it))
     .reverse();
 }
 
@@ -109,10 +115,10 @@ function hasAnybodyEndedSince(room: Room, invite: Invite): boolean {
   });
 }
 
-export function givesHistory({ rules, keeping }: Room, { time, expiry }: Invite): boolean {
+export function givesHistory({ rules, keeping }: Room, { hides }: Invite): boolean {
   // A device from which messages are hidden may not have the setting yet.
   const isHidden = rules.current.history !== 'all' || keeping.isWithholding;
-  return !isHidden && expiry - time !== INVITE_LIFE_MS.sinceJoining;
+  return !isHidden && !hides;
 }
 
 /** Whether nobody will read the welcome any more. */

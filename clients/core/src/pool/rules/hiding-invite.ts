@@ -1,20 +1,19 @@
-// [CON-4] Reads and writes the invites whose signed lifetime tells that the pool hid its history. Every device has read the
-// invite before it meets the newcomer, while the `setting` record comes only from other members.
+// [CON-4] Reads the invites that tell that the pool hid its history. Every device has read the invite before it meets the
+// newcomer, while the `setting` record comes only from other members.
 
-import {
-  EXPIRY_MARGIN_MS,
-  equalBytes,
-  INVITE_LIFE_MAX_MS,
-  peekPoolStatement,
-} from '@rockpool/protocol';
+import { equalBytes, type PoolInvite, peekPoolStatement } from '@rockpool/protocol';
 import type { PoolChain } from '../../identity/chains/held-chain.ts';
-import type { PoolRules } from '../../view/pool.ts';
 
-/** How long an invite lasts, from the statement's `time` to its `expiry`. */
-export const INVITE_LIFE_MS: Readonly<Record<PoolRules['history'], number>> = {
-  all: INVITE_LIFE_MAX_MS - EXPIRY_MARGIN_MS,
-  sinceJoining: INVITE_LIFE_MAX_MS - 2 * EXPIRY_MARGIN_MS - 1,
-};
+/** Releases up to 0.5.0 had no `hides`, and signed exactly this lifetime instead. */
+const HIDING_LIFE_MS = 604_679_999;
+
+export function hidesHistory({
+  hides,
+  time,
+  expiry,
+}: Pick<PoolInvite, 'hides' | 'time' | 'expiry'>): boolean {
+  return hides === 1 || expiry - time === HIDING_LIFE_MS;
+}
 
 /** Whether the link with this seq is a join with such an invite. */
 export function joinsWithoutHistory({ links, states }: PoolChain, seq: number): boolean {
@@ -25,7 +24,5 @@ export function joinsWithoutHistory({ links, states }: PoolChain, seq: number): 
   const join = statementAt(seq);
   if (join?.kind !== 'pool.join') return false;
   const invite = statementAt(states.findLastIndex(({ head }) => equalBytes(head, join.invite)));
-  return (
-    invite?.kind === 'pool.invite' && invite.expiry - invite.time === INVITE_LIFE_MS.sinceJoining
-  );
+  return invite?.kind === 'pool.invite' && hidesHistory(invite);
 }

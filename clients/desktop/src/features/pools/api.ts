@@ -40,12 +40,16 @@ declare module '../../library/api.ts' {
     /** The private chat with a member of this pool, which is made if there is none. They learn of it with its first message. */
     startChat(pool: Choice, member: Choice): Promise<Named>;
     /**
-     * For owners. The link admits one person, or `people`. With `until`, a day such as `2027-06-30` or a time in ISO 8601, this agent removes
-     * them after it.
+     * For owners. The link admits one person, or `people`, for 7 days, or up to 30 `days`. With `until`, a day such as `2027-06-30` or a time
+     * in ISO 8601, this agent removes them after it.
      */
     invite(
       pool: Choice,
-      options?: { readonly people?: number | undefined; readonly until?: string | undefined },
+      options?: {
+        readonly people?: number | undefined;
+        readonly days?: number | undefined;
+        readonly until?: string | undefined;
+      },
     ): Promise<Invite>;
     /** Gives another `until` to an invite that has one, or to the invite with which this member came. */
     extend(pool: Choice, memberOrInvite: Choice, until: string): Promise<void>;

@@ -1,4 +1,4 @@
-import { INVITE_USES_MAX } from '@rockpool/protocol';
+import { INVITE_DAYS_MAX, INVITE_USES_MAX } from '@rockpool/protocol';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { Agent } from '../../library/api.ts';
 import { chosenPool, otherMember, typed } from '../../library/choices.ts';
@@ -31,13 +31,15 @@ export const library = (connections: Connections): Partial<Agent> => ({
       const { poolId } = await agent.request(POOLS.startChat, { pool: pool.id, user });
       return chosenPool(agent, poolId);
     }),
-  invite: (choice, { people: uses = 1, until } = {}) =>
+  invite: (choice, { people: uses = 1, days, until } = {}) =>
     connections.call(async (agent) => {
       if (!(Number.isInteger(uses) && uses >= 1 && uses <= INVITE_USES_MAX))
         throw new AgentError('ARGUMENT_WRONG', `people must be from 1 to ${INVITE_USES_MAX}.`);
+      if (days !== undefined && !(Number.isInteger(days) && days >= 1 && days <= INVITE_DAYS_MAX))
+        throw new AgentError('ARGUMENT_WRONG', `days must be from 1 to ${INVITE_DAYS_MAX}.`);
       const untilMs = until === undefined ? undefined : untilOf(until, Date.now());
       const { id: pool } = await chosenPool(agent, choice);
-      const invite = await agent.request(POOLS.invite, { pool, uses });
+      const invite = await agent.request(POOLS.invite, { pool, uses, ...(days && { days }) });
       if (untilMs)
         await agent.request(PAID_ACCESS.setAccessEnd, { pool, invite: invite.id, untilMs });
       return invite;

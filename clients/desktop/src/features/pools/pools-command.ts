@@ -2,7 +2,7 @@
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
-import { INVITE_USES_MAX } from '@rockpool/protocol';
+import { INVITE_DAYS_MAX, INVITE_USES_MAX } from '@rockpool/protocol';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
@@ -46,7 +46,7 @@ export const poolsCommand = command({
     'leave POOL [--yes]',
     'rename POOL NAME',
     'chat POOL PERSON',
-    'invite POOL [--people] [--until]',
+    'invite POOL [--people] [--days] [--until]',
     'extend POOL PERSON|INVITE --until',
     'withdraw POOL INVITE',
     'remove POOL PERSON [--keep-invites]',
@@ -77,6 +77,7 @@ export const poolsCommand = command({
       help: 'invites the always-on device of whoever runs the server, if there is one: it becomes a member, and can read everything that it keeps',
     },
     people: { value: 'N', help: 'how many people the link admits (default: 1)' },
+    days: { value: 'N', help: 'how many days the link works, up to 30 (default: 7)' },
     until: {
       value: 'DATE',
       help: 'this agent removes whoever came with the link after that day, such as 2027-06-30, or at that time',
@@ -152,6 +153,7 @@ export function poolTable(pools: readonly PoolSummary[]): string {
 
 interface PoolOptions extends AgentOptions {
   readonly people?: string | undefined;
+  readonly days?: string | undefined;
   readonly until?: string | undefined;
   readonly 'no-keep'?: boolean | undefined;
   readonly 'on-server'?: boolean | undefined;
@@ -277,12 +279,13 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   invite: {
     takes: ['POOL'],
     prepare([choice = ''], options) {
-      const uses = readPeople(options.people);
+      const uses = readCount('people', options.people, INVITE_USES_MAX) ?? 1;
+      const days = readCount('days', options.days, INVITE_DAYS_MAX);
       const untilMs = options.until === undefined ? undefined : readUntil(options.until);
       if (untilMs && untilMs <= Date.now()) throw new UsageError('--until is in the past');
       return async ({ agent, terminal }) => {
         const { id, name } = await poolOf(agent, choice);
-        const invite = await agent.request(POOLS.invite, { pool: id, uses });
+        const invite = await agent.request(POOLS.invite, { pool: id, uses, ...(days && { days }) });
         const { link, expiryMs } = invite;
         if (untilMs)
           await agent.request(PAID_ACCESS.setAccessEnd, { pool: id, invite: invite.id, untilMs });
@@ -462,10 +465,9 @@ function readUntil(text: string): number {
   return untilMs;
 }
 
-function readPeople(text = '1'): number {
-  const people = /^\d{1,3}$/.test(text) ? Number(text) : 0;
-  if (people < 1 || people > INVITE_USES_MAX) {
-    throw new UsageError(`--people takes a number from 1 to ${INVITE_USES_MAX}`);
-  }
-  return people;
+function readCount(option: string, text: string | undefined, max: number): number | undefined {
+  if (text === undefined) return undefined;
+  const count = /^\d{1,3}$/.test(text) ? Number(text) : 0;
+  if (count < 1 || count > max) throw new UsageError(`--${option} takes a number from 1 to ${max}`);
+  return count;
 }

@@ -1,6 +1,13 @@
 // The requests that make and change pools.
 
-import { INVITE_USES_MAX, map, oneOf, POOL_NAME_BYTES_MAX, uint } from '@rockpool/protocol';
+import {
+  INVITE_DAYS_MAX,
+  INVITE_USES_MAX,
+  map,
+  oneOf,
+  POOL_NAME_BYTES_MAX,
+  uint,
+} from '@rockpool/protocol';
 import { poolWithId } from '../../agent/pool-facts.ts';
 import {
   anyId,
@@ -22,9 +29,9 @@ export const POOLS = requestTable({
   join: passOn('acceptInvite', ['invite', typedText(URL_CHARACTERS_MAX)]),
   renamePool: passOn('renamePool', ['pool', anyId], ['name', poolName]),
   invite: request(
-    map({ pool: anyId, uses: uint(INVITE_USES_MAX) }),
-    async ({ pool, uses }, { rockpool }) => {
-      const { namedLink, ...invite } = unwrap(await rockpool.invite(pool, uses));
+    map({ pool: anyId, uses: uint(INVITE_USES_MAX) }, { days: uint(INVITE_DAYS_MAX) }),
+    async ({ pool, uses, days }, { rockpool }) => {
+      const { namedLink, ...invite } = unwrap(await rockpool.invite(pool, uses, days));
       return { ...invite, link: namedLink };
     },
   ),

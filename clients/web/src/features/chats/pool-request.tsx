@@ -1,5 +1,7 @@
 // The request to join a pool that a member has started with the same people: its message, and its row in the list.
 
+import { isUnread } from '@rockpool/client-core';
+import { INVITE_LIFE_DEFAULT_MS } from '@rockpool/protocol/limits';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openEntry, openNewPool } from '../../platform/place/use-place.ts';
@@ -35,16 +37,20 @@ export function PoolRequest({ entry, tabIndex }: MessageBodyProps) {
   );
 }
 
+/** A request cannot be declined, so one that was read leaves the list after a week. Its message still lets the person join. */
 export function PoolRequests({ pools }: PoolsProps) {
+  const sinceMs = Date.now() - INVITE_LIFE_DEFAULT_MS;
   return pools.flatMap((pool) =>
-    pool.poolRequests?.map((it) => (
-      <RequestRow
-        key={it.id}
-        pool={pool}
-        request={it}
-        words={t('anew.request')}
-        onOpen={() => openEntry(pool.id, it.id)}
-      />
-    )),
+    pool.poolRequests
+      ?.filter(({ id, timeMs }) => timeMs > sinceMs || isUnread(pool, id))
+      .map((it) => (
+        <RequestRow
+          key={it.id}
+          pool={pool}
+          request={it}
+          words={t('anew.request')}
+          onOpen={() => openEntry(pool.id, it.id)}
+        />
+      )),
   );
 }

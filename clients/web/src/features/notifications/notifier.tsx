@@ -147,7 +147,6 @@ function preferences(showsText: boolean): Preferences {
       written: t('hiddenMessage'),
       owner: t('says.owner'),
       anew: t('says.anew'),
-      chat: t('says.chat'),
     },
     ...answers,
     paused: t('pushPaused'),

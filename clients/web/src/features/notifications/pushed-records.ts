@@ -1,7 +1,7 @@
 // [PUSH-10] Hands the records that the service worker has kept to the engine, which verifies them.
 
 import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
-import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { changeState, KeptPush } from '../../platform/service-worker/notifications.ts';
 
 type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
@@ -22,7 +22,7 @@ export async function takePushed(rockpool: Engine, change: typeof changeState): 
 export function mayJoinYet({ me }: ClientView, poolId: Id, timeMs = 0): boolean {
   const isOut =
     me?.leftPoolIds?.includes(poolId) || me?.removedFrom?.some((it) => it.poolId === poolId);
-  return !isOut && Date.now() < timeMs + INVITE_LIFE_MAX_MS;
+  return !isOut && Date.now() < timeMs + PERSONAL_INVITE_LIFE_MAX_MS;
 }
 
 async function isSettled(rockpool: Engine, poolId: string, pushes: readonly KeptPush[]) {

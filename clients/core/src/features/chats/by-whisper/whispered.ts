@@ -36,7 +36,7 @@ export async function asWhisper(
   let invite = thread?.invites.at(-1)?.id;
   if (!main.hasPartner && (invite === undefined || !main.hasOpenInvite)) {
     const invited = await whisperInvite(engine, 'released', { room: main.room, shared, userId });
-    // Without a server, the message still travels beside an earlier invite, which is renewed later.
+    // Without a server, the message still travels beside an earlier invite.
     if (!invited.ok && invite === undefined) return invited;
     if (invited.ok) invite = invited.value.entryId;
   }
