@@ -70,4 +70,25 @@ async function linkSteps(test: BrowserTest, ada: Person): Promise<void> {
     await expect.poll(link).not.toBe(group);
     await ada.press('Close');
   });
+  await test.step('a link for 30 days is shown again after a reload, and no other is made', async () => {
+    const lifetime = page.getByRole('combobox', { name: 'For how long' });
+    await ada.press('Invite');
+    await expect(lifetime).toHaveValue('7');
+    await lifetime.selectOption('30');
+    await expect(ada.button('Copy link')).toBeDisabled();
+    await ada.press('Make another link');
+    await earlier.waitFor({ state: 'detached' });
+    const [long, open] = [await link(), await ada.button('Withdraw').count()];
+    await ada.press('Close');
+    await page.waitForFunction(() => !location.hash.includes('dialog='));
+    await page.reload();
+    await ada.press('Invite');
+    await earlier.waitFor();
+    await becomes(async () => [await link(), await lifetime.inputValue()], [long, '30']);
+    await expect(ada.button('Withdraw')).toHaveCount(open);
+    await ada.press('Close');
+    await page.waitForFunction(() => !location.hash.includes('dialog='));
+    await page.reload();
+    assert.notEqual(await ada.invite(), long);
+  });
 }

@@ -169,11 +169,21 @@ export class Person {
     if (row !== undefined) await settings.getByRole('button', { name: row, exact: true }).click();
   }
 
+  #invitingPageMs = 0;
+
   /** Creates an invite for the open pool and returns its link. */
   async invite(): Promise<string> {
     await this.press('Invite');
     const field = this.page.getByRole('textbox', { name: 'Invite link' });
-    await field.waitFor();
+    const notNew = this.page.getByText(/^(You made this link earlier|This link has been used or)/);
+    await field.or(notNew).first().waitFor();
+    // A page that has just loaded shows the link of an earlier one, which somebody may have used meanwhile.
+    const pageMs = await this.page.evaluate(() => performance.timeOrigin);
+    if (pageMs !== this.#invitingPageMs && (await notNew.isVisible())) {
+      await this.press('Make another link');
+      await notNew.waitFor({ state: 'detached' });
+    }
+    this.#invitingPageMs = pageMs;
     const link = await field.inputValue();
     await this.page.keyboard.press('Escape');
     await this.#leavesDialog();

@@ -138,7 +138,7 @@ function endOfLogs(room: PoolRoom, { user, device, entry }: PoolDevice): PoolCha
   return logs.length === 0 ? undefined : { v: 2, kind: 'pool.end', user, device, logs };
 }
 
-/** [POOL-11] An owner's device that was shut out may have made or known any invite of its time. */
+/** [POOL-11] A device that was shut out while its person was an owner may have made or known any invite of its time. */
 function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChange | undefined {
   const { members, userId } = room;
   const isOpen = members.openInvites(engine.session.nowMs()).some((it) => it.id === id);
@@ -148,16 +148,20 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
   const peeked = link && peekPoolStatement(link.envelope);
   if (link === undefined || !peeked?.ok) return undefined;
   const { author, hash: invite } = peeked.value;
-  const knewIt = ({ user, device, ending }: PoolDevice) => {
+  const knewIt = ({ user, device, ending }: PoolDevice, ownerSinceMs: number) => {
     if (ending?.isShutOut !== true) return false;
     if (toHex(device) === toHex(author.device)) return true;
     // The clocks of two chains may differ a little, so the author's own chain is compared by seq.
     return toHex(user[1]) === toHex(author.user[1])
       ? author.head[0] < ending.seq
-      : link.time <= (engine.chains.user(user)?.links[ending.seq]?.time ?? 0);
+      : Math.max(link.time, ownerSinceMs) <=
+          (engine.chains.user(user)?.links[ending.seq]?.time ?? 0);
   };
   const owners = [...room.members.all().values()].filter(({ entry }) => entry.role === 'owner');
-  const isKnown = owners.some(({ devices }) => [...devices.values()].some(knewIt));
+  const isKnown = owners.some(({ entry, devices }) => {
+    const ownerSinceMs = chain?.links[entry.ownerSeq ?? entry.joinedSeq]?.time ?? 0;
+    return [...devices.values()].some((it) => knewIt(it, ownerSinceMs));
+  });
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;
 }
 

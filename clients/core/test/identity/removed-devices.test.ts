@@ -135,6 +135,29 @@ t.test(
   },
 );
 
+t.test(
+  '[POOL-11] only a device that is shut out after its person became an owner ends a link',
+  async (t) => {
+    const { world, placeB, a, b } = await twoInAPool();
+    const losePhone = async () => {
+      const { client: phone } = await furtherDevice(placeB);
+      const id = idOf(phone);
+      await phone.stop();
+      await world.time.pass(5_000);
+      await b.succeeds(b.rockpool.shutOutDevice(id));
+      await world.time.pass(10_000);
+    };
+    await a.succeeds(a.rockpool.invite(a.pool.id, 100));
+    await losePhone();
+    await a.succeeds(a.rockpool.setRole(a.pool.id, userOf(b), 'owner'));
+    await world.time.pass(60_000);
+    t.equal(a.pool.invites.length, 1);
+    await losePhone();
+    t.same(a.pool.invites, []);
+    await stopAll(a, b);
+  },
+);
+
 t.test('another owner ends the invites that an earlier removal has left open', async (t) => {
   const { world, placeA, placeB, a, b } = await twoInAPool();
   await a.succeeds(a.rockpool.setRole(a.pool.id, userOf(b), 'owner'));

@@ -66,7 +66,7 @@ function Ignoring({ pool }: PoolProps) {
 function Inviting({ pool }: PoolProps) {
   const { ownPool } = useView();
   const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);
-  const [made, setMade] = useMadeInvite(pool.id, isOpen);
+  const [made, setMade] = useMadeInvite(pool);
   if (pool.chat) return isOpen && <PoolFromChatDialog chat={pool} onClose={close} />;
   return isOpen && <InviteDialog pool={pool} made={made} onMade={setMade} onClose={close} />;
 }

@@ -27,6 +27,8 @@ const t = texts('invite', english);
 
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
+/** For how many days a link can work. The first is the default. */
+const DAYS = [7, 14, 30] as const;
 
 /** The dialog makes a link for several people unasked only on servers with a mailbox. */
 function useDefaultUses({ mailbox }: PoolView): number {
@@ -59,11 +61,13 @@ export function InviteDialog(props: {
   const [chosen, setUses] = useState(invite?.uses);
   const defaultUses = useDefaultUses(props.pool);
   const uses = chosen ?? defaultUses;
+  const [days, setDays] = useState(invite?.days ?? DAYS[0]);
+  const isChosen = uses === invite?.uses && days === invite.days;
   const ask = async () => {
     asked.current = true;
     setUses(uses);
-    const result = await run(() => rockpool.invite(props.pool.id, uses));
-    if (result.ok) props.onMade({ ...result.value, uses, history });
+    const result = await run(() => rockpool.invite(props.pool.id, uses, days));
+    if (result.ok) props.onMade({ ...result.value, uses, days, history });
   };
   useEffect(() => {
     if (!asked.current && isOnline) void ask();
@@ -94,7 +98,7 @@ export function InviteDialog(props: {
       )}
       {invite !== undefined && (
         <>
-          <ShownLink key={invite.id} invite={invite} isChosen={uses === invite.uses} />
+          <ShownLink key={invite.id} invite={invite} isChosen={isChosen} />
           {invite.id === earlierId && <p className="soft small">{t('earlier')}</p>}
           <SelectField
             label={t('howMany')}
@@ -102,7 +106,13 @@ export function InviteDialog(props: {
             options={GROUPS.map((count) => ({ value: count, text: t('people', { count }) }))}
             onChoose={setUses}
           />
-          <Button look={uses === invite.uses ? 'plain' : 'primary'} busy={busy} onClick={ask}>
+          <SelectField
+            label={t('howLong')}
+            value={days}
+            options={DAYS.map((count) => ({ value: count, text: t('days', { count }) }))}
+            onChoose={setDays}
+          />
+          <Button look={isChosen ? 'plain' : 'primary'} busy={busy} onClick={ask}>
             {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
           </Button>
         </>
@@ -122,7 +132,7 @@ function useNewcomer({ members }: PoolView, inviteId: string | undefined) {
 
 export function ShownLink(props: {
   readonly invite: MadeInvite & { readonly usesLeft: number };
-  /** Whether this link was made for the number of people that is selected in the dialog. */
+  /** Whether this link was made for the numbers of people and days that are selected in the dialog. */
   readonly isChosen: boolean;
 }) {
   const { namedLink, usesLeft, expiryMs } = props.invite;
