@@ -130,6 +130,7 @@ async function inDialog(person: Person, change: () => Promise<unknown>): Promise
   await person.openSetting('Notifications');
   await change();
   await person.page.keyboard.press('Escape');
+  await person.leavesDialog();
 }
 
 /** A message counts as read only after a moment on the screen. */

@@ -148,7 +148,7 @@ export class Person {
       await form.getByRole('combobox', { name: 'What the server keeps' }).selectOption('Nothing');
     await form.getByRole('button', { name: 'Create pool', exact: true }).click();
     await field.waitFor({ state: 'detached' });
-    await this.#leavesDialog();
+    await this.leavesDialog();
     await this.messageField.waitFor();
   }
 
@@ -158,7 +158,7 @@ export class Person {
     await this.page.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
     await this.press('Save');
     await own.getByText(name, { exact: true }).waitFor();
-    await this.#leavesDialog();
+    await this.leavesDialog();
   }
 
   /** Opens Settings, and there the row of this name, such as "Account". Closing its dialog returns to the pools. */
@@ -186,12 +186,12 @@ export class Person {
     this.#invitingPageMs = pageMs;
     const link = await field.inputValue();
     await this.page.keyboard.press('Escape');
-    await this.#leavesDialog();
+    await this.leavesDialog();
     return link;
   }
 
   /** The address follows a moment after a dialog has closed. A reload before that would open the dialog again. */
-  async #leavesDialog(): Promise<void> {
+  async leavesDialog(): Promise<void> {
     await this.page.waitForFunction(() => !location.hash.includes('dialog='));
   }
 
@@ -349,7 +349,7 @@ export class Person {
     const path = await (this.programs?.saved(() => button.click()) ?? download());
     if (isPicture) {
       await this.press('Close');
-      await this.#leavesDialog();
+      await this.leavesDialog();
     }
     return path;
   }
@@ -396,7 +396,7 @@ export class Person {
       .locator('option:checked', { hasText: choice })
       .waitFor({ state: 'attached' });
     await this.press('Close');
-    await this.#leavesDialog();
+    await this.leavesDialog();
   }
 
   button(name: string): Locator {
