@@ -120,6 +120,28 @@ t.test('attached files are copied before Send, and erased unless they are sent',
   await stopAll(a, b);
 });
 
+t.test(
+  'a file is sent although the engine has failed to note Send, unless it is cancelled',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    const engine: Rockpool = { ...a.rockpool, offerFile: never };
+    const first = new SendQueue(engine, new KeptFiles(engine, 'first'));
+    const [poolId, attached] = [a.pool.id, files('sent', 'cancelled')];
+    first.outbox().setAttached(poolId, attached);
+    await world.time.pass(1_000);
+    engine.keepOutgoing = (_, ...rest) => a.rockpool.keepOutgoing('', ...rest);
+    first.outbox().sendFiles({ poolId, whisperTo: undefined }, attached);
+    await world.time.pass(1_000);
+    first.outbox().drop(first.items.get()[1]!);
+    await world.time.pass(1_000);
+    const next = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'next'));
+    await world.time.settled(next.resume(async () => {}));
+    await world.time.pass(5_000);
+    t.same([a.files.map(({ name }) => name), next.items.get()], [['sent'], []]);
+    await stopAll(a, b);
+  },
+);
+
 t.test('a file is sent although its page ends before the engine has heard of Send', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();
   const engine = { ...a.rockpool };

@@ -38,6 +38,10 @@ class FakeEngine {
       this.calls.push(['offerFile', options]);
       return { ok: true, value: await file.read(1, 2) };
     },
+    keepOutgoing: (_pool: string, key: string) => {
+      this.calls.push(['keepOutgoing', key]);
+      return new Promise(() => {});
+    },
     createPasskey: async () => ({ ok: true, value: this.calls.push(['createPasskey']) }),
     stop: () => this.stop(),
   } as unknown as Rockpool;
@@ -152,6 +156,19 @@ t.test(
     host.tab.close();
     await until(() => guest.engines[0]?.calls.some(([name]) => name === 'sendText') === true);
     t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'never answered']);
+  },
+);
+
+t.test(
+  'an unsent file is stored by the next host, if the first closes before its answer',
+  async (t) => {
+    const { host, guest, engine } = await hostAndGuest(t);
+    const isAsked = (it = engine) => it.calls.some(([name]) => name === 'keepOutgoing');
+    const failed = guest.rockpool.keepOutgoing('a', 'key', Uint8Array.of(1));
+    await until(isAsked);
+    host.tab.close();
+    await Promise.race([failed, until(() => guest.engines.some(isAsked))]);
+    t.same(guest.engines[0]?.calls.at(-1), ['keepOutgoing', 'key']);
   },
 );
 

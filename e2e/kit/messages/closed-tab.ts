@@ -9,11 +9,10 @@ export async function closeTabAfterSend(ada: Person, ben: Person): Promise<void>
   const tide = { name: 'tide.txt', mimeType: 'text/plain', buffer: Buffer.from('High at noon') };
   await tab.page.locator('.composer input[type=file]').first().setInputFiles(tide);
   await becomes(() => tab.page.evaluate(hasCopy), true);
-  await tab.page.evaluate(() => {
-    BroadcastChannel.prototype.postMessage = () => {};
-  });
+  await tab.page.evaluate(cutOff);
   await tab.say('From the closed tab');
   await tab.page.getByRole('button', { name: /^Chat with (?!people)/ }).click();
+  await tab.page.waitForFunction(() => 'isTakingOver' in window);
   const field = tab.page.getByRole('dialog').getByRole('textbox');
   await field.fill('Only for Ben');
   await field.press('Enter');
@@ -23,6 +22,15 @@ export async function closeTabAfterSend(ada: Person, ben: Person): Promise<void>
   const chat = ben.page.locator('.pool-rail-list').getByText('Only for Ben');
   await expect(chat).toHaveCount(1);
   await expect(ben.list('Messages')).not.toContainText('Only for Ben');
+}
+
+/** Runs in the page. Its calls get no answer, so it tries to take the engine over, and never gets that far. */
+function cutOff(): void {
+  BroadcastChannel.prototype.postMessage = () => {};
+  navigator.locks.request = (name: string) => {
+    if (name.includes('engine')) Object.assign(window, { isTakingOver: true });
+    return new Promise<never>(() => {});
+  };
 }
 
 /** Runs in the page. */

@@ -23,11 +23,11 @@ export type ActionInput = 'entry' | Shape<unknown>;
 export interface ActionRules {
   /**
    * Where it runs if another tab or an agent has the engine. `forwarded` (the default): there. `sent`: the same, without a
-   * result that could report a failure. `here`: the tab first takes the engine over, because browsers ask for a passkey only in
-   * the tab in front, or because the action reads a whole archive; a window cannot, so it does not offer the action. `own`: each
-   * tab has its own form of it.
+   * result that could report a failure. `idempotent`: the same, and again if the engine moves before it has answered. `here`: the
+   * tab first takes the engine over, because browsers ask for a passkey only in the tab in front, or because the action reads a
+   * whole archive; a window cannot, so it does not offer the action. `own`: each tab has its own form of it.
    */
-  readonly guest?: 'forwarded' | 'sent' | 'here' | 'own';
+  readonly guest?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
   /** It waits for earlier actions with `inTurn`. Later ones wait for it too, unless it has `afterOthers`. */
   readonly order?: 'inTurn' | 'afterOthers';
   /** It writes no record, so it also runs while a forked chain stops the pool. */

@@ -22,7 +22,7 @@ export const ACTIONS = Object.fromEntries(
   [...DECLARED].flatMap(([name, { guest = 'forwarded' }]) =>
     guest === 'own' ? [] : [[name, guest]],
   ),
-) as Readonly<Record<ActionName, 'forwarded' | 'sent' | 'here'>>;
+) as Readonly<Record<ActionName, 'forwarded' | 'sent' | 'idempotent' | 'here'>>;
 
 export const ACTION_NAMES = Object.keys(ACTIONS) as readonly ActionName[];
 

@@ -89,6 +89,7 @@ export const chats = {
      * The member learns of a new chat with its first message.
      */
     startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
+      guest: 'idempotent',
       isNotForOwnPool: true,
       order: 'inTurn',
     }),

@@ -8,6 +8,8 @@ import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 
+const IDEMPOTENT = { guest: 'idempotent' } as const;
+
 export interface StorageUse {
   /** Of all files here, without originals that are read in place. */
   readonly bytes: number;
@@ -158,17 +160,20 @@ export const files = {
         ) => Acted<FileOffer>
       >(),
     /** Stores a client's note about a file that it has yet to offer. The key has no slash. */
-    keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(),
+    keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(IDEMPOTENT),
     /** Stores the content of that file, or removes it. */
-    keepOutgoingContent: onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(),
+    keepOutgoingContent:
+      onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(IDEMPOTENT),
     /** Stores the content of a recording instead, while it grows. */
     keepOutgoingSlice:
-      onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => Acted>(),
+      onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => Acted>(IDEMPOTENT),
     /** The notes of all pools, in the order of their keys. */
-    listOutgoing: onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(),
-    readOutgoingContent: onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(),
+    listOutgoing:
+      onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(IDEMPOTENT),
+    readOutgoingContent:
+      onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(IDEMPOTENT),
     /** Erases note and content. */
-    forgetOutgoing: onDevice<(poolId: Id, key: string) => Acted>(),
+    forgetOutgoing: onDevice<(poolId: Id, key: string) => Acted>(IDEMPOTENT),
     /**
      * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read
      * then downloads the blocks that it needs, and no others, and rejects if no device sends them.

@@ -60,14 +60,15 @@ export class TabRockpool<Used extends Backend> {
     try {
       if (ACTIONS[name] === 'here') await this.#takeOver();
       const { sendId, once } = Object(args.at(-1)) as SendOptions & { readonly once?: boolean };
-      return await (sendId || once ? this.#send(name, args) : this.#call(name, args));
+      const isRepeatable = sendId || once || ACTIONS[name] === 'idempotent';
+      return await (isRepeatable ? this.#send(name, args) : this.#call(name, args));
     } catch (cause) {
       log.warn('An action did not reach the engine.', cause);
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
     }
   }
 
-  /** A message with a `sendId` or `once` is stored only once, so it is repeated if the engine moves before it has answered. */
+  /** Repeats the action if the engine moves before it has answered. A message with a `sendId` or `once` is still stored once. */
   async #send(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     const backend = await this.ready();
     const sent = (await this.#call(name, args).catch(

@@ -87,8 +87,8 @@ export class KeptFiles {
   readonly #copies = new Map<string, Promise<boolean>>();
   readonly #recordingKeys = new WeakMap<object, string>();
   #attached: readonly KeptFile[] = [];
-  /** The notes that the engine has yet to store. The page's storage has them at once, because a page may end right after Send. */
-  readonly #pending = new Set<Row>();
+  /** The notes that the engine has not stored, by key. The page's storage has them at once, because a page may end right after Send. */
+  readonly #pending = new Map<string, Row>();
   readonly #pendingNotes: PageNotes<Row>;
 
   constructor(engine: FileKeeper, pageId: string, userId?: Id) {
@@ -200,6 +200,7 @@ export class KeptFiles {
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {
     this.#open.delete(key);
     this.#copies.delete(key);
+    this.#setPending(key, undefined);
     void this.#engine.forgetOutgoing(poolId, key);
   }
 
@@ -267,14 +268,19 @@ export class KeptFiles {
       }),
     };
     const row = { poolId, key, note };
-    if (!isAttached) this.#pendingNotes.store([...this.#pending.add(row)]);
-    await this.#store(row);
-    this.#pending.delete(row);
-    this.#pendingNotes.store([...this.#pending]);
+    if (!isAttached) this.#setPending(key, row);
+    const stored = await this.#store(row);
+    if (stored.ok && this.#pending.get(key) === row) this.#setPending(key, undefined);
   }
 
-  async #store({ poolId, key, note }: Row): Promise<void> {
-    await this.#engine.keepOutgoing(poolId, key, new TextEncoder().encode(JSON.stringify(note)));
+  #setPending(key: string, row: Row | undefined): void {
+    if (row === undefined) this.#pending.delete(key);
+    else this.#pending.set(key, row);
+    this.#pendingNotes.store([...this.#pending.values()]);
+  }
+
+  #store({ poolId, key, note }: Row) {
+    return this.#engine.keepOutgoing(poolId, key, new TextEncoder().encode(JSON.stringify(note)));
   }
 
   async #list(): Promise<readonly Row[]> {
