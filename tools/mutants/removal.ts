@@ -34,7 +34,7 @@ export const REMOVAL_MUTANTS = [
   ]),
   ...mutantsOf(source('witnessed-rules'), test('unconfirmed-rules'), [
     ['a witness brings a rule within the end', 'return isBeyondEnd && ', 'return '],
-    ['a witness brings a disowned rule', ' && !logs.ends.isDisowned(logKey)', ''],
+    ['a witness brings a disowned rule', ' && !logs.ends.disowns({ logKey, header })', ''],
     ['a witness brings any record', ' && mayBeCautious({ header, wire })', ''],
     ['no rule is taken from a witness', 'rules.length > 0', 'false'],
   ]),
@@ -133,6 +133,7 @@ export const REMOVAL_MUTANTS = [
     ["a removed member's rulings keep records", 'it.keeps && isEarlier(it) && isOwn(it)', 'false'],
     ['a disowning hides what the remover lacked', 'return isShorter ?', 'return false ?'],
     ['every removal takes back a disowning', 'return isShorter ?', 'return true ?'],
+    ['what was disowned returns with a shorter log', 'return removal ? ', 'return false ? '],
   ]),
   ...mutantsOf(source('signed-removal'), test('suspensions'), [
     ["the end of a device's logs suspends its person", ' || statement.device !== undefined', ''],

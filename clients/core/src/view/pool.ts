@@ -104,7 +104,7 @@ export interface UnconfirmedQuestion {
   readonly id: string;
   /** Whose keys signed them. */
   readonly person: PersonView;
-  /** They are from a device that this person has shut out. Otherwise from a member who was removed or has left. */
+  /** They are from a device that `person` has shut out, so a thief may have written them. Otherwise from a member who was removed or has left. */
   readonly isOfLostDevice?: true;
   /** The people whose devices hold them. Empty if they come from the mailbox. */
   readonly witnesses: readonly PersonView[];

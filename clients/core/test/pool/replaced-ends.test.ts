@@ -1,6 +1,12 @@
 // A member can name an end far beyond a log's last record. Their removal must leave them no such room to write into.
 
-import { type DeviceLogEnd, encodeCbor, LOG_ENDS_MAX, NO_RECORD } from '@rockpool/protocol';
+import {
+  type DeviceLogEnd,
+  encodeCbor,
+  LOG_ENDS_MAX,
+  NO_RECORD,
+  type WireRecord,
+} from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../../src/identity/submit-link.ts';
 import { composeRecords } from '../../src/records/logs/compose-records.ts';
@@ -36,14 +42,14 @@ function usedLog({ room: { logs } }: TestClient): Place {
 const farEnd = ({ device, incarnation }: Place): DeviceLogEnd => [device, incarnation, ...FAR];
 
 /** The next record of a log, which the member `b` will be handed. */
-async function nextRecord(author: TestClient, log: Place) {
+async function nextRecord(author: TestClient, log: Place, text = 'still here') {
   const { room, engine, world } = author;
   const host = {
     ...{ platform: room.host.platform, pool: room.ref[1], citedHead: () => room.head },
     clock: { tick: (ms: number) => ({ ms, counter: 0 }) },
     sign: engine.sign.bind(engine),
   } as unknown as Parameters<typeof composeRecords>[0];
-  const content = { kind: 'text', body: encodeCbor({ v: 1, text: 'still here' }) } as const;
+  const content = { kind: 'text', body: encodeCbor({ v: 1, text }) } as const;
   const records = composeRecords(host, { ...log, poolSeq: 0 } as DeviceLog, [content]);
   return (await world.time.settled(records)).map(({ wire }) => wire);
 }
@@ -156,13 +162,18 @@ t.test('[POOL-20] a removal does not repeat a false end from a `closed` record',
   t.same(await afterRemoval(pool, c, await nextRecord(c, log)), NOTHING_LATE);
 });
 
+/** As if the records had come before the device learned of any end. */
+async function addBeyondEnd({ world, room }: TestClient, records: readonly WireRecord[]) {
+  const undo = pretend(room.chainEnds, 'endOf', () => ({ count: FAR[0], id: FAR[1] }));
+  await world.time.settled(room.logs.addFromPeer(records));
+  undo();
+}
+
 /** The member `b` has got a thief's record from the lost phone, and `c` has disowned it. */
 async function withDisownedRecord() {
   const pool = await withLostPhone();
   const { world, b, c, log, late } = pool;
-  const undo = pretend(b.room.chainEnds, 'endOf', () => ({ count: FAR[0], id: FAR[1] }));
-  await world.time.settled(b.room.logs.addFromPeer(late.slice(0, 1)));
-  undo();
+  await addBeyondEnd(b, late.slice(0, 1));
   const stolen = b.room.logs.log(logKeyOf(log.device, log.incarnation))!;
   if (stolen.length === log.length) throw new Error('the record was refused');
   const logs = [[log.device, log.incarnation, stolen.length, stolen.head] as const];
@@ -181,22 +192,59 @@ t.test('[POOL-20] what a person had disowned stays hidden after their removal', 
   await stopAll(a, again, c);
 });
 
+/** The statement names only the logs of the device `c`, as if the remover had no others. */
+async function removeWithoutPhone({ a, c }: Pool): Promise<void> {
+  const endsOf = a.room.logs.endsOf.bind(a.room.logs);
+  const undo = pretend(a.room.logs, 'endsOf', (id: string) =>
+    id === c.room.deviceId ? endsOf(id) : [],
+  );
+  await remove(a, userOf(c));
+  undo();
+  await settle(a);
+}
+
+const questionsOf = ({ pool }: TestClient) =>
+  pool.unconfirmed?.map((it) => [it.isOfLostDevice, ...it.messages.map(({ text }) => text)]);
+
 t.test(
-  '[POOL-20] an owner rules on a lost device that the remover lacked, and nothing is hidden',
+  '[POOL-20] an owner rules on a lost device that the remover lacked, but not on what was disowned',
   async (t) => {
-    const { a, b, c } = await withDisownedRecord();
-    const endsOf = a.room.logs.endsOf.bind(a.room.logs);
-    const undo = pretend(a.room.logs, 'endsOf', (id: string) =>
-      id === c.room.deviceId ? endsOf(id) : [],
-    );
-    await remove(a, userOf(c));
-    undo();
+    const pool = await withDisownedRecord();
+    const { a, c } = pool;
+    await removeWithoutPhone(pool);
+    const b = await restart(pool.b, pool.placeB);
     await settle(a);
-    t.same(shown(b), ['in time ?']);
+    t.same([shown(b), questionsOf(a)], [['in time ?'], [[true, 'in time']]]);
     const [question] = a.pool.unconfirmed ?? [];
     await a.succeeds(a.rockpool.decideUnconfirmed(a.pool.id, question!.id, true));
     await settle(a);
-    t.same([shown(a), shown(b)], [['in time'], ['in time']]);
+    t.same([shown(a), shown(b), questionsOf(a)], [['in time'], ['in time'], undefined]);
+    await stopAll(a, b, c);
+  },
+);
+
+t.test(
+  "[POOL-20] an owner is asked apart about a removed member's lost device, and can keep the rest",
+  async (t) => {
+    const { a, c, late, placeB, ...pool } = await withLostPhone();
+    await say(c, 'first');
+    await settle(c);
+    await addBeyondEnd(pool.b, [
+      ...late.slice(0, 1),
+      ...(await nextRecord(c, usedLog(c), 'my last')),
+    ]);
+    await pool.b.stop();
+    await remove(a, userOf(c));
+    const b = await restart(pool.b, placeB);
+    await settle(a);
+    t.same(questionsOf(a)?.sort(), [
+      [undefined, 'my last'],
+      [true, 'still here'],
+    ]);
+    for (const { id, isOfLostDevice } of a.pool.unconfirmed ?? [])
+      await a.succeeds(a.rockpool.decideUnconfirmed(a.pool.id, id, !isOfLostDevice));
+    await settle(a);
+    for (const it of [a, b]) t.same(shown(it).sort(), ['first', 'in time', 'my last']);
     await stopAll(a, b, c);
   },
 );

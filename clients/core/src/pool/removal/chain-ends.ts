@@ -138,7 +138,7 @@ export class ChainEnds {
     const [ofDevice, ofUser] = this.#about(logKey);
     if (ofUser?.removedSeq === undefined) return undefined;
     const end = this.#endIn(ofDevice?.replaced, logKey) ?? this.#endIn(ofUser.replaced, logKey);
-    return { seq: ofUser.removedSeq, replacedCount: end?.count ?? 0 };
+    return { seq: ofUser.removedSeq, replaced: end ?? NOTHING };
   }
 
   /** How many records of a log would count after a removal that does not name it. */

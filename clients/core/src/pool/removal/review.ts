@@ -109,7 +109,8 @@ export class Review {
   update(): void {
     for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
     for (const [logKey, tail] of this.#tails) {
-      if (this.openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
+      const isDisowned = tail.count > (this.#host.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
+      if (isDisowned || this.openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
     }
     this.#readSoon();
   }
@@ -211,9 +212,10 @@ export class Review {
   /** All logs of a witness become a question together, so that the person is asked once. */
   async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
-    for (const [logKey, length] of claims) {
+    for (const [logKey, claimed] of claims) {
       const end = this.#host.scope.isClosed ? undefined : this.openEndOf(logKey);
       if (end === undefined) continue;
+      const length = Math.min(claimed, this.#host.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
       if (length <= end.count || !this.#isBetter(witness, logKey, length)) continue;
       const tail = await readTail(this.#host, witness, { logKey, end, length });
       if (tail.hasContent) found.set(logKey, tail);
@@ -271,7 +273,7 @@ export class Review {
       if (subject === undefined || !chainEnds.isFull(subject.id)) return false;
       // Of a lost device, only what its own person had named is free of a thief's records.
       const mayBeStolen =
-        chainEnds.names(deviceOf(key)) && length > (chainEnds.removalOf(key)?.replacedCount ?? 0);
+        chainEnds.names(deviceOf(key)) && length > (chainEnds.removalOf(key)?.replaced.count ?? 0);
       return !mayBeStolen && this.openEndOf(key)?.count === 0;
     });
     const ends = unnamed.map(
@@ -288,11 +290,11 @@ export class Review {
     }
   }
 
-  /** One for each removed member, and one for this person's lost devices. A person's own name or picture is worth none. */
+  /** One for each removed member, and one for each person's lost devices. A person's own name or picture is worth none. */
   questions(): readonly UnconfirmedQuestion[] {
     return [...this.#byQuestion()].flatMap(([id, tails]) => {
       const { person, chainEnds } = this.#host;
-      const subject = chainEnds.subjectOf(tails[0]?.[0] ?? '');
+      const [logKey = ''] = tails[0] ?? [];
       const all = tails
         .flatMap(([, { messages }]) => messages)
         .flatMap(([record, message]) => (this.#host.logs.showsRetraction(record) ? [] : message))
@@ -313,8 +315,8 @@ export class Review {
       if (!isListed && unlisted === 0) return [];
       return {
         id,
-        person: person(subject?.user ?? ''),
-        ...(subject?.isDevice && { isOfLostDevice: true as const }),
+        person: person(chainEnds.subjectOf(logKey)?.user ?? ''),
+        ...(this.#isOfLostDevice(logKey) && { isOfLostDevice: true as const }),
         witnesses: [...new Set(tails.flatMap(([, { witness }]) => witness ?? []))].map(person),
         messages,
         more: isListed ? more : unlisted,
@@ -332,12 +334,17 @@ export class Review {
     return true;
   }
 
+  /** Owners rule on a removed member's lost devices too, and must be able to discard a thief's records alone. */
+  #isOfLostDevice(logKey: string): boolean {
+    return this.#host.chainEnds.names(deviceOf(logKey)) || this.#host.isShutOut(deviceOf(logKey));
+  }
+
   /** The id of a question changes with the records that it covers. */
   #byQuestion(): ReadonlyMap<string, readonly (readonly [logKey: string, Tail])[]> {
-    const groups = Map.groupBy(this.#tails, ([logKey]) => {
-      const subject = this.#host.chainEnds.subjectOf(logKey);
-      return `${subject?.user}/${subject?.isDevice}`;
-    });
+    const groups = Map.groupBy(
+      this.#tails,
+      ([key]) => `${this.#host.chainEnds.subjectOf(key)?.user}/${this.#isOfLostDevice(key)}`,
+    );
     const idOf = (tails: readonly [string, Tail][]) =>
       tails.map(([, { id }]) => toHex(id.subarray(0, 8))).join('');
     return new Map([...groups.values()].map((tails) => [idOf(tails), tails]));

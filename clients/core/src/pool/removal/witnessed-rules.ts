@@ -18,7 +18,7 @@ export async function takeWitnessedRules(
     const { header } = signed.value;
     const logKey = logKeyOf(header.device, header.incarnation);
     const isBeyondEnd = header.seq >= (logs.ends.removalEndOf(logKey)?.count ?? Infinity);
-    return isBeyondEnd && !logs.ends.isDisowned(logKey) && mayBeCautious({ header, wire });
+    return isBeyondEnd && !logs.ends.disowns({ logKey, header }) && mayBeCautious({ header, wire });
   });
   if (rules.length > 0) await logs.addFromPeer(rules, 'witness');
 }

@@ -27,7 +27,7 @@ export function entryOf([logKey, { count, id }]: readonly [string, End]): Device
 /** [POOL-20] The newest link by which an owner has removed a log's author, and the end that it has replaced. */
 export interface Removal {
   readonly seq: number;
-  readonly replacedCount: number;
+  readonly replaced: End;
 }
 
 export interface LogEndsHost {
@@ -54,6 +54,10 @@ interface Closing {
 interface Ruling extends End {
   readonly record: Pick<HeldRecord, 'id' | 'header' | 'logKey'>;
   readonly keeps: boolean;
+}
+
+function furthest(end: End, rulings: readonly Ruling[]): End {
+  return rulings.reduce((a, b) => (b.keeps && b.count > a.count ? b : a), end);
 }
 
 export class LogEnds {
@@ -135,19 +139,29 @@ export class LogEnds {
     // A log that no statement names may grow again when its author has joined again, unless it is disowned.
     const inChain =
       this.#host.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
-    if (inChain === undefined) return undefined;
-    const kept = this.#rulingsOn(logKey).filter(({ keeps }) => keeps);
-    return kept.reduce<End>((a, b) => (b.count > a.count ? b : a), inChain);
+    return inChain && furthest(inChain, this.#rulingsOn(logKey));
   }
 
-  /** Whether a ruling has said that what lies beyond the end is a thief's. */
+  /** Whether a ruling has said that all beyond the end is a thief's. */
   isDisowned(logKey: string): boolean {
     return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
   }
 
+  /** Whether a ruling has said so of this record, which no end vouches for. */
+  disowns({ logKey, header }: Pick<HeldRecord, 'logKey' | 'header'>): boolean {
+    return this.isDisowned(logKey) || header.seq >= (this.shownEndOf(logKey)?.count ?? Infinity);
+  }
+
   /** The end beyond which this device hides records. Only a disowned log has one; other logs are shown beyond their end too. */
   shownEndOf(logKey: string): End | undefined {
-    return this.isDisowned(logKey) ? this.removalEndOf(logKey) : undefined;
+    return this.isDisowned(logKey) ? this.removalEndOf(logKey) : this.#disownedEndOf(logKey);
+  }
+
+  /** [POOL-20] The end that a disowned log had before its author's removal. What lies beyond it stays disowned. */
+  #disownedEndOf(logKey: string): End | undefined {
+    const rulings = this.#validRulingsOn(logKey);
+    const removal = rulings.some(({ keeps }) => !keeps) && this.#host.removalOf(logKey);
+    return removal ? furthest(removal.replaced, rulings) : undefined;
   }
 
   /** The logs that some ruling is about, held here or not. */
@@ -155,32 +169,29 @@ export class LogEnds {
     return this.#rulings.keys();
   }
 
-  #rulingsOn(logKey: string): readonly Ruling[] {
-    const rulings = this.#rulings.get(logKey);
-    if (rulings === undefined) return [];
+  #validRulingsOn(logKey: string): readonly Ruling[] {
     const host = this.#host;
-    const valid = [...rulings.values()].filter(
+    return [...(this.#rulings.get(logKey)?.values() ?? [])].filter(
       ({ record, keeps }) =>
         host.mayRule(record, logKey) || (keeps && host.chainLeavesTo(record.id, logKey)),
     );
-    const removal = host.removalOf(logKey);
-    return removal === undefined ? valid : this.#afterRemoval(valid, logKey, removal);
   }
 
   /**
-   * [POOL-20] What the removed member had kept no longer counts. If the log is shorter for that, neither does an earlier
-   * disowning, which would now delete records that are no thief's.
+   * [POOL-20] What a removed member had kept no longer counts. If the log is shorter for that, an earlier disowning does not begin
+   * at the new end, where it would delete records that are no thief's.
    */
-  #afterRemoval(rulings: readonly Ruling[], logKey: string, removal: Removal): readonly Ruling[] {
-    const { userOf, chainEndOf } = this.#host;
+  #rulingsOn(logKey: string): readonly Ruling[] {
+    const { userOf, chainEndOf, removalOf } = this.#host;
+    const rulings = this.#validRulingsOn(logKey);
+    const removal = rulings.length > 0 && removalOf(logKey);
+    if (!removal) return rulings;
     const isEarlier = ({ record }: Ruling) => record.header.poolSeq < removal.seq;
     const isOwn = ({ record }: Ruling) =>
       userOf(record.header.device) === userOf(logIdOf(logKey)[0]);
-    const furthest = (among: readonly Ruling[], count: number) =>
-      Math.max(count, ...among.map((it) => (it.keeps ? it.count : 0)));
     const left = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
-    const isShorter =
-      furthest(left, chainEndOf(logKey)?.count ?? 0) < furthest(rulings, removal.replacedCount);
+    const { count } = furthest(chainEndOf(logKey) ?? NOTHING, left);
+    const isShorter = count < furthest(removal.replaced, rulings).count;
     return isShorter ? left.filter((it) => it.keeps || !isEarlier(it)) : left;
   }
 

@@ -234,13 +234,13 @@ export class LooseRecords {
    * for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
    */
   async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
-    const { moved, isDisowned } = this.#host;
+    const { moved, disowns } = this.#host;
     const dropped: HeldRecord[] = [];
     let isChanged = false;
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
       const { id, logKey, header } = record;
       const isWithin = this.#isWithinEnd(record);
-      const mayStay = isWithin || (meaningOf(header).beyondGap === 'stays' && !isDisowned(logKey));
+      const mayStay = isWithin || (meaningOf(header).beyondGap === 'stays' && !disowns(record));
       if (!mayStay || isDropped(record) || moved.copiesOf(logKey, id).length > 0) {
         this.#forget(record);
         dropped.push(record);

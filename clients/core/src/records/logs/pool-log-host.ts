@@ -49,7 +49,7 @@ export interface PoolLogHost {
    */
   onStored(record: HeldRecord, how?: RecordSource | 'loose' | 'joined'): void;
   /** Whether a ruling has said that what lies beyond the end of the log is a thief's. */
-  isDisowned(logKey: string): boolean;
+  disowns(record: HeldRecord): boolean;
   /** Loose records have become unconfirmed, or confirmed. */
   onLooseJudged(): void;
   /** A loose record does not count any more. */

@@ -60,7 +60,7 @@ export interface PoolLogsHost
       | 'onStored'
       | 'onLooseDropped'
       | 'onLooseJudged'
-      | 'isDisowned'
+      | 'disowns'
       | 'citedHead'
       | 'recordContext'
     >,
@@ -167,11 +167,11 @@ export class PoolLogs {
         else host.onStored(record, wasEarly);
         this.#readEnds([record]);
       },
-      isDisowned: (logKey) => this.ends.isDisowned(logKey),
+      disowns: (record) => this.ends.disowns(record),
       onLooseJudged: () => host.onEndsChanged(true),
       onLooseDropped: (record) => {
         host.onRemoved(record);
-        this.#undoRetraction(record, this.ends.isDisowned(record.logKey)).catch(host.onEndsFailed);
+        this.#undoRetraction(record, this.ends.disowns(record)).catch(host.onEndsFailed);
       },
       onRemoved: (record) => {
         if (record.wire.body === undefined) this.filledBodies++;

@@ -76,7 +76,7 @@ export class UnconfirmedRecords {
     for (const log of [...this.#host.logs()]) {
       const end = ends.endOf(log.key) ?? (await this.#endInTime(log));
       const isDisowned = end !== undefined && ends.isDisowned(log.key);
-      const standing = end === undefined ? '' : `${end.count} ${isDisowned}`;
+      const standing = end === undefined ? '' : `${end.count} ${ends.shownEndOf(log.key)?.count}`;
       if (standing === (this.#checked.get(log.key) ?? '')) continue;
       const before = this.#tails.get(log.key);
       this.#forks.forget(log.key);
@@ -126,7 +126,7 @@ export class UnconfirmedRecords {
     for (let at = from; at < length; at += RECORDS_PER_READ) {
       for (const record of await this.#host.read(key, at, at + RECORDS_PER_READ)) {
         hasContent ||= meaningOf(record.header).afterRemoval !== 'ignored';
-        if (isDisowned && !isForked) await this.#host.undo(record);
+        if (this.#host.ends.disowns(record) && !isForked) await this.#host.undo(record);
       }
     }
     return { from, isDisowned, isForked, hasContent };

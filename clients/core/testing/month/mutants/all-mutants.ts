@@ -201,9 +201,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'returning-deletion',
     mistake: 'a deletion that the remover lacked is undone without a ruling',
-    edits: [
-      ['records/logs/unconfirmed-records.ts', 'if (isDisowned && !isForked)', 'if (!isForked)'],
-    ],
+    edits: [['records/logs/unconfirmed-records.ts', 'this.#host.ends.disowns(record) && ', '']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; c1 join i0; a1 role c owner; a1 send m1; meet; a1 go; c1 delete m1; meet; c1 go; b1 go; a1 remove c; b1 come; meet',

@@ -3,6 +3,7 @@ import { MessageCircleQuestion } from 'lucide-react';
 import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
 import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
@@ -13,14 +14,16 @@ const t = texts('unconfirmed', english);
 /** Tells the person who must decide that messages of a removed member or device wait for a ruling. */
 export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
   const [question] = pool.unconfirmed ?? [];
+  const { me } = useView();
   if (question === undefined) return null;
   const { isOfLostDevice, person, hasMailbox } = question;
+  const isOwn = isOfLostDevice && person.userId === me?.userId;
   return (
     <Note topic="unconfirmed">
       <div className="reports-bar">
         <MessageCircleQuestion aria-hidden="true" />
         <p role="status">
-          {isOfLostDevice ? t('bar.device') : t('bar.member', { name: shownName(person) })}
+          {isOwn ? t('bar.device') : t('bar.member', { name: shownName(person) })}
           {hasMailbox && ` ${t('bar.mailbox')}`}
         </p>
         <Button look="quiet" onClick={() => openDialog('unconfirmed')}>

@@ -44,7 +44,11 @@ export function UnconfirmedDialog(props: {
             <Button look="danger" busy={busy} onClick={() => decide(false)}>
               {t('discard')}
             </Button>
-            <Button look="primary" busy={busy} onClick={() => decide(true)}>
+            <Button
+              look={question.isOfLostDevice ? undefined : 'primary'}
+              busy={busy}
+              onClick={() => decide(true)}
+            >
               {t('keep')}
             </Button>
           </div>
@@ -59,10 +63,11 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
     question;
   const { me } = useView();
   const others = witnesses.filter(({ userId }) => userId !== me?.userId).map(({ name }) => name);
+  const lost = person.userId === me?.userId ? 'lead.device' : 'lead.theirDevice';
   return (
     <>
       <p data-first tabIndex={-1}>
-        {isOfLostDevice ? t('lead.device') : t('lead.member', { name: shownName(person) })}{' '}
+        {t(isOfLostDevice ? lost : 'lead.member', { name: shownName(person) })}{' '}
         {others.length === 0
           ? t(witnesses.length === 0 ? 'witness.mailbox' : 'witness.self')
           : t('witness.others', { names: listInWords(others) })}
