@@ -44,8 +44,10 @@ export const CREDENTIAL_ID_BYTES_MAX = 1023;
 /** A passkey's public key. One of RS256 with 4096 bits is about 530 bytes. */
 export const COSE_KEY_BYTES_MAX = 1024;
 
-/** How long a device that is not temporary stays signed in. After that it is added again with new keys. */
+/** How long a device that is not temporary stays signed in, unless it extends its sign-in. */
 export const DEVICE_LIFE_MAX_MS = 90 * 24 * 3600 * 1000;
+/** How far ahead a device can extend its sign-in. */
+export const DEVICE_EXTENSION_MAX_MS = 730 * 24 * 3600 * 1000;
 export const TEMPORARY_DEVICE_LIFE_MAX_MS = 24 * 3600 * 1000;
 /** A passkey's certificate for a new device. */
 export const ENROLMENT_LIFE_MAX_MS = 10 * 60 * 1000;

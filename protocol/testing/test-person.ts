@@ -69,6 +69,8 @@ export interface TestPerson {
   deviceAdd(options?: DeviceAddOptions): { readonly envelope: Bytes; readonly device: TestDevice };
   /** An envelope with `user.change` after the newest link. Signed by the passkey if no other signer is given. */
   change(change: AccountChange, by?: TestPasskey | TestDevice | TestKey): Bytes;
+  /** An envelope in which a device extends its sign-in, after the newest link. Default: the first device. */
+  extend(expiry: number, device?: TestDevice): Bytes;
   /** Validates and appends an envelope. Throws if it is refused. */
   append(envelope: Bytes, timeMs?: number): void;
   /** A copy with the same keys and links, whose chain can then continue differently. */
@@ -138,6 +140,11 @@ function personWith(owner: Owner, before: readonly StoredLink[], at: UserState):
     },
     author: (by = device) => ({ user: state.ref, head: [state.seq, state.head], device: by.id }),
     deviceAdd: (add = {}) => buildDeviceAdd(state, { passkey, device, nowMs }, add),
+    extend(expiry, by = device) {
+      const place = { v: 1, user: state.ref, seq: state.seq + 1, prev: state.head, time: nowMs };
+      const link = encodeCbor({ ...place, kind: 'device.extend', device: by.id, expiry });
+      return encodeEnvelope({ v: 1, link, sigs: [deviceSignature(by, link)] });
+    },
     change: (change, by = passkey) => buildChange(state, nowMs, change, by),
   };
 }

@@ -136,6 +136,7 @@ export function revokedBy(statement: UserStatement | PoolStatement): readonly By
   switch (statement.kind) {
     case 'user.genesis':
     case 'device.add':
+    case 'device.extend':
     case 'pool.genesis':
     case 'pool.invite':
     case 'pool.join':

@@ -107,6 +107,15 @@ export const userStatementShape = union('kind', {
     { recovery: bytes(32) },
   ),
   'device.add': deviceAddShape,
+  /** Level 4. Gives the device that signs it a later expiry. */
+  'device.extend': map({
+    v,
+    kind: oneOf('device.extend'),
+    user: refShape,
+    ...successorFields,
+    device: bytes(32),
+    expiry: uint(),
+  }),
   /** Level 2. Adds a passkey, removes passkeys, shuts out devices, or replaces the paper key. At least one of these. */
   'user.change': map(
     { v, kind: oneOf('user.change'), user: refShape, ...successorFields },
@@ -123,6 +132,7 @@ export const userStatementShape = union('kind', {
 });
 export type UserStatement = ShapeType<typeof userStatementShape>;
 export type UserGenesis = Extract<UserStatement, { kind: 'user.genesis' }>;
+export type DeviceExtend = Extract<UserStatement, { kind: 'device.extend' }>;
 export type UserChange = Extract<UserStatement, { kind: 'user.change' }>;
 
 export const poolRoleShape = oneOf('owner', 'member');

@@ -6,6 +6,7 @@ import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { signInput } from '../encoding/hash.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
 import {
+  DEVICE_EXTENSION_MAX_MS,
   DEVICE_LIFE_MAX_MS,
   ENROLMENT_BYTES_MAX,
   ENROLMENT_LIFE_MAX_MS,
@@ -34,6 +35,7 @@ import {
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import {
   type DeviceAdd,
+  type DeviceExtend,
   type DeviceKeys,
   enrolmentShape,
   type PasskeySignature,
@@ -63,6 +65,8 @@ export function validateUserLink(
       : refuse('CHAIN_CONFLICT', 'the chain has a genesis already');
   }
   if (state === undefined) return refuse('CHAIN_UNKNOWN', 'no such user');
+  if (statement.kind === 'device.extend')
+    return validateDeviceExtend(state, opened.value, statement, logTimeMs);
   return statement.kind === 'device.add'
     ? validateDeviceAdd(state, opened.value, statement, logTimeMs)
     : validateUserChange(state, opened.value, statement, logTimeMs);
@@ -127,6 +131,39 @@ function validateDeviceAdd(
   const next = { ...state, ...position.value, devices: [...state.devices, device] };
   const level = levelOfDeviceAdd(state, opened, nowMs);
   return accept({ state: next, statement, seq, hash: opened.hash, checks, level });
+}
+
+/** Only the device itself signs, and only while it is active, so keys that have expired or ended never come back. */
+function validateDeviceExtend(
+  state: UserState,
+  opened: OpenUserEnvelope,
+  statement: DeviceExtend,
+  logTimeMs: number,
+): Result<ValidatedUserLink> {
+  const { user: ref, seq, prev, device: id, expiry } = statement;
+  const position = nextPosition(state, opened, { ref, seq, prev }, logTimeMs);
+  if (!position.ok) return position;
+  const { sigs, own, link } = opened.envelope;
+  const [signature] = sigs;
+  if (
+    own !== undefined ||
+    sigs.length !== 1 ||
+    signature?.by !== 'device' ||
+    !equalBytes(signature.device, id)
+  ) {
+    return refuse('CHAIN_AUTHORITY', 'an extension must be signed by its device alone');
+  }
+  const nowMs = position.value.timeMs;
+  const signer = requireSigningDevice(state, id, nowMs);
+  if (!signer.ok) return signer;
+  if (expiry <= signer.value.expiry)
+    return refuse('CHAIN_USED', 'the device lasts this long already');
+  const expiryRefusal = checkExpiry('device', expiry, nowMs, DEVICE_EXTENSION_MAX_MS);
+  if (expiryRefusal !== undefined) return expiryRefusal;
+  const devices = state.devices.map((it) => (it === signer.value ? { ...it, expiry } : it));
+  const checks = [deviceSignature(signer.value.keys, signInput('stmt', link), signature.sig)];
+  const next = { ...state, ...position.value, devices };
+  return accept({ state: next, statement, seq, hash: opened.hash, checks, level: 4 });
 }
 
 function checkNewDevice(

@@ -31,9 +31,6 @@ import { type Appended, type CommandContext, submitCommand } from './command-con
 import { offerLinks } from './offer-links.ts';
 import { readPiece, sendPieces } from './send-evidence.ts';
 
-/** Devices get new keys in the last 30 days before they expire. */
-const RENEWAL_MS = 30 * 24 * 3600 * 1000;
-
 const OTHER_HEAD = refuse(
   'CHAIN_STALE',
   "the link does not cite the newest head of its author's chain",
@@ -88,10 +85,7 @@ async function appendUserLink(
   return submitCommand(context, ref[0], { kind: 'appendUserLink', ref, envelope });
 }
 
-/**
- * The operator's limit. Devices that are about to expire do not count, because each renews itself by adding new keys. Temporary devices
- * are always allowed, so that somebody who lost all devices can sign in and remove them.
- */
+/** The operator's limit. Temporary devices are always allowed, so that somebody who lost all devices can sign in and remove them. */
 async function refusalAboveDevices(
   { view, nowMs }: CommandContext,
   state: UserState | undefined,
@@ -101,7 +95,7 @@ async function refusalAboveDevices(
   if (!isNew || statement.kind !== 'device.add' || statement.capability !== 'full')
     return undefined;
   const lasting = state.devices.filter(
-    (device) => device.capability === 'full' && isDeviceActive(device, nowMs() + RENEWAL_MS),
+    (device) => device.capability === 'full' && isDeviceActive(device, nowMs()),
   );
   const { devices } = await view.accountSettings();
   return lasting.length < devices ? undefined : refuse('CHAIN_QUOTA', 'too many devices');

@@ -200,7 +200,7 @@ export class Gateway {
     }
   }
 
-  // The expiry in the session was read when the device authenticated; the device may have been renewed since.
+  // The expiry in the session was read when the device authenticated; the device may have extended it since.
   async #endExpired(session: Session): Promise<void> {
     try {
       if (!(await this.#ports.deviceActive(session))) session.end('AUTH_DEVICE_UNKNOWN');

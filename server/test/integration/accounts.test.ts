@@ -102,11 +102,13 @@ t.test('an operator decides who may create an account and how much each may have
     if (answer.type !== 'error') anna.append(envelope);
     return { envelope, result: answer.type === 'error' ? answer.code : answer.type };
   };
-  t.match(await addDevice({ by: anna.device, expiry }), { result: 'ok' });
-  const phone = await addDevice({ by: anna.device });
-  t.equal(phone.result, 'ok', 'a device that is about to renew its keys does not count');
-  t.match(await addDevice({ by: anna.device }), { result: 'CHAIN_QUOTA' });
+  const phone = await addDevice({ by: anna.device, expiry });
+  t.equal(phone.result, 'ok');
+  t.match(await addDevice({ by: anna.device }), { result: 'CHAIN_QUOTA' }, 'however soon it ends');
   t.match(await client.statement('user', anna.ref, phone.envelope), { type: 'ok' }, 'repeated');
+  const extension = anna.extend(Date.now() + 700 * DAY_MS);
+  t.match(await client.statement('user', anna.ref, extension), { type: 'ok' }, 'no further device');
+  anna.append(extension);
   const borrowed = { capability: 'temporary', expiry: Date.now() + HOUR_MS } as const;
   t.match(await addDevice(borrowed), { result: 'ok' }, 'to remove lost ones');
   t.match(await accounts('settings', '--pools', '501'), { code: 2, errors: /from 1 to 500/ });

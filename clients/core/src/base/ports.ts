@@ -379,7 +379,7 @@ export interface Platform {
   readonly fetchesOnRequest?: true;
   /**
    * The engine runs only to hand over to the servers what is unsent. Nobody would be told of what it receives, so it is online in no
-   * pool, confirms nothing, downloads no file, and renews no keys.
+   * pool, confirms nothing, downloads no file, and extends no sign-in.
    */
   readonly onlySends?: true;
   /**

@@ -15,6 +15,7 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX, ROOMS_OPENING_MAX } from './limits.ts';
 import { LostLinks } from './lost-links.ts';
@@ -39,6 +40,8 @@ export class ChainFollower {
   #linksAnnounced: number | undefined;
   /** What the last `readAll` has learned about the chains of members. */
   #memberPages: FirstPages = new Map();
+  /** By user id (hex): when the chain was last read because a device seemed to have expired. */
+  readonly #lapsedReadMs = new Map<string, number>();
   readonly #reading = new Set<Promise<void>>();
   /** Last refresh by pool or user id (hex). */
   readonly #refreshes = new Map<
@@ -156,7 +159,37 @@ export class ChainFollower {
     this.#memberPages = new Map();
     if (this.#engine.session.online)
       await this.#refreshUsers(await this.#membersOfSmallPools(), known);
+    for (const room of this.#engine.rooms.values()) await this.readLapsedMembers(room);
     await this.lost.check();
+  }
+
+  /** [CLI-50] An extension leaves no trace in a pool, so in a large one nothing else tells that a device has not expired. */
+  async readLapsedMembers({ members }: PoolRoom): Promise<void> {
+    const { session } = this.#engine;
+    if (members.all().size <= MEMBERS_READ_MAX || !session.online) return;
+    const lapsed = [...members.all().values()]
+      .filter(({ entry, devices }) => {
+        const readMs = this.#lapsedReadMs.get(toHex(entry.user[1])) ?? 0;
+        return [...devices].some(
+          ([
+            id,
+            {
+              entry: { expiry, capability },
+              ending,
+            },
+          ]) =>
+            expiry > readMs &&
+            expiry <= session.nowMs() &&
+            capability === 'full' &&
+            !ending &&
+            !members.renewedAs(id),
+        );
+      })
+      .map(({ entry }) => entry.user);
+    if (lapsed.length > 0) await this.#refreshUsers(lapsed);
+    if (this.#lapsedReadMs.size >= REFRESHES_REMEMBERED_MAX) this.#lapsedReadMs.clear();
+    if (session.online)
+      for (const [, id] of lapsed) this.#lapsedReadMs.set(toHex(id), session.nowMs());
   }
 
   async #membersOfSmallPools(): Promise<readonly Ref[]> {

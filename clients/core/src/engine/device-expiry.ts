@@ -1,19 +1,36 @@
-// Keeps this device signed in: renews its keys in time, tells the person if that fails, and ends the sign-in once the keys
+// Keeps this device signed in: extends its sign-in in time, tells the person if that fails, and ends the sign-in once the keys
 // have expired.
 
-import type { ErrorCode } from '@rockpool/protocol';
+import {
+  DEVICE_EXTENSION_MAX_MS,
+  type ErrorCode,
+  EXPIRY_MARGIN_MS,
+  encodeCbor,
+  findDevice,
+  refuse,
+  toHex,
+} from '@rockpool/protocol';
 import { failed, failureText } from '../base/result.ts';
 import type { Scope } from '../base/scope.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import { joined, type Text } from '../base/text/wording.ts';
 import type { Account } from '../identity/account.ts';
+import { accountHistory } from '../identity/chains/account-history.ts';
+import { newestState } from '../identity/chains/held-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
 import { retireKeys } from '../identity/retired-keys.ts';
+import { expiryOf } from '../identity/stored-account.ts';
+import { type Submitted, signStatement, submitUserLink } from '../identity/submit-link.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { EngineContext } from './context.ts';
-import { DEVICE_EXPIRY_CHECK_MS, DEVICE_WARNING_MS } from './limits.ts';
+import {
+  DEVICE_EXPIRY_CHECK_MS,
+  DEVICE_REST_MS,
+  DEVICE_WARNING_MS,
+  EXTENSION_AGE_MIN_MS,
+} from './limits.ts';
 import { say } from './texts.ts';
 
 export interface DeviceExpiryHost extends EngineContext {
@@ -28,7 +45,7 @@ export class DeviceExpiry {
   readonly #scope: Scope;
   #running: Promise<void> | undefined;
   #cancel: () => void = () => {};
-  /** Why the last renewal failed. */
+  /** Why the last extension failed. */
   #refusal: ErrorCode | undefined;
 
   constructor(host: DeviceExpiryHost, scope: Scope) {
@@ -44,13 +61,13 @@ export class DeviceExpiry {
     return this.#running;
   }
 
-  /** Set when the keys expire soon and could not be renewed. */
+  /** Set when the keys expire soon and could not be extended. */
   get warning(): Text | undefined {
     const account = this.#host.account();
     if (account === undefined) return undefined;
-    const leftMs = account.expiry - this.#host.session.nowMs();
+    const leftMs = this.#leftMs(account);
     if (leftMs > DEVICE_WARNING_MS || isTemporaryDevice(this.#host)) return undefined;
-    const day = new Date(account.expiry).toISOString().slice(0, 10);
+    const day = new Date(expiryOf(this.#host.chains, account)).toISOString().slice(0, 10);
     const why =
       this.#refusal === undefined
         ? joined(say('unreached.message'), say('unreached.remedy'))
@@ -67,23 +84,64 @@ export class DeviceExpiry {
       await replaceExposedKeys(this.#host);
     if (this.#scope.isClosed) return;
     const account = this.#host.account();
-    const leftMs =
-      account === undefined ? Number.POSITIVE_INFINITY : account.expiry - session.nowMs();
     const isTemporary = isTemporaryDevice(this.#host);
-    const pauseMs = isTemporary ? Math.max(1, leftMs) : DEVICE_EXPIRY_CHECK_MS;
+    const pauseMs =
+      account && isTemporary ? Math.max(1, this.#leftMs(account)) : DEVICE_EXPIRY_CHECK_MS;
     this.#cancel = this.#scope.after(pauseMs, () => {
-      this.check().catch((cause) => this.#host.fail('Keys could not be renewed.', cause));
+      this.check().catch((cause) => this.#host.fail('The sign-in could not be extended.', cause));
     });
-    if (account === undefined || leftMs > DEVICE_RENEWAL_MS) return;
+    if (account === undefined) return;
+    if (!isTemporary && !platform.onlySends && this.#isDue(account)) {
+      const kept = session.online ? await this.#keepSignedIn(account) : 'offline';
+      this.#refusal = kept === 'offline' || kept.ok ? undefined : kept.code;
+      this.#host.changed();
+    }
+    if (this.#scope.isClosed || this.#host.account() !== account) return;
     // This device's own clock may be wrong, so only the servers' time ends a sign-in.
-    if (leftMs <= 0 && session.hello !== undefined) return this.#host.endSignIn(account);
-    if (isTemporary || platform.onlySends) return;
-    const renewed = session.online ? await renewDevice(this.#host, account) : 'offline';
-    if (renewed !== 'offline' && renewed.ok) {
-      this.#refusal = undefined;
-      await retireKeys(this.#host, account);
-      await this.#host.replaceDevice(renewed.value);
-    } else this.#refusal = renewed === 'offline' ? undefined : renewed.code;
-    this.#host.changed();
+    if (this.#leftMs(account) <= 0 && session.hello !== undefined) this.#host.endSignIn(account);
+  }
+
+  #leftMs(account: Account): number {
+    return expiryOf(this.#host.chains, account) - this.#host.session.nowMs();
+  }
+
+  #isDue(account: Account): boolean {
+    const chain = this.#host.chains.user(account.user);
+    const entry = chain && findDevice(newestState(chain), account.device);
+    const addedMs = (entry && chain.links[entry.addedSeq]?.time) ?? Number.POSITIVE_INFINITY;
+    const ageMs = this.#host.session.nowMs() - addedMs;
+    return ageMs >= EXTENSION_AGE_MIN_MS && this.#leftMs(account) < DEVICE_REST_MS;
+  }
+
+  /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in. */
+  async #keepSignedIn(account: Account): Promise<Submitted> {
+    const host = this.#host;
+    const extended = await this.#extend(account);
+    const isBarred = extended !== 'offline' && !extended.ok && extended.code === 'CHAIN_LEVEL';
+    if (!(isBarred || this.#isRenewed(account)) || this.#leftMs(account) > DEVICE_RENEWAL_MS)
+      return extended;
+    const renewed = await renewDevice(host, account);
+    if (renewed === 'offline' || !renewed.ok) return renewed;
+    await retireKeys(host, account);
+    await host.replaceDevice(renewed.value);
+    return { ok: true, value: undefined };
+  }
+
+  /** This store is then a backup from before a renewal, and the logs of its keys are closed. */
+  #isRenewed({ user, device }: Account): boolean {
+    const chain = this.#host.chains.user(user);
+    return chain !== undefined && accountHistory(chain).renewed.has(toHex(device));
+  }
+
+  #extend(account: Account): Promise<Submitted> {
+    return submitUserLink(this.#host, async ({ ref: user, seq, head: prev }) => {
+      if (!this.#isDue(account) || this.#isRenewed(account))
+        return refuse('CHAIN_USED', 'the keys were extended or renewed already');
+      const time = this.#host.session.nowMs();
+      const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;
+      const place = { v: 1, kind: 'device.extend', user, seq: seq + 1, prev, time };
+      const link = encodeCbor({ ...place, device: account.device, expiry });
+      return { ok: true, value: await signStatement(this.#host, link) };
+    });
   }
 }

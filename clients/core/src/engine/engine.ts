@@ -19,7 +19,7 @@ import { Pairing } from '../identity/pairing/pairing.ts';
 import type { SignInSecrets } from '../identity/person/opener.ts';
 import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import { isNewerStore } from '../identity/store-version.ts';
-import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
+import { expiryOf, hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { Credibility } from '../net/mesh/credibility.ts';
 import type { Mesh } from '../net/mesh/mesh.ts';
@@ -241,6 +241,10 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#background(this.#follower.refreshPool(ref));
   }
 
+  readLapsedMembers(room: PoolRoom): void {
+    this.#background(this.#follower.readLapsedMembers(room));
+  }
+
   onPoolsChanged(): void {
     this.#watchList.sendSoon();
   }
@@ -282,7 +286,9 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
         it.load(),
       ),
     );
-    if (account && (await hasExpired(this.platform, account))) this.#showSignInEnded(account);
+    const expiry = account ? expiryOf(this.chains, account) : 0;
+    if (account && (await hasExpired(this.platform, this.#deviceOf(account), expiry)))
+      this.#showSignInEnded(account);
     else this.#account = account;
     if (this.#scope.isClosed) return;
     const started = Promise.withResolvers<void>();
@@ -425,8 +431,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.session.reconnect();
   }
 
-  #showSignInEnded({ expiry }: Account): void {
-    this.#signInEndedMs = expiry;
+  #showSignInEnded(account: Account): void {
+    this.#signInEndedMs = expiryOf(this.chains, account);
     this.notify('info', say('signInExpired'));
   }
 

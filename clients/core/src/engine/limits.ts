@@ -12,9 +12,13 @@ export const LAGGING_NODE_TRIES_MAX = 25;
 export const NOTICE_LIFE_MS = 8_000;
 export const NOTICES_MAX = 5;
 
-/** The person is told if the keys of this device expire within this time, because they could not be renewed. */
+/** The person is told if the keys of this device expire within this time, because it could not extend its sign-in. */
 export const DEVICE_WARNING_MS = 15 * 24 * 3600 * 1000;
 export const DEVICE_EXPIRY_CHECK_MS = 6 * 3600 * 1000;
+/** A device that still has its keys after a night is on a later day in every time zone, and is no browser that forgets. */
+export const EXTENSION_AGE_MIN_MS = 8 * 3600 * 1000;
+/** A device extends its sign-in when less than this is left. The days beyond a year cover leap years and the pause between checks. */
+export const DEVICE_REST_MS = 370 * 24 * 3600 * 1000;
 
 /** Changes of chains and arriving records are collected for this long before a device looks at what follows from a removal. */
 export const FOLLOW_UP_DELAY_MS = 1_000;

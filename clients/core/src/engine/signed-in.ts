@@ -34,6 +34,7 @@ export interface SignedInHost extends EngineContext {
   readonly signedIn: SignedIn | undefined;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
+  readLapsedMembers(room: PoolRoom): void;
   /** The pools in which this device is online have changed. */
   onPoolsChanged(): void;
   publishNow(): void;
@@ -260,6 +261,7 @@ export class SignedIn implements SignIn {
     room.keeping.resume();
     room.valuesChanged();
     room.readMembers();
+    engine.readLapsedMembers(room);
     this.#showOnScreen(room);
     if (slept !== undefined) this.#onWoken(room, slept);
     return room;

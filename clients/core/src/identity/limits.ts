@@ -1,6 +1,6 @@
 // The limits of this layer. Each name ends with its unit.
 
-/** A device gets new keys once its old ones expire within this time, which is 60 days after it was added. */
+/** [USR-23] New keys are a renewal if the keys that add them expire within this time. */
 export const DEVICE_RENEWAL_MS = 30 * 24 * 3600 * 1000;
 
 /** How long the node may take to confirm that this device left the pairing. */

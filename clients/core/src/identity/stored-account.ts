@@ -1,8 +1,12 @@
 // Loads the account that an earlier run stored, and checks its expiry.
 
+import { findDevice } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
+import { authenticateDevice, type SessionDevice } from '../net/session/authenticate-device.ts';
 import { openNodeConnection } from '../net/session/open-node-connection.ts';
+import { refusedAs } from '../net/session/refusals.ts';
 import { type Account, loadAccount } from './account.ts';
+import type { Chains } from './chains/chains.ts';
 
 /** An account whose keys are missing is ignored. */
 export async function loadUsableAccount({ store, keys }: Platform): Promise<Account | undefined> {
@@ -11,10 +15,27 @@ export async function loadUsableAccount({ store, keys }: Platform): Promise<Acco
   return held && account;
 }
 
-/** This device's clock may be wrong, so a node has to confirm that the account has expired. */
-export async function hasExpired(platform: Platform, { expiry }: Account): Promise<boolean> {
+/** The stored row has only the expiry with which the sign-in began. */
+export function expiryOf(chains: Pick<Chains, 'user'>, { user, device, expiry }: Account): number {
+  const state = chains.user(user)?.states.at(-1);
+  return (state && findDevice(state, device)?.expiry) ?? expiry;
+}
+
+/**
+ * A node has to confirm that the sign-in has expired. This device's clock may be wrong, and its chain lacks an extension if the
+ * answer was lost or the store is a backup.
+ */
+export async function hasExpired(platform: Platform, device: SessionDevice, expiry: number) {
   if (expiry > platform.clock.nowMs()) return false;
   const connection = await openNodeConnection(platform);
-  connection?.close();
-  return connection?.hello !== undefined && expiry <= connection.hello.time;
+  try {
+    const hello = connection?.hello;
+    if (connection === undefined || hello === undefined || expiry > hello.time) return false;
+    const { origin } = platform.sockets;
+    const options = { origin, nowMs: () => hello.time, restoreLinks: undefined };
+    const answer = await authenticateDevice(connection, hello, device, options);
+    return answer !== 'closed' && !answer.ok && refusedAs(answer, hello) !== undefined;
+  } finally {
+    connection?.close();
+  }
 }

@@ -13,7 +13,7 @@ export interface Me extends PersonView, Worded<string> {
   readonly hidesAddress: boolean;
   /** Why this device cannot connect to any other device, if that is so. */
   readonly cannotConnect?: string;
-  /** This device will be signed out soon, because it could not renew its keys. */
+  /** This device will be signed out soon, because it could not extend its sign-in. */
   readonly signInWarning?: string;
   /**
    * Set while keys of a removed device are still valid, because an earlier version removed it. `deviceIds` are those of

@@ -21,7 +21,6 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
-import { DEVICE_RENEWAL_MS } from '../../identity/limits.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import type { Id } from '../../view/entries.ts';
 import { allIdsOf } from '../account/shut-out.ts';
@@ -64,14 +63,12 @@ function removableDevices(
   chain: UserChain,
 ): readonly RemovableDevice[] {
   const nowMs = session.nowMs();
-  const { renewed, arrivedSeq } = accountHistory(chain);
+  const { renewed, arrivedSeq, extendedMs } = accountHistory(chain);
   const { addedBy } = deviceEndings(chain);
   const active = newestState(chain).devices.filter((it) => isDeviceActive(it, nowMs));
   const activeIds = new Set(active.map(({ id }) => toHex(id)));
-  // The operator's limit counts neither borrowed computers nor keys that are due for renewal.
-  const counts = (it: DeviceEntry) =>
-    active.length >= USER_DEVICES_MAX ||
-    (it.capability === 'full' && isDeviceActive(it, nowMs + DEVICE_RENEWAL_MS));
+  // The operator's limit does not count borrowed computers.
+  const counts = (it: DeviceEntry) => active.length >= USER_DEVICES_MAX || it.capability === 'full';
   const arrivalOf = ({ id, addedSeq }: DeviceEntry) => arrivedSeq.get(toHex(id)) ?? addedSeq;
   const timeOf = (seq: number) => chain.links[seq]?.time ?? 0;
   const devices = active
@@ -83,12 +80,14 @@ function removableDevices(
   );
   return devices.filter(counts).map((device) => {
     const [deviceId, isTemporary] = [toHex(device.id), device.capability !== 'full'];
-    const isForgotten = later.includes(device) && !addedBy.has(deviceId);
+    const wasRenewed = arrivalOf(device) < device.addedSeq;
+    const renewedMs = extendedMs.get(deviceId) ?? (wasRenewed && timeOf(device.addedSeq));
+    const isForgotten = later.includes(device) && !addedBy.has(deviceId) && !renewedMs;
     return {
       deviceId,
       kind: device.keys.kind,
       addedMs: timeOf(arrivalOf(device)),
-      ...(arrivalOf(device) < device.addedSeq && { renewedMs: timeOf(device.addedSeq) }),
+      ...(renewedMs && { renewedMs }),
       ...(isTemporary && { isTemporary }),
       ...((isTemporary || isForgotten) && { isSuggested: true }),
     };

@@ -4,6 +4,7 @@
 import {
   type Bytes,
   bytes,
+  type DeviceEntry,
   decodeCbor,
   encodeCbor,
   equalBytes,
@@ -26,6 +27,7 @@ import {
 import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
+import { accountHistory } from '../../identity/chains/account-history.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
@@ -105,22 +107,22 @@ export class WhisperKeys {
     return sealWhisper(platform, content, sealing);
   }
 
-  /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the newer. */
+  /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the one that lasts longer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
     const { members, host } = this.#room;
     const member = members.all().get(toHex(user[1]));
     const awaited = member ? members.awaitedDevices(member, host.session.nowMs()) : [];
-    return [...this.#devicesOf(user).entries()]
-      .filter(
-        ([, { id }]) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)),
-      )
-      .sort(([, a], [, b]) => Number(a.capability === 'full') - Number(b.capability === 'full'))
-      .map(([place, { keys }]) => [whisperSlot(side, place), keys.ecdh]);
+    const chain = this.#room.authors.chainOf(toHex(user[1]));
+    const isFull = ({ capability }: DeviceEntry) => Number(capability === 'full');
+    return (chain === undefined ? [] : newestState(chain).devices)
+      .filter(({ id }) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)))
+      .sort((a, b) => isFull(a) - isFull(b) || a.expiry - b.expiry)
+      .map(({ id, keys }) => [whisperSlot(side, this.#placeOf(user, id) ?? 0), keys.ecdh]);
   }
 
-  #devicesOf(user: Ref) {
+  #placeOf(user: Ref, device: Bytes): number | undefined {
     const chain = this.#room.authors.chainOf(toHex(user[1]));
-    return chain === undefined ? [] : newestState(chain).devices;
+    return chain && accountHistory(chain).slotPlace.get(toHex(device));
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
@@ -278,8 +280,8 @@ export class WhisperKeys {
     const [platform, { self }] = [this.#platform, this.#room];
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
-      const place = this.#devicesOf(self.user).findIndex(({ id }) => equalBytes(id, device));
-      if (place === -1) continue;
+      const place = this.#placeOf(self.user, device);
+      if (place === undefined) continue;
       const slot = slotOf(body, whisperSlot(isOwn ? 'author' : 'recipient', place));
       for (const context of contexts) {
         // The slot of another device, or one with random bytes, does not open.

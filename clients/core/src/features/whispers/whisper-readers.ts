@@ -93,8 +93,8 @@ export function wasThere(chain: UserChain, device: string, seal: Omit<Seal, 'pos
   const knownSeq = seal.sureSeq ?? seal.seq;
   if (arrivedSeq > knownSeq || seal.timeMs === undefined) return arrivedSeq <= knownSeq;
   const ids = withFormerIds(deviceEndings(chain), device);
-  const known = newestState(chain).devices.findLast(
-    ({ id, addedSeq }) => addedSeq <= knownSeq && ids.includes(toHex(id)),
-  );
+  // The writer gave no slot to keys whose extension it had not seen.
+  const { devices } = chain.states[knownSeq] ?? newestState(chain);
+  const known = devices.findLast(({ id }) => ids.includes(toHex(id)));
   return known !== undefined && known.expiry > seal.timeMs;
 }

@@ -1,6 +1,12 @@
 // What the links of an account's chain tell beyond its newest state.
 
-import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
+import {
+  deviceId,
+  isDeviceActive,
+  peekUserStatement,
+  toHex,
+  USER_DEVICES_MAX,
+} from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
 import type { UserChain } from './held-chain.ts';
 import { renewedBy } from './renewed-devices.ts';
@@ -8,6 +14,10 @@ import { renewedBy } from './renewed-devices.ts';
 export interface AccountHistory {
   /** For each device that goes on with new keys: its next id. */
   readonly renewed: ReadonlyMap<Id, Id>;
+  /** For each device that has extended its sign-in: when it did so last. */
+  readonly extendedMs: ReadonlyMap<Id, number>;
+  /** For each device: its place among the slots of a whisper. */
+  readonly slotPlace: ReadonlyMap<Id, number>;
   readonly passkeyAddedMs: ReadonlyMap<Id, number>;
   /** For each device: the passkey with which it signed in or, if it came by the paper key, the passkey made just before. */
   readonly passkeyOfDevice: ReadonlyMap<Id, Id>;
@@ -41,6 +51,8 @@ export function accountHistory(chain: UserChain): AccountHistory {
 
 function readHistory(chain: UserChain): AccountHistory {
   const renewed = new Map<Id, Id>();
+  const extendedMs = new Map<Id, number>();
+  const slotPlace = new Map<Id, number>();
   const passkeyAddedMs = new Map<Id, number>();
   const passkeyOfDevice = new Map<Id, Id>();
   const arrivedSeq = new Map<Id, number>();
@@ -65,8 +77,25 @@ function readHistory(chain: UserChain): AccountHistory {
       made = { id: toHex(passkey.id), seq, time };
       byPaperKey.add(made.id);
     }
-    if (statement.kind === 'user.change') continue;
+    if (statement.kind === 'device.extend') {
+      extendedMs.set(toHex(statement.device), time);
+      // [USR-25] Former keys that extend themselves are in other hands, so they must not stay hidden behind the newer ones.
+      renewed.delete(toHex(statement.device));
+    }
+    if (statement.kind === 'user.change' || statement.kind === 'device.extend') continue;
     const device = toHex(deviceId(statement.device.sign));
+    // [CON-6] A device that has extended its sign-in keeps its slot, however many come after it.
+    const { devices = [], timeMs = 0 } = chain.states[seq] ?? {};
+    const kept =
+      extendedMs.size === 0
+        ? []
+        : devices
+            .filter((it) => isDeviceActive(it, timeMs))
+            .map(({ id }) => toHex(id))
+            .filter((id) => extendedMs.has(id));
+    let place = (devices.length - 1) % USER_DEVICES_MAX;
+    while (kept.some((id) => slotPlace.get(id) === place)) place = (place + 1) % USER_DEVICES_MAX;
+    slotPlace.set(device, place);
     const former = renewedBy(chain, seq);
     if (former !== undefined) renewed.set(former, device);
     arrivedSeq.set(device, arrivedSeq.get(former ?? '') ?? seq);
@@ -84,6 +113,8 @@ function readHistory(chain: UserChain): AccountHistory {
   }
   return {
     renewed,
+    extendedMs,
+    slotPlace,
     passkeyAddedMs,
     passkeyOfDevice,
     byPaperKey,

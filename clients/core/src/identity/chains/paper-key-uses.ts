@@ -19,6 +19,7 @@ export function readPaperKeyUses({ links }: UserChain): ReadonlyMap<Id, number> 
     if (signature?.by === 'recovery') uses.set(PAPER_KEY, seq);
     const use = uses.get(signerId(signature));
     const added: Id[] = [];
+    if (statement.kind === 'device.extend') continue;
     if (statement.kind !== 'user.change') added.push(toHex(deviceId(statement.device.sign)));
     else if (statement.add !== undefined) added.push(toHex(statement.add.id));
     if (statement.kind === 'user.change' && statement.recovery !== undefined) added.push(PAPER_KEY);

@@ -1,5 +1,6 @@
 // Makes the summary of an open pool.
 
+import { expiryOf } from '../../identity/stored-account.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { EXPIRY_ASLEEP_MS, EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
@@ -37,7 +38,7 @@ export function summarize(room: PoolRoom, isLacking: boolean): Summary {
 function screenOf({ host, isMember, self }: PoolRoom, view: PoolView): Summary['screen'] {
   if (!isMember || keptMsOf(view) < Infinity) return undefined;
   const data = host.platform.firstScreen?.screenOf?.(view);
-  return data === undefined ? undefined : { data, untilMs: self.expiry };
+  return data === undefined ? undefined : { data, untilMs: expiryOf(host.chains, self) };
 }
 
 /** The shorter of the pool's time limit and this device's. Infinite without any. */
