@@ -5,10 +5,11 @@ import { MEMBERS_READ_MAX } from '../../src/engine/limits.ts';
 import { wasThere } from '../../src/features/whispers/whisper-readers.ts';
 import { accountHistory } from '../../src/identity/chains/account-history.ts';
 import type { UserChain } from '../../src/identity/chains/held-chain.ts';
-import { DAY_MS, joinApart, threeApart, visit } from '../../testing/apart.ts';
+import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { userOf } from '../../testing/conversation.ts';
 import { type TestClient, type TestDevice, TestWorld, twoInAPool } from '../../testing/index.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../testing/own-devices.ts';
+import { signInAs } from '../../testing/written-members.ts';
 import { writtenPool } from '../../testing/written-pool.ts';
 
 const HOUR_MS = 3_600_000;
@@ -160,8 +161,9 @@ t.test(
     const nowMs = world.time.nowMs();
     const [owner, lurker] = [createTestPerson({ nowMs }), createTestPerson({ nowMs })];
     const others = Array.from({ length: MEMBERS_READ_MAX }, () => createTestPerson({ nowMs }));
-    const { invites } = writtenPool(world, [owner, lurker, ...others]);
-    const { place } = await joinApart(world, invites[0]);
+    const [reader, place] = [createTestPerson({ nowMs }), world.device()];
+    writtenPool(world, [owner, lurker, reader, ...others]);
+    await signInAs(place, world.cluster.realm, reader);
     world.time.jump(DAY_MS);
     await visit(place);
     t.ok(world.cluster.appendUser(lurker.extend(nowMs + 700 * DAY_MS)).ok);
