@@ -113,17 +113,24 @@ export class DeviceExpiry {
     return ageMs >= EXTENSION_AGE_MIN_MS && this.#leftMs(account) < DEVICE_REST_MS;
   }
 
-  /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in. */
+  /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in, or has begun to renew them. */
   async #keepSignedIn(account: Account): Promise<Submitted> {
-    const host = this.#host;
+    const isLate = this.#leftMs(account) <= DEVICE_RENEWAL_MS;
+    const isBegun = (await this.#host.platform.store.get(rowKeys.renewal)) !== undefined;
+    if (isLate && (isBegun || this.#isRenewed(account))) {
+      const renewed = await this.#renew(account);
+      if (renewed === 'offline' || renewed.ok || this.#isRenewed(account)) return renewed;
+    }
     const extended = await this.#extend(account);
     const isBarred = extended !== 'offline' && !extended.ok && extended.code === 'CHAIN_LEVEL';
-    if (!(isBarred || this.#isRenewed(account)) || this.#leftMs(account) > DEVICE_RENEWAL_MS)
-      return extended;
-    const renewed = await renewDevice(host, account);
+    return isLate && isBarred ? this.#renew(account) : extended;
+  }
+
+  async #renew(account: Account): Promise<Submitted> {
+    const renewed = await renewDevice(this.#host, account);
     if (renewed === 'offline' || !renewed.ok) return renewed;
-    await retireKeys(host, account);
-    await host.replaceDevice(renewed.value);
+    await retireKeys(this.#host, account);
+    await this.#host.replaceDevice(renewed.value);
     return { ok: true, value: undefined };
   }
 

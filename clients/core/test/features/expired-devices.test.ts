@@ -21,11 +21,11 @@ async function withExpiredLaptop() {
   await client.sendText('From the laptop');
   await settle();
   await stopAll(a, b, client);
-  for (const places of [
-    [placeA, placeB, place],
-    [placeA, placeB],
-  ]) {
-    world.time.jump(70 * DAY_MS);
+  for (const [days, places] of [
+    [70, [placeA, placeB, place]],
+    [710, [placeA, placeB]],
+  ] as const) {
+    world.time.jump(days * DAY_MS);
     const clients = [];
     for (const each of places) clients.push(await reopen(each));
     await settle();

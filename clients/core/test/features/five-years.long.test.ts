@@ -1,4 +1,4 @@
-// Each device gets new keys, and two more logs, every 60 days. One club grows old here, and the tests follow each other.
+// Below level 4 each device gets new keys, and two more logs, every 60 days. One club grows old here, and the tests follow each other.
 
 import { LOG_ENDS_MAX } from '@rockpool/protocol';
 import t from 'tap';
@@ -13,6 +13,7 @@ const RENEWALS = 32;
 const club = await Club.found(3);
 const [founder, member, heir] = [club.person(0), club.person(1), club.person(2)];
 const { time } = club.world;
+club.world.cluster.accountsLevel = 3;
 const written = [FIRST_TEXT];
 for (let round = 0; round < RENEWALS; round++) {
   time.jump(61 * DAY_MS);
@@ -22,6 +23,7 @@ for (let round = 0; round < RENEWALS; round++) {
     await club.visit(device, (it) => it.sendText(text));
   }
 }
+club.world.cluster.accountsLevel = 4;
 await club.visit(heir.phone);
 
 const logsOf = ({ room }: TestClient, { userId }: Person) =>

@@ -22,6 +22,7 @@ t.test('[PUSH-13] a subscription outlives new keys and their expiry', async (t) 
     return client.view.me?.deviceId;
   };
   const last = () => Buffer.from(browser.decrypt(notify.pushes.at(-1)!.body)).toString();
+  world.cluster.accountsLevel = 3;
   world.time.jump(70 * DAY_MS);
   t.not(await visit(placeB), ben.deviceId, 'Ada never gets a record of his new keys');
   await visit(placeA, 'After the renewal');
@@ -32,6 +33,23 @@ t.test('[PUSH-13] a subscription outlives new keys and their expiry', async (t) 
   world.time.jump(30 * DAY_MS);
   await visit(placeA, 'After all his keys have expired');
   t.same([notify.pushes.length, last()], [3, '{}']);
+});
+
+t.test('[PUSH-13] the first message after a silent year wakes an extended device', async (t) => {
+  const { world, a, b, placeA, placeB, texts, settle } = await subscribed();
+  await stopAll(a, b);
+  world.time.jump(DAY_MS);
+  for (const place of [placeA, placeB]) {
+    const client = await reopen(place);
+    await settle(5_000);
+    await client.stop();
+  }
+  world.time.jump(365 * DAY_MS);
+  const ada = await reopen(placeA);
+  await ada.sendText('Are we on?');
+  await settle(2 * PUSH_PAUSE_MS);
+  t.same(texts(), ['Are we on?']);
+  await ada.stop();
 });
 
 t.test('[PUSH-13] a sender learns of a new sign-in, and tells the text after all', async (t) => {
@@ -66,6 +84,7 @@ t.test('[PUSH-13] a sender learns of a new sign-in, and tells the text after all
 t.test('[PUSH-13] new keys take no subscription back before the page has named it', async (t) => {
   const { world, a, b, placeA, placeB, texts, settle } = await subscribed();
   await stopAll(a, b);
+  world.cluster.accountsLevel = 3;
   world.time.jump(70 * DAY_MS);
   const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
   await settle(30_000);

@@ -56,7 +56,7 @@ async function forgetful(count = USER_DEVICES_MAX) {
 function limitTo({ world }: Pick<Club, 'world'>, { view }: TestClient, limit: number): void {
   const isFull = () =>
     (world.cluster.users.get(view.me?.userId ?? '')?.states.at(-1)?.devices ?? []).filter(
-      (it) => it.capability === 'full' && isDeviceActive(it, world.time.nowMs() + 30 * DAY_MS),
+      (it) => it.capability === 'full' && isDeviceActive(it, world.time.nowMs()),
     ).length >= limit;
   world.cluster.refuses = (frame) =>
     frame.type === 'statement' && Buffer.from(frame.envelope).includes('device.add') && isFull()
@@ -111,23 +111,33 @@ t.test(
   },
 );
 
-t.test(
-  "[CLI-42] at the operator's limit a renewed device is listed once, and not suggested",
-  async (t) => {
-    const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(1);
-    const laptops = [club.device(authenticator), club.device(authenticator)];
-    for (const days of [61, 0]) {
-      for (const place of [phone, ...laptops]) await club.visit(place);
-      time.jump(days * DAY_MS);
-    }
-    await visit(phone, (it) => limitTo(club, it, 3));
-    const { devices, suggested } = await choicesAfter(client.rockpool.signIn());
-    t.same([devices.map((it) => it.renewedMs !== undefined), suggested], [[true, true, true], []]);
-    await client.succeeds(client.rockpool.signIn(undefined, [devices[2]?.deviceId ?? '']));
-    t.same([client.view.me?.devices.length, client.view.me?.leftOpen], [3, undefined]);
-    await client.stop();
-  },
-);
+for (const [level, what] of [
+  [3, 'a renewed'],
+  [4, 'an extended'],
+] as const)
+  t.test(
+    `[CLI-42] at the operator's limit ${what} device is listed once, and not suggested`,
+    async (t) => {
+      const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(1);
+      club.world.cluster.accountsLevel = level;
+      const laptops = [club.device(authenticator), club.device(authenticator)];
+      for (const days of [61, 0]) {
+        for (const place of [phone, ...laptops]) await club.visit(place);
+        time.jump(days * DAY_MS);
+      }
+      // Former keys count until they expire.
+      time.jump(30 * DAY_MS);
+      await visit(phone, (it) => limitTo(club, it, 3));
+      const { devices, suggested } = await choicesAfter(client.rockpool.signIn());
+      t.same(
+        [devices.map((it) => it.renewedMs !== undefined), suggested],
+        [[true, true, true], []],
+      );
+      await client.succeeds(client.rockpool.signIn(undefined, [devices[2]?.deviceId ?? '']));
+      t.same([client.view.me?.devices.length, client.view.me?.leftOpen], [3, undefined]);
+      await client.stop();
+    },
+  );
 
 t.test(
   '[CLI-42] a cancelled prompt removes nothing, and a long pause costs a prompt',

@@ -9,6 +9,7 @@ import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { userOf } from '../../testing/conversation.ts';
 import { type TestClient, type TestDevice, TestWorld, twoInAPool } from '../../testing/index.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../testing/own-devices.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 import { signInAs } from '../../testing/written-members.ts';
 import { writtenPool } from '../../testing/written-pool.ts';
 
@@ -157,6 +158,7 @@ t.test('a member who has missed an extension connects to that device', async (t)
 t.test(
   '[CLI-50] in a large pool a device learns of the extensions that it has missed',
   async (t) => {
+    useRealCryptography(t);
     const world = new TestWorld();
     const nowMs = world.time.nowMs();
     const [owner, lurker] = [createTestPerson({ nowMs }), createTestPerson({ nowMs })];

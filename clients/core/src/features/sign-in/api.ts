@@ -26,7 +26,7 @@ export interface RemovableDevice {
   readonly deviceId: Id;
   readonly kind: DeviceKind;
   readonly addedMs: number;
-  /** When it last got new keys, which shows that it was still in use. */
+  /** When it last extended its sign-in or got new keys, which shows that it was still in use. */
   readonly renewedMs?: number;
   readonly isTemporary?: true;
   /** It looks like the sign-in of a browser that has forgotten its data since. */

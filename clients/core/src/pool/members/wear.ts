@@ -1,4 +1,4 @@
-// Chains and the list of logs never shrink, and each renewal of keys adds to them. So time alone fills a pool, and
+// Chains and the list of logs never shrink, and each new device adds to them. So the years fill a pool, and
 // whoever can act must hear of that while they still can.
 
 import {

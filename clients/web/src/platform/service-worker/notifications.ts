@@ -67,7 +67,7 @@ export interface State extends Preferences {
   readonly unread: number;
   /** How far this device's clock was ahead of the servers' when a page was last connected. */
   readonly clockAheadMs?: number;
-  /** When the keys of this device expire, unless a page renews them. */
+  /** When the keys of this device expire, unless a page extends its sign-in. */
   readonly expiryMs?: number | undefined;
   /** When the person was last reminded of that. */
   readonly remindedMs?: number;
@@ -112,7 +112,7 @@ export function targetOf({ pool, entry, poolName, author }: PushPayload, state?:
   return { poolId: (poolName === author && state?.chats?.[device]) || pool, entryId: entry };
 }
 
-/** [PUSH-13] Once a day in the last days in which a visit renews the keys. */
+/** [PUSH-13] Once a day in the last days in which a visit extends the sign-in. */
 export function isReminderDue({ expiryMs = 0, remindedMs = 0 }: State, nowMs: number): boolean {
   const leftMs = expiryMs - nowMs;
   return leftMs > 0 && leftMs <= REMINDED_BEFORE_EXPIRY_MS && nowMs - remindedMs >= DAY_MS;
