@@ -92,7 +92,6 @@ const SIZE_RANGES = {
   pools: [1, 50],
   chats: [0, 1_000],
   messages: [0, 1_000_000],
-  renewals: [1, 30],
 } as const;
 /** Sockets and child processes have closed by then. */
 const EXIT_GRACE_MS = 10_000;
@@ -109,7 +108,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
                scale: N times 5 seconds; heavy: the time at rest; years: the number of people
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})
-  --pools N, --chats N, --messages N, --renewals N
+  --pools N, --chats N, --messages N
                heavy: the size of the person (${Object.values(HEAVY_DEFAULTS).join(', ')})
   --profiles DIRECTORY
                heavy: write a CPU profile of one more opening of each person there`;
@@ -186,7 +185,6 @@ function readArguments(): Arguments | undefined {
         pools: { type: 'string' },
         chats: { type: 'string' },
         messages: { type: 'string' },
-        renewals: { type: 'string' },
         profiles: { type: 'string' },
         kills: { type: 'string', default: `${FAILOVER_DEFAULTS.kills}` },
         minutes: { type: 'string', default: `${FAILOVER_DEFAULTS.minutes}` },

@@ -9,14 +9,14 @@ t.test('files of the page and the renewal of an expired wait are no requests', a
   t.same(traffic.requests, { 'mailbox.info': 1, 'mailbox.look': 1, 'mailbox.wait': 2 });
 });
 
-t.test('both devices have the written messages, in logs of renewed keys', async (t) => {
+t.test('both devices have the written messages', async (t) => {
   await using running = new AsyncDisposableStack();
-  const size = { pools: 1, chats: 1, messages: 250, renewals: 2 };
+  const size = { pools: 1, chats: 1, messages: 250 };
   const { first, second, lastPool } = await liveYear(running, t.testdir(), size, () => {});
   for (const { store } of [first, second]) {
     const rows = await store.list(`record/${lastPool}/`);
     const written = rows.filter(([, row]) => /[a-zé*`] #\d+\./.test(Buffer.from(row).toString()));
     t.equal(written.length, 200);
-    t.equal(new Set(written.map(([key]) => key.split('/')[2])).size, 10, 'five authors, twice');
+    t.equal(new Set(written.map(([key]) => key.split('/')[2])).size, 5, 'five authors');
   }
 });

@@ -13,7 +13,7 @@ export interface FailoverOptions {
 
 export const FAILOVER_DEFAULTS: FailoverOptions = { kills: 50, minutes: 10 };
 
-export const HEAVY_DEFAULTS = { pools: 10, chats: 40, messages: 50_000, renewals: 6 };
+export const HEAVY_DEFAULTS = { pools: 10, chats: 40, messages: 50_000 };
 
 export type PersonSize = Readonly<typeof HEAVY_DEFAULTS>;
 

@@ -84,7 +84,7 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
   let backedUp: Promise<void> | undefined;
   return {
     key,
-    description: `${size.pools} pools, ${size.chats} chats, ${size.messages} messages and ${size.renewals} renewals, in Chromium`,
+    description: `${size.pools} pools, ${size.chats} chats and ${size.messages} messages, in Chromium`,
     async measure(seconds) {
       const { figures, requests } = await measureOpening(browser, origin, seconds);
       tell(

@@ -26,14 +26,13 @@ import { EngineDevice, succeed } from '../mailbox/engine-device.ts';
 import { Traffic, untilQuiet } from './quiet.ts';
 
 const DAY_MS = 86_400_000;
-/** Keys last 90 days, and are renewed in their last 30. */
-const KEYS_USED_MS = 61 * DAY_MS;
+const WRITTEN_MS = 366 * DAY_MS;
 /** The written messages end before the 30 days that a device uploads. */
-const LAST_RENEWAL_AGO_MS = 31 * DAY_MS;
+const WRITTEN_AGO_MS = 31 * DAY_MS;
 /** Friends who write in every pool. */
 const REGULARS = 5;
 const SHARE_IN_CHATS = 0.2;
-/** Below the node's limits for one address and for one invite (GW-10). They are spread evenly, since renewals count too. */
+/** Below the node's limits for one address and for one invite (GW-10). They are spread evenly. */
 const CHATS_PER_MINUTE = { all: 30, ofPool: 25 };
 const CHATS_AT_ONCE = 5;
 const QUIET_MS = 2_000;
@@ -43,7 +42,7 @@ export const LAST_TEXT = 'See you.';
 const CLOCK_READ_MS = 1_500;
 const CLOCK = new URL('../../../e2e/kit/machines/machine-clock-main.ts', import.meta.url);
 
-/** By device (hex). They outlast renewals, to sign the written messages. */
+/** By device (hex). They sign the written messages. */
 const signingKeys = new Map<string, KeyObject>();
 
 function signAs(device: Uint8Array, message: Uint8Array): Uint8Array {
@@ -110,9 +109,7 @@ class Year {
       keys: createDeviceKeys(crypto.subtle, keys, { exportable: true }),
       passkeys: authenticator.port(origin),
     });
-    /** The id of the device in each period between two renewals. */
-    const ids: string[] = [];
-    return Object.assign(this.#running.use(engine), { store: place.store, pairs, traffic, ids });
+    return Object.assign(this.#running.use(engine), { store: place.store, pairs, traffic, id: '' });
   }
 }
 
@@ -124,8 +121,7 @@ export async function liveYear(
   tell: (step: string) => void,
 ) {
   const year = new Year(running, directory);
-  const agoMs = (period: number) => LAST_RENEWAL_AGO_MS + (size.renewals - period) * KEYS_USED_MS;
-  const cluster = await year.begin(agoMs(0));
+  const cluster = await year.begin(WRITTEN_AGO_MS + WRITTEN_MS);
   tell('making pools');
   const passkey = new FakeAuthenticator();
   const [first, second] = [year.device(passkey), year.device(passkey)];
@@ -136,12 +132,10 @@ export async function liveYear(
   await start(second);
   succeed(await second.rockpool.signIn());
   await leave(second);
-  for (let period = 1; period <= size.renewals; period++) {
-    tell(`renewal ${period}`);
-    await year.goTo(agoMs(period));
-    // Devices that were online together would connect in every pool, which takes longer.
-    for (const device of [...regulars, ...own]) await renew(device);
-  }
+  tell('extending the sign-ins');
+  await year.goTo(WRITTEN_AGO_MS + WRITTEN_MS - DAY_MS);
+  // Devices that were online together would connect in every pool, which takes longer.
+  for (const device of [...regulars, ...own]) await extend(device);
 
   await year.goTo(0);
   await start(first);
@@ -153,11 +147,10 @@ export async function liveYear(
   for (const poolId of pools) succeed(await first.rockpool.sendText(poolId, 'Welcome.'));
   await stop(own);
   tell('writing messages');
-  const endsMs = first.ids.slice(1).map((_, period) => Date.now() - agoMs(period + 1));
   const inChats = size.chats === 0 ? 0 : Math.round(size.messages * SHARE_IN_CHATS);
-  const groups = pools.map((poolId) => ({ poolId, others: regulars.map(({ ids }) => ids) }));
-  await writeHistory(own, groups, endsMs, size.messages - inChats);
-  await writeHistory(own, chats, endsMs, inChats);
+  const groups = pools.map((poolId) => ({ poolId, others: regulars.map(({ id }) => id) }));
+  await writeHistory(own, groups, size.messages - inChats);
+  await writeHistory(own, chats, inChats);
 
   tell('turning the mailbox on');
   // Each pool gets news, so that both engines take in the written rows.
@@ -224,8 +217,8 @@ async function createPools(owner: Device, regulars: readonly Device[], count: nu
 
 interface Conversation {
   readonly poolId: string;
-  /** The `ids` of the other authors. */
-  readonly others: readonly (readonly string[])[];
+  /** The devices (hex) of the other authors. */
+  readonly others: readonly string[];
 }
 
 /** Each partner joins one of the pools, asks for a chat there, and goes away once it is open. */
@@ -248,7 +241,7 @@ async function createChats(
     succeed(await partner.rockpool.sendText(poolId, 'A word?'));
     await untilIn(me, poolId, 'the chat opens', ({ chat }) => chat?.state === 'open');
     succeed(await me.rockpool.sendText(poolId, 'Yes.'));
-    const others = [me.ids.map(() => idOf(partner))];
+    const others = [idOf(partner)];
     await partner.stop();
     return { poolId, others };
   };
@@ -268,28 +261,24 @@ async function createChats(
 async function writeHistory(
   own: readonly Device[],
   conversations: readonly Conversation[],
-  endsMs: readonly number[],
   messages: number,
 ): Promise<void> {
-  let [left, parts] = [messages, conversations.length * endsMs.length];
+  let [left, parts] = [messages, conversations.length];
   for (const { poolId, others } of conversations) {
     const stored = (await own[0]?.store.list(`record/${poolId}/`)) ?? [];
     // The newest link that a record cites has all authors as members.
     const model = stored
       .map(([, row]) => recordIn(row).header)
       .reduce((a, b) => (b.poolSeq > a.poolSeq ? b : a));
-    for (const [period, ms] of endsMs.entries()) {
-      // The person's former keys have closed their logs, so further ones would count as unconfirmed.
-      const headers = others.map((ids) => ({
-        ...model,
-        ms,
-        device: new Uint8Array(Buffer.from(ids[period] ?? '', 'hex')),
-      }));
-      const count = Math.round(left / parts--);
-      left -= count;
-      const rows = [...writtenPeriod(headers, count, KEYS_USED_MS, signAs)];
-      for (const { store } of own) await store.write(rows);
-    }
+    const headers = others.map((id) => ({
+      ...model,
+      ms: Date.now() - WRITTEN_AGO_MS,
+      device: new Uint8Array(Buffer.from(id, 'hex')),
+    }));
+    const count = Math.round(left / parts--);
+    left -= count;
+    const rows = [...writtenPeriod(headers, count, WRITTEN_MS, signAs)];
+    for (const { store } of own) await store.write(rows);
   }
 }
 
@@ -302,20 +291,18 @@ function start(device: Device): Promise<void> {
   return device.until('a server answers', ({ server }) => server.status === 'online');
 }
 
-async function renew(device: Device): Promise<void> {
+async function extend(device: Device): Promise<void> {
   await start(device);
   await device.until(
-    'the keys are renewed',
-    ({ me, server }) =>
-      me !== undefined && !device.ids.includes(me.deviceId) && server.status === 'online',
+    'the sign-in is extended',
+    ({ me }) => me?.devices.some((it) => it.isThis && it.expiryMs > Date.now()) === true,
   );
   await leave(device);
 }
 
-/** Ends the visit of this period. */
 async function leave(device: Device): Promise<void> {
   await device.until('the device is signed in', ({ me }) => me !== undefined);
-  device.ids.push(idOf(device));
+  device.id = idOf(device);
   await device.stop();
 }
 
