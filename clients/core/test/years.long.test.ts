@@ -6,7 +6,7 @@ import { figuresOf } from '../testing/years/figures.ts';
 
 const PEOPLE = 10;
 const DEVICES = 2 * PEOPLE;
-/** Enough for one renewal of each device. */
+/** Longer than a sign-in lasts unless it is extended. */
 const ROUNDS = 4;
 
 t.test('[BKP-8] [BKP-16] a backup grows with its devices, and not with their square', async (t) => {
@@ -18,10 +18,10 @@ t.test('[BKP-8] [BKP-16] a backup grows with its devices, and not with their squ
   const atMost = (count: number, max: number, what: string) =>
     t.ok(count <= max, `${what}: ${count} of at most ${max}`);
   atMost(first.backup.keyStreams, 1.5 * DEVICES, 'streams of grants after joining');
-  // A device has two logs, and begins two more when it renews its keys.
+  // A device has two logs, and only a new device begins more.
   atMost(first.backup.recordStreams, 2.5 * DEVICES, 'streams of records after joining');
-  atMost(later.backup.keyStreams - first.backup.keyStreams, 1.5 * DEVICES, 'further grants');
-  atMost(later.backup.recordStreams - first.backup.recordStreams, 4 * DEVICES, 'further records');
+  atMost(later.backup.keyStreams - first.backup.keyStreams, 0.5 * DEVICES, 'further grants');
+  atMost(later.backup.recordStreams - first.backup.recordStreams, DEVICES, 'further records');
   atMost(later.open.backupBytes, 1.1 * first.open.backupBytes, 'bytes of a later opening');
   atMost(later.open.backupBytes, 4_000, 'bytes of an opening');
 });

@@ -15,7 +15,7 @@ export interface Person {
   userId: Id;
 }
 
-/** A device renews its keys only in their last 30 days, so it must come by more often than that. */
+/** Mail is kept for 30 days, so each visit still finds what was sent since the last one. */
 const ROUND_MS = 28 * DAY_MS;
 export const ROUNDS_PER_YEAR = 13;
 const STAY_MS = 5_000;
