@@ -20,7 +20,7 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
-import { retireKeys } from '../identity/retired-keys.ts';
+import { loadRetiredKeys, retireKeys } from '../identity/retired-keys.ts';
 import { expiryOf } from '../identity/stored-account.ts';
 import { type Submitted, signStatement, submitUserLink } from '../identity/submit-link.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
@@ -91,7 +91,7 @@ export class DeviceExpiry {
       this.check().catch((cause) => this.#host.fail('The sign-in could not be extended.', cause));
     });
     if (account === undefined) return;
-    if (!isTemporary && !platform.onlySends && this.#isDue(account)) {
+    if (!isTemporary && !platform.onlySends && (await this.#isDue(account))) {
       const kept = session.online ? await this.#keepSignedIn(account) : 'offline';
       this.#refusal = kept === 'offline' || kept.ok ? undefined : kept.code;
       this.#host.changed();
@@ -105,12 +105,16 @@ export class DeviceExpiry {
     return expiryOf(this.#host.chains, account) - this.#host.session.nowMs();
   }
 
-  #isDue(account: Account): boolean {
-    const chain = this.#host.chains.user(account.user);
+  async #isDue(account: Account): Promise<boolean> {
+    const { chains, session, platform } = this.#host;
+    const chain = chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
-    const addedMs = (entry && chain.links[entry.addedSeq]?.time) ?? Number.POSITIVE_INFINITY;
-    const ageMs = this.#host.session.nowMs() - addedMs;
-    return ageMs >= EXTENSION_AGE_MIN_MS && this.#leftMs(account) < DEVICE_REST_MS;
+    if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
+    const addedMs = chain?.links[entry.addedSeq]?.time ?? 0;
+    if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
+    // Keys that replace extended ones need not wait for a later day, which may come only after a long rest.
+    const former = await loadRetiredKeys(platform.store);
+    return !!chain && !!former && accountHistory(chain).extendedMs.has(toHex(former.device));
   }
 
   /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in, or has begun to renew them. */
@@ -142,7 +146,7 @@ export class DeviceExpiry {
 
   #extend(account: Account): Promise<Submitted> {
     return submitUserLink(this.#host, async ({ ref: user, seq, head: prev }) => {
-      if (!this.#isDue(account) || this.#isRenewed(account))
+      if (this.#leftMs(account) >= DEVICE_REST_MS || this.#isRenewed(account))
         return refuse('CHAIN_USED', 'the keys were extended or renewed already');
       const time = this.#host.session.nowMs();
       const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;

@@ -141,6 +141,18 @@ t.test('[CLI-49] a device that has renewed its keys extends the newest ones', as
   t.same(await visit(place, ({ view }) => view.me?.devices.map((it) => it.deviceId)), [renewedId]);
 });
 
+t.test('[CLI-49] keys that replace extended ones are extended at once', async (t) => {
+  const { time, place, deviceId } = await ada();
+  time.jump(DAY_MS);
+  await visit(place);
+  place.kind = 'anchor';
+  const after = await visit(place, async (it) => {
+    await time.pass(10_000);
+    return [idOf(it) === deviceId, daysLeft(it)];
+  });
+  t.same(after, [false, 730]);
+});
+
 t.test('a member who has missed an extension connects to that device', async (t) => {
   const { time, place, placeB } = await ada();
   time.jump(DAY_MS);
