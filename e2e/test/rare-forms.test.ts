@@ -94,7 +94,7 @@ function openAlone(kept: rare.KeptDevice) {
 }
 
 for (const [commit, forms] of rare.rareSamples()) {
-  const { ben, renewing, renewed, replacing, last, everyday } = forms.devices;
+  const { ben, renewing, renewed, replacing, last, everyday, extended } = forms.devices;
 
   const { standby, restoredRows } = forms;
   if (restoredRows)
@@ -168,6 +168,16 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.strictSame(left, [undefined, undefined], 'the former keys are deleted');
     await stopAll(resumed, finished, replaced);
   });
+
+  if (extended !== undefined)
+    t.test(`${commit}: a device that has extended its sign-in is there a year later`, async (t) => {
+      const world = worldOf(extended.cluster);
+      world.time.jump(365 * 86_400_000);
+      const b = await open(extended, world);
+      t.equal(b.view.server.status, 'online');
+      t.ok(b.texts.includes('psst'));
+      await b.stop();
+    });
 
   if (everyday !== undefined) {
     t.test(

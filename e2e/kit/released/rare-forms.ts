@@ -27,6 +27,8 @@ export interface RareForms {
   readonly devices: Record<'ben' | 'renewing' | 'renewed' | 'replacing' | 'last', KeptDevice> & {
     /** Ben's device with a preview, a forwarded file, a call, a pinned and an archived pool. b3f8dd52 had none of these. */
     everyday?: KeptDevice;
+    /** Not in 819604aa. Ben's device after it has extended its sign-in. */
+    extended?: KeptDevice;
   };
   /** The devices of a second cluster, since 08f46f77. */
   readonly later?: Record<

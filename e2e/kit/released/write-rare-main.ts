@@ -80,9 +80,12 @@ async function interrupt(row: string, as: keyof typeof devices) {
   };
   await session([ada]);
 }
+// Only below level 4 does a device renew its keys.
+cluster.accountsLevel = 3;
 time.jump(61 * 86_400_000);
 await interrupt('renewal', 'renewing');
 devices.renewed = await ada.keep();
+cluster.accountsLevel = 4;
 // A device that becomes always-on replaces its keys, and ends the former ones.
 ada.kind = 'anchor';
 await interrupt('account', 'replacing');
@@ -109,6 +112,8 @@ await session([ada], async (a) => {
   await a.succeeds(a.rockpool.hideAddress(true));
 });
 devices.last = await ada.keep();
+await session([ben]);
+devices.extended = await ben.keep();
 
 // The two histories have stopped that pool, so the rest happens in a second cluster.
 const second = new TestWorld();
