@@ -19,7 +19,7 @@ t.test('people who come at different times for 120 days break no property', asyn
     for (const verb of Object.keys(counts)) done.add(verb);
   }
   const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
-  for (const verb of [...verbs, 'chat', 'small-disk']) t.ok(done.has(verb), verb);
+  for (const verb of [...verbs, 'chat', 'small-disk', 'level']) t.ok(done.has(verb), verb);
 });
 
 t.test(
@@ -59,7 +59,7 @@ t.test('devices that never meet differ without the mailbox', async (t) => {
 t.test(
   '[POOL-15] both renewals of a backup keep their logs when their person leaves',
   async (t) => {
-    const plan = ` a1 invite i0 2; b1 join i0; c1 join i0
+    const plan = `level 3; a1 invite i0 2; b1 join i0; c1 join i0
     a1 send m1; meet; b1 copy; c1 go; hours 1500
     b1 come; seconds 10; b1 react m1 on; b1 react m1 off; b1 react m1 on; meet
     b1 restore; b1 come; seconds 10; meet; b1 remove b; meet; c1 come; meet`;
@@ -75,7 +75,7 @@ t.test('[REC-16] a ruling holds while the phone that made it is being replaced',
 });
 
 t.test('a first sync ends although a backup has forked the log of its expired keys', async (t) => {
-  const plan = `a2 sign-in browser; meet; a1 copy; a1 send m1; a1 send m2; meet; a1 restore; a2 go
+  const plan = `level 3; a2 sign-in browser; meet; a1 copy; a1 send m1; a1 send m2; meet; a1 restore; a2 go
     hours 1500; a2 come; seconds 10; a2 go; hours 800; a1 wrong-clock -7; a1 send m3; gather`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
@@ -122,7 +122,7 @@ t.test(
 );
 
 t.test('a whisper gets a grant if its writer knew only expired keys of a device', async (t) => {
-  const plan = ` a1 invite i0 1; b1 join i0; meet; a2 sign-in phone; meet; a1 go; a2 go
+  const plan = `level 3; a1 invite i0 1; b1 join i0; meet; a2 sign-in phone; meet; a1 go; a2 go
     b1 go; hours 1500; a2 come; b1 come; meet; b1 go; a2 sign-out; a1 come; seconds 10
     a1 go; hours 800; b1 whisper m1 a; gather`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
@@ -131,7 +131,7 @@ t.test('a whisper gets a grant if its writer knew only expired keys of a device'
 t.test(
   'a clock that is behind counts no expired keys beside the new sign-in of their device',
   async (t) => {
-    const plan = `a1 invite i0 1; b1 join i0; a1 send m1; meet; a1 go; b1 go; hours 1500; a1 come
+    const plan = `level 3; a1 invite i0 1; b1 join i0; a1 send m1; meet; a1 go; b1 go; hours 1500; a1 come
     seconds 10; a1 go; hours 700; b1 come; a1 come; meet; b1 go; a1 go; a1 wrong-clock -7`;
     t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
   },
@@ -153,7 +153,7 @@ t.test('the history of files keeps no name of a moved file that was deleted', as
 });
 
 t.test('a copy counts no more for keys that a restored backup has renewed again', async (t) => {
-  const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; b1 go; hours 1500; a1 come; b1 come; meet
+  const plan = `level 3; a1 invite i0 1; b1 join i0; meet; a1 copy; b1 go; hours 1500; a1 come; b1 come; meet
     a1 file m1; meet; b1 go; a1 restore; a1 come; seconds 10; a1 sign-out; b1 come; meet
     b1 drop m1 keep-last`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
@@ -198,6 +198,15 @@ t.test('a place that was vacated stays unread after a restart', async (t) => {
     a1 send m1; meet; c1 go; a1 restore; a1 send m2; b1 come; meet; b1 read all; seconds 5
     c1 come; meet; meet; b1 restart; meet; b1 restart; b1 read all; meet; b1 restart`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
+t.test('a thief who has extended a device reads nothing after its removal', async (t) => {
+  const plan = `use-mailbox together; use-backup; level 3; a1 invite i0 1; b1 join i0; meet; a1 copy
+    hours 1500; a1 come; meet; level 4; a1 stolen; hours 24; meet; hours 8760; meet; a1 go
+    a2 sign-in phone; a2 shut-out a1; a3 from-copy a1; a1 come; meet; a2 send m1; b1 send m2
+    meet; hours 8760; a2 send m3; b1 whisper m4 a; gather`;
+  const { violation, counts } = await replay(1, parsePlan(plan));
+  t.same([violation?.message, counts['shut-out'], counts['from-copy']], [undefined, 1, 1]);
 });
 
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {

@@ -1,5 +1,14 @@
 // People with restorable accounts and sleeping pools, who are never online together.
 
+import {
+  DEVICE_EXTENSION_MAX_MS,
+  encodeCbor,
+  encodeEnvelope,
+  signInput,
+  toHex,
+} from '@rockpool/protocol';
+import { loadAccount } from '../../src/identity/account.ts';
+import { loadRetiredKeys } from '../../src/identity/retired-keys.ts';
 import { visit } from '../apart.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
 import { type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
@@ -61,6 +70,29 @@ export class Club {
       return (await steps?.(client)) as T;
     });
   }
+}
+
+/** Offers the servers the longest extension for all keys on these devices. Resolves with how many they accept. */
+export async function extendAll(places: readonly TestDevice[]): Promise<number> {
+  let accepted = 0;
+  for (const place of places) {
+    const { cluster, time } = place.world;
+    const [account, platform] = [await loadAccount(place.store), place.platform()];
+    if (account === undefined) continue;
+    const { user } = account;
+    for (const held of [account, await loadRetiredKeys(place.store)]) {
+      const state = cluster.users.get(toHex(user[1]))?.states.at(-1);
+      if (held === undefined || state === undefined) continue;
+      const { device, keys } = held;
+      const position = { v: 1, user, seq: state.seq + 1, prev: state.head, time: time.nowMs() };
+      const expiry = time.nowMs() + DEVICE_EXTENSION_MAX_MS;
+      const link = encodeCbor({ ...position, kind: 'device.extend', device, expiry });
+      const sig = await time.settled(platform.keys.sign(keys, signInput('stmt', link)));
+      const sigs = [{ by: 'device' as const, device, sig }];
+      if (cluster.appendUser(encodeEnvelope({ v: 1, link, sigs })).ok) accepted++;
+    }
+  }
+  return accepted;
 }
 
 export async function addPaperKey(client: TestClient, former?: string): Promise<string> {

@@ -8,7 +8,7 @@ import { userOf } from '../conversation.ts';
 import { textsOf } from '../own-devices.ts';
 import { seeded } from '../seeded.ts';
 import { fileOf, type TestClient, type TestDevice } from '../test-client.ts';
-import { addPaperKey, addSpare, Club, replacePasskey } from './club.ts';
+import { addPaperKey, addSpare, Club, extendAll, replacePasskey } from './club.ts';
 import type { Loot } from './sealed.ts';
 
 interface Person {
@@ -60,15 +60,16 @@ export class Losses {
       person.userId = await this.#visit(person, userOf);
       person.paperKey = this.#club.firstPapers.get(person.name);
     }
+    await this.#upgrade();
     for (let step = 0; step < steps; step++) {
       const person = this.#pick(this.#people);
       const [name, act] = this.#pick(Object.entries(step % 2 === 0 ? this.#writing : this.#losing));
       this.story.push(`${person.name} ${name}`);
       await act(person);
     }
+    await this.#restForAYear();
     this.story.push('all devices are lost');
-    for (const person of this.#people) await this.#writing.text(person);
-    this.#club.world.time.jump(120 * DAY_MS);
+    this.#club.world.time.jump(this.#pick([120, 800]) * DAY_MS);
     for (const person of this.#people) await this.#losing.devices(person);
     return this.#thieves.filter(({ what, loot, from }) => {
       const opened = this.#club.sealed.openedWith(loot);
@@ -79,6 +80,38 @@ export class Losses {
       );
       return this.#written.some((it) => opened.includes(it));
     }).length;
+  }
+
+  /** Every account holds a renewal before the servers accept extensions. */
+  async #upgrade(): Promise<void> {
+    const { cluster, time } = this.#club.world;
+    cluster.accountsLevel = 3;
+    time.jump(61 * DAY_MS);
+    for (const person of this.#people) {
+      await this.#visit(person, (it) =>
+        it.until('it has new keys', () => it.view.me?.devices[0]?.formerIds?.length === 1),
+      );
+    }
+    cluster.accountsLevel = 4;
+  }
+
+  /** Some sign in anew at their first visit, so only the second one makes sure that all have been there on two days. */
+  async #restForAYear(): Promise<void> {
+    this.story.push('a year of silence');
+    const ids = [];
+    for (const days of [0, 1, 365]) {
+      this.#club.world.time.jump(days * DAY_MS);
+      const seen = [];
+      for (const person of this.#people) {
+        const write = async (client: TestClient) => {
+          if (days > 1) await client.sendText(this.#next(...this.#people.map((it) => it.texts)));
+          return client.view.me?.deviceId;
+        };
+        seen.push(await this.#visit(person, write));
+      }
+      ids.push(seen);
+    }
+    assert.deepEqual(ids[2], ids[1], 'somebody had to sign in again');
   }
 
   readonly #writing = {
@@ -111,10 +144,13 @@ export class Losses {
   };
 
   readonly #losing = {
-    days: async () => this.#club.world.time.jump(this.#pick([3, 40, 70, 120]) * DAY_MS),
+    days: async () => this.#club.world.time.jump(this.#pick([3, 40, 120, 365]) * DAY_MS),
     devices: async (person: Person) => {
       const [lost, paper] = [[...person.devices], signingPaper(person)];
       const { authenticator } = inUse(person);
+      // The thief makes all keys last as long as they can, also the former ones that the person's list hides.
+      const extended = await extendAll(lost);
+      if (extended > 0) this.story.push('(the thief extends)');
       person.devices.push(this.#club.device(authenticator));
       const restore = async (client: TestClient) => {
         await this.#checkRestored(person, client);
@@ -137,6 +173,8 @@ export class Losses {
         restore,
         paper ?? this.#pick([person.paperKey, undefined]),
       );
+      this.#club.world.time.jump(60_000);
+      assert.equal(await extendAll(lost), 0, 'removed keys are extended');
       this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
     },
     passkey: async (person: Person) => {

@@ -27,6 +27,7 @@ type Steps = Generator<string, void>;
 
 const VISITS_PER_DAY = 1 / 6;
 const VISITS_MIN = 14;
+const SILENCE_HOURS = 365 * 24;
 const DEVICES_TOGETHER = [1, 1, 1, 2, 2, 2, 2, 2, 3, 4];
 const DEVICES_PER_PERSON_MAX = 6;
 /** The people of the chat. They stay in their pools, so their first messages are never copied (CHAT-6). */
@@ -51,6 +52,10 @@ class Planner {
   readonly #hasTeam: boolean;
   /** More files are sent, and most devices have room for one or two. */
   readonly #hasSmallDisks: boolean;
+  /** The servers accept no extensions for this many days, so devices renew their keys first. */
+  readonly #upgradeDay: number | undefined;
+  /** Nobody comes for a year, after this share of the visits. */
+  readonly #silenceShare: number | undefined;
   #labels = 0;
   #people = 1;
 
@@ -62,12 +67,15 @@ class Planner {
     const dice = scene.world.dice('the ingredients');
     this.#hasTeam = dice.chance(0.35);
     this.#hasSmallDisks = dice.chance(0.3);
+    this.#upgradeDay = dice.chance(0.4) ? dice.between(65, 100) : undefined;
+    this.#silenceShare = dice.chance(0.3) ? dice.between(3, 9) / 10 : undefined;
   }
 
   *steps(): Steps {
     const { people, days, mailbox, backup } = this.#options;
     if (mailbox) yield `use-mailbox ${mailbox}`;
     if (backup) yield 'use-backup';
+    if (this.#upgradeDay !== undefined) yield 'level 3';
     yield `${FOUNDER} invite i0 ${people - 1}`;
     while (this.#people < people) {
       const device = this.#newPerson();
@@ -79,9 +87,14 @@ class Planner {
     const visits = Math.max(VISITS_MIN, Math.round(days * VISITS_PER_DAY));
     const pauses = Array.from({ length: visits }, () => this.#dice.between(1, 10) ** 2);
     const hoursEach = (24 * days) / pauses.reduce((sum, pause) => sum + pause);
-    for (const pause of pauses) {
+    const silentAt = Math.floor(visits * (this.#silenceShare ?? 1));
+    let hoursToUpgrade = 24 * (this.#upgradeDay ?? 0);
+    for (const [at, pause] of pauses.entries()) {
       yield* this.#leave();
-      yield `hours ${Math.ceil(pause * hoursEach)}`;
+      const hours = at === silentAt ? SILENCE_HOURS : Math.ceil(pause * hoursEach);
+      if (hoursToUpgrade > 0 && hoursToUpgrade <= hours) yield 'level 4';
+      hoursToUpgrade -= hours;
+      yield `hours ${hours}`;
       if (mailbox) yield* this.#changeMailbox();
       yield* this.#visit();
       if (mailbox) yield* this.#changeMailbox();

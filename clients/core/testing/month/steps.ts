@@ -54,6 +54,7 @@ export const WORLD_VERBS = {
   in: 'POOL',
   hours: 'NUMBER',
   seconds: 'NUMBER',
+  level: '3|4',
   'stop-node': 'NAME',
   'stop-servers': '',
   'start-servers': '',

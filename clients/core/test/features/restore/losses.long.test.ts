@@ -10,6 +10,7 @@ const CASES = [
   'only paper',
   'the first',
   'cancelled removal',
+  'the thief extends',
 ];
 
 t.test(

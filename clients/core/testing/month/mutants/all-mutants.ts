@@ -31,7 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
     ],
     seed: 1,
     steps:
-      'a1 copy; hours 1500; a1 come; seconds 5; a1 go; a2 sign-in browser; a2 shut-out a1; a3 from-copy a1; a2 send m1; meet',
+      'level 3; a1 copy; hours 1500; a1 come; seconds 5; a1 go; a2 sign-in browser; a2 shut-out a1; a3 from-copy a1; a2 send m1; meet',
     violates: 'removed',
   },
   {
