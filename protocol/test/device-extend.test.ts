@@ -49,7 +49,8 @@ t.test('[USR-24] only the device itself signs its extension', async (t) => {
   const extension = owner.extend(LATEST, phone);
   const { link } = envelopeOf(extension);
   const [own, other] = [deviceSignature(phone, link), deviceSignature(owner.device, link)];
-  const forged = (change: object) => outcome(owner, withEnvelope(extension, change));
+  const forged = (change: Record<string, unknown>) =>
+    outcome(owner, withEnvelope(extension, change));
   t.equal(forged({ sigs: [other] }), 'CHAIN_AUTHORITY');
   t.equal(forged({ sigs: [own, other] }), 'CHAIN_AUTHORITY');
   t.equal(forged({ own: new Uint8Array(64) }), 'CHAIN_AUTHORITY');
