@@ -2,13 +2,16 @@
 // have expired.
 
 import {
+  type Bytes,
   DEVICE_EXTENSION_MAX_MS,
   type ErrorCode,
   EXPIRY_MARGIN_MS,
   encodeCbor,
   findDevice,
+  type Result,
   refuse,
   toHex,
+  type UserState,
 } from '@rockpool/protocol';
 import { failed, failureText } from '../base/result.ts';
 import type { Scope } from '../base/scope.ts';
@@ -145,7 +148,7 @@ export class DeviceExpiry {
   }
 
   #extend(account: Account): Promise<Submitted> {
-    return submitUserLink(this.#host, async ({ ref: user, seq, head: prev }) => {
+    const build = async ({ ref: user, seq, head: prev }: UserState): Promise<Result<Bytes>> => {
       if (this.#leftMs(account) >= DEVICE_REST_MS || this.#isRenewed(account))
         return refuse('CHAIN_USED', 'the keys were extended or renewed already');
       const time = this.#host.session.nowMs();
@@ -153,6 +156,8 @@ export class DeviceExpiry {
       const place = { v: 1, kind: 'device.extend', user, seq: seq + 1, prev, time };
       const link = encodeCbor({ ...place, device: account.device, expiry });
       return { ok: true, value: await signStatement(this.#host, link) };
-    });
+    };
+    // Waiting for the level would hold up each catch-up. Nodes ask for a new connection when it has risen.
+    return submitUserLink(this.#host, build, 'CHAIN_LEVEL');
   }
 }

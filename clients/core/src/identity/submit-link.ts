@@ -44,20 +44,22 @@ export function submitPoolLink(
   });
 }
 
-/** Adds a link to the chain of this device's account. */
+/** Adds a link to the chain of this device's account. A refusal with the code `final` is never retried. */
 export async function submitUserLink(
   context: AccountContext,
   build: (state: UserState) => Promise<Result<Bytes>>,
+  final?: Refusal['code'],
 ): Promise<Submitted> {
   const user = context.account()?.user;
   if (user === undefined) return refuse('AUTH_REQUIRED', 'this device has no account');
   const refresh = () => context.chains.refreshUser(user);
-  return submit(context, 'user', user, refresh, async () => {
+  const buildNewest = async () => {
     const chain = context.chains.user(user);
     return chain === undefined
       ? refuse('CHAIN_UNKNOWN', "the account's chain is not stored here")
       : build(newestState(chain));
-  });
+  };
+  return submit(context, 'user', user, refresh, buildNewest, final);
 }
 
 async function submit(
@@ -66,6 +68,7 @@ async function submit(
   ref: Ref,
   refresh: () => Promise<unknown>,
   build: () => Promise<Result<Bytes>>,
+  final?: Refusal['code'],
 ): Promise<Submitted> {
   let last: Refusal = refuse(
     'CHAIN_CONFLICT',
@@ -75,14 +78,17 @@ async function submit(
     const built = await build();
     if (!built.ok) return built;
     const envelope = built.value;
-    const answer = await context.session.request({ type: 'statement', chain, ref, envelope });
+    const answer = await context.session.request(
+      { type: 'statement', chain, ref, envelope },
+      final,
+    );
     if (answer === 'offline') return answer;
     if (answer.ok) {
       const time = 'time' in answer.value ? answer.value.time : undefined;
       if (time !== undefined) await context.chains.addAcceptedLink(chain, ref, { envelope, time });
       return { ok: true, value: undefined };
     }
-    if (!RETRIED.includes(answer.code)) return answer;
+    if (!RETRIED.includes(answer.code) || answer.code === final) return answer;
     last = answer;
     await refresh();
     await context.session.backOff(tries);

@@ -185,9 +185,9 @@ export class Session {
 
   /**
    * Sends a request on an authenticated socket. Retries on other nodes if the connection broke or the error
-   * allows it, so the request must be idempotent.
+   * allows it, so the request must be idempotent. A refusal with the code `final` is never retried.
    */
-  async request(frame: NodeRequest): Promise<NodeResponse | 'offline'> {
+  async request(frame: NodeRequest, final?: Refusal['code']): Promise<NodeResponse | 'offline'> {
     let last: Refused | 'offline' = 'offline';
     for (let tries = 0; tries < REQUEST_TRIES_MAX; tries++) {
       const connection = await this.connection('auth');
@@ -196,7 +196,7 @@ export class Session {
       if (answer === 'closed') continue;
       if (answer.ok) return answer;
       const next = nextTry(answer.code, this.#otherNodes(connection));
-      if (next === 'none') return answer;
+      if (next === 'none' || answer.code === final) return answer;
       last = answer;
       await this.backOff(tries);
       if (next === 'elsewhere' && connection === this.#connection) connection.close();
