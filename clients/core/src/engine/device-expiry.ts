@@ -2,13 +2,16 @@
 // have expired.
 
 import {
+  type Bytes,
   DEVICE_EXTENSION_MAX_MS,
   type ErrorCode,
   EXPIRY_MARGIN_MS,
   encodeCbor,
   findDevice,
+  type Result,
   refuse,
   toHex,
+  type UserState,
 } from '@rockpool/protocol';
 import { failed, failureText } from '../base/result.ts';
 import type { Scope } from '../base/scope.ts';
@@ -20,7 +23,7 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
-import { retireKeys } from '../identity/retired-keys.ts';
+import { loadRetiredKeys, retireKeys } from '../identity/retired-keys.ts';
 import { expiryOf } from '../identity/stored-account.ts';
 import { type Submitted, signStatement, submitUserLink } from '../identity/submit-link.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
@@ -91,7 +94,7 @@ export class DeviceExpiry {
       this.check().catch((cause) => this.#host.fail('The sign-in could not be extended.', cause));
     });
     if (account === undefined) return;
-    if (!isTemporary && !platform.onlySends && this.#isDue(account)) {
+    if (!isTemporary && !platform.onlySends && (await this.#isDue(account))) {
       const kept = session.online ? await this.#keepSignedIn(account) : 'offline';
       this.#refusal = kept === 'offline' || kept.ok ? undefined : kept.code;
       this.#host.changed();
@@ -105,12 +108,16 @@ export class DeviceExpiry {
     return expiryOf(this.#host.chains, account) - this.#host.session.nowMs();
   }
 
-  #isDue(account: Account): boolean {
-    const chain = this.#host.chains.user(account.user);
+  async #isDue(account: Account): Promise<boolean> {
+    const { chains, session, platform } = this.#host;
+    const chain = chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
-    const addedMs = (entry && chain.links[entry.addedSeq]?.time) ?? Number.POSITIVE_INFINITY;
-    const ageMs = this.#host.session.nowMs() - addedMs;
-    return ageMs >= EXTENSION_AGE_MIN_MS && this.#leftMs(account) < DEVICE_REST_MS;
+    if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
+    const addedMs = chain?.links[entry.addedSeq]?.time ?? 0;
+    if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
+    // Keys that replace extended ones need not wait for a later day, which may come only after a long rest.
+    const former = await loadRetiredKeys(platform.store);
+    return !!chain && !!former && accountHistory(chain).extendedMs.has(toHex(former.device));
   }
 
   /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in, or has begun to renew them. */
@@ -141,14 +148,16 @@ export class DeviceExpiry {
   }
 
   #extend(account: Account): Promise<Submitted> {
-    return submitUserLink(this.#host, async ({ ref: user, seq, head: prev }) => {
-      if (!this.#isDue(account) || this.#isRenewed(account))
+    const build = async ({ ref: user, seq, head: prev }: UserState): Promise<Result<Bytes>> => {
+      if (this.#leftMs(account) >= DEVICE_REST_MS || this.#isRenewed(account))
         return refuse('CHAIN_USED', 'the keys were extended or renewed already');
       const time = this.#host.session.nowMs();
       const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;
       const place = { v: 1, kind: 'device.extend', user, seq: seq + 1, prev, time };
       const link = encodeCbor({ ...place, device: account.device, expiry });
       return { ok: true, value: await signStatement(this.#host, link) };
-    });
+    };
+    // Waiting for the level would hold up each catch-up. Nodes ask for a new connection when it has risen.
+    return submitUserLink(this.#host, build, 'CHAIN_LEVEL');
   }
 }
