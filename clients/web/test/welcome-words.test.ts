@@ -11,6 +11,12 @@ const view: ClientView = {
   notices: [],
 };
 
+t.test("an operator's link on servers with accounts greets a newcomer", async (t) => {
+  const { title, lead } = welcomeWords({ ...view, arrival: { kind: 'firstAdmin' } });
+  t.equal(title, 'Create your account');
+  t.match(lead, /already created yours with it, sign in/);
+});
+
 t.test('a device whose sign-in ended says so, and that its messages are kept', async (t) => {
   const arrivals: readonly Arrival[] = [{ kind: 'none' }, { kind: 'invite', poolId: 'p1' }];
   for (const arrival of arrivals) {

@@ -23,14 +23,6 @@ export function canPair(arrival: Arrival, unclaimed: boolean): boolean {
   return !unclaimed && arrival.kind !== 'firstAdmin' && arrival.kind !== 'newDevice';
 }
 
-/**
- * A first-admin link makes one account. If the cluster has accounts, the link has probably been used, but
- * only another try would prove that.
- */
-export function isPerhapsUsed(arrival: Arrival, { status, unclaimed }: ServerView): boolean {
-  return arrival.kind === 'firstAdmin' && status === 'online' && !unclaimed;
-}
-
 export function welcomeWords(view: ClientView): WelcomeWords {
   const { title, lead } = wordsFor(view.arrival, view.server);
   return { title, lead: view.signInEndedMs === undefined ? lead : `${t('signInEnded')} ${lead}` };
@@ -40,10 +32,11 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
   const { unclaimed } = server;
   switch (arrival.kind) {
     case 'firstAdmin':
-      if (isPerhapsUsed(arrival, server)) {
+      // Operators also make links for later accounts, and only a try would show that one is used.
+      if (server.status === 'online' && !unclaimed) {
         return {
-          title: t('usedLink.title'),
-          lead: t('usedLink.lead'),
+          title: t('operatorLink.title'),
+          lead: t('operatorLink.lead'),
         };
       }
       return {

@@ -19,7 +19,7 @@ import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
 import { useRestoreChoice } from './restore-choice.tsx';
 import { SignInFailure } from './sign-in-failure.tsx';
 import { t } from './texts.ts';
-import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
+import { canCreate, canPair, welcomeWords } from './welcome-words.ts';
 
 /** The further screens, by the key of their title. */
 type Way = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
@@ -238,8 +238,7 @@ function ServerTrouble({ server }: Pick<ClientView, 'server'>) {
 
 function prefersSignIn({ arrival, server, signInEndedMs }: ClientView): boolean {
   const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
-  const hadAccount = signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
-  return !canCreate(arrival, server) || !isInvited || hadAccount;
+  return !canCreate(arrival, server) || !isInvited || signInEndedMs !== undefined;
 }
 
 function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities }) {
