@@ -175,8 +175,20 @@ async function withoutPasskeys(test: ClusterTest, ada: Person): Promise<void> {
     await first.submitName();
     await first.button('Join with a paper key').waitFor();
     await looksRight(first, 'no-passkey');
+    const name = first.page.getByRole('textbox', { name: 'Your name' });
+    for (const refused of [' ', 'long '.repeat(40)]) {
+      await name.fill(refused);
+      await first.press('Join with a paper key');
+      await expect(name, 'the name is checked before a code is shown').toBeFocused();
+    }
+    await name.fill('Mia');
+    await first.press('Join with a paper key');
+    await first.press('Show the code');
+    const written = await first.page.locator('.step .paper-code').textContent();
+    await first.press('Back');
     await first.press('Join with a paper key');
     const shown = await readCode(first);
+    assert.equal(shown, written, 'going back keeps the code');
     await showsPool(first, 'Dunes');
     return shown;
   });

@@ -1,6 +1,6 @@
 import type { ActionResult } from '@rockpool/client-core';
 import { Check, Copy, Printer } from 'lucide-react';
-import { useState } from 'react';
+import { type RefObject, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { rich } from '../../platform/language/rich.ts';
 import { useServices } from '../../platform/services.ts';
@@ -21,20 +21,25 @@ interface Props {
   readonly isReplacing?: boolean;
   /** Comes before the explanation. */
   readonly lead?: string;
+  /** Outlives this screen, so that somebody who goes back and returns gets the code that they have written down. */
+  readonly shown?: RefObject<string | undefined>;
   /** Runs instead of `addPaperKey`. */
   readonly add?: (code: string, former?: string) => Promise<ActionResult>;
   readonly onCancel?: () => void;
   readonly onAdded?: () => void;
 }
 
-/** Shows a new paper key once, and adds it to the account when the person has it on paper. Only this component holds the code. */
+/** Shows a new paper key once, and adds it to the account when the person has it on paper. The code is stored nowhere. */
 export function CreatePaperKey(props: Props) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [code, setCode] = useState<string>();
   const create = async () => {
     const made = await run(() => rockpool.createPaperKey());
-    if (made.ok) setCode(made.value);
+    if (!made.ok) return;
+    const { shown = { current: undefined } } = props;
+    shown.current ??= made.value;
+    setCode(shown.current);
   };
   if (code !== undefined) return <ShownPaperKey {...props} code={code} />;
   return (

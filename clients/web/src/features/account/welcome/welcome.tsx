@@ -1,6 +1,7 @@
 import { type Capabilities, type ClientView, clockText } from '@rockpool/client-core';
+import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, type RefObject, useRef, useState } from 'react';
 import { isAppleTab, isInstalled } from '../../../platform/adapters/install-offer.ts';
 import { translated } from '../../../platform/language/language.ts';
 import { BORROWED_PAGE } from '../../../platform/place/place.ts';
@@ -13,6 +14,7 @@ import { LanguageField } from '../../../ui/language-field.tsx';
 import { contentOnUse } from '../../../ui/on-use.tsx';
 import { OperatorLine } from '../../../ui/operator.tsx';
 import { t as ofUi } from '../../../ui/texts.ts';
+import { tooLongInWords } from '../../../ui/too-long.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
@@ -44,6 +46,8 @@ export function Welcome(props: {
   const { busy, error, run, forgetError } = useAction();
   const [way, setWay] = useState<{ readonly name: Way; readonly isOpen: boolean }>();
   const [name, setName] = useState('');
+  const nameForm = useRef<HTMLFormElement>(null);
+  const paperCode = useRef<string>(undefined);
   // Browsers do not say whether the person would not make a passkey, or could not.
   const [hasPasskeyFailed, setPasskeyFailed] = useState(false);
   const { arrival, server } = view;
@@ -57,7 +61,9 @@ export function Welcome(props: {
     return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   }
   if (way?.isOpen) {
-    const paperJoin = <JoinWithPaperKey name={name} isRestorable={restore.isOn} />;
+    const paperJoin = (
+      <JoinWithPaperKey name={name} isRestorable={restore.isOn} shown={paperCode} />
+    );
     const screens = { ...SCREENS, usePaperKey: props.paperKey, withPaperKey: paperJoin };
     return (
       <WelcomeFrame title={t(way.name)}>
@@ -73,6 +79,7 @@ export function Welcome(props: {
       look={look}
       autoFocus={way?.name === to}
       onClick={() => {
+        if (to === 'withPaperKey' && !acceptsName(nameForm.current, name)) return;
         forgetError();
         setWay({ name: to, isOpen: true });
       }}
@@ -90,6 +97,7 @@ export function Welcome(props: {
   };
   const form = mayCreate && (
     <AccountForm
+      ref={nameForm}
       isPrimary={!signsIn && !suggestsApp && !lacksPasskeys}
       isBusy={busy || waiting || !restore.isKnown}
       name={name}
@@ -185,7 +193,16 @@ function OtherWays(props: {
   );
 }
 
+/** Otherwise it focuses the field, which says what is wrong. Nobody should write down a code, and only then have the name refused. */
+function acceptsName(form: HTMLFormElement | null, name: string): boolean {
+  if (form?.reportValidity() === false) return false;
+  const fits = tooLongInWords(name, DISPLAY_NAME_BYTES_MAX) === undefined;
+  if (!fits) form?.querySelector('input')?.focus();
+  return fits;
+}
+
 function AccountForm(props: {
+  readonly ref: RefObject<HTMLFormElement | null>;
   readonly isPrimary: boolean;
   readonly isBusy: boolean;
   readonly name: string;
@@ -195,6 +212,7 @@ function AccountForm(props: {
   const { arrival } = useView();
   return (
     <form
+      ref={props.ref}
       className="welcome-name"
       onSubmit={(event) => {
         event.preventDefault();
