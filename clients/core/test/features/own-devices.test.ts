@@ -237,3 +237,22 @@ t.test('a device shows when the others were last seen, also through a third', as
   t.ok(Math.abs((laptop?.lastSeenMs ?? 0) - leftMs) < 15_000);
   await stopAll(again, agent);
 });
+
+t.test('a device that is never online with another is last seen at its message', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const { place, client: phone } = await furtherDevice(placeA, 'phone');
+  await world.time.pass(2_000);
+  await phone.stop();
+  await stopAll(a, b);
+  await world.time.pass(48 * HOUR_MS);
+  const [laptop, member] = [await reopen(placeA), await reopen(placeB)];
+  const writtenMs = world.time.nowMs();
+  await laptop.succeeds(laptop.rockpool.sendText(laptop.pool.id, 'still here'));
+  await member.until('the member has it', () => textsOf(member.pool).includes('still here'));
+  await laptop.stop();
+  const again = await reopen(place);
+  await again.until('the phone has it', () => textsOf(again.pool).includes('still here'));
+  await world.time.pass(2_000);
+  t.ok(Math.abs((again.view.me?.devices[1]?.lastSeenMs ?? 0) - writtenMs) < 15_000);
+  await stopAll(again, member);
+});

@@ -22,7 +22,7 @@ declare module '../../view/account.ts' {
     readonly copyWarning?: string;
   }
   interface OwnDeviceView {
-    /** When it was last online, if it is not now, and a device of the person has met it. */
+    /** When it was last online, if it is not now, and a device of the person has met it or has a message of it. */
     readonly lastSeenMs?: number;
   }
 }

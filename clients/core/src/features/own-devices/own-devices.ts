@@ -13,12 +13,13 @@ import type { Peer } from '../../net/mesh/peer.ts';
 import type { PartHandlers } from '../../pool/pool-part.ts';
 import { listedPools } from '../../pool/pool-values.ts';
 import type { Room } from '../../pool/room.ts';
-import type { Me } from '../../view/account.ts';
+import type { Me, OwnDeviceView } from '../../view/account.ts';
+import type { PoolView } from '../../view/pool.ts';
 import type { ownDevices } from './api.ts';
 import { CopyWatch } from './copy-watch.ts';
 import { Drafts } from './drafts.ts';
 import { FirstSyncState } from './first-sync.ts';
-import { LAST_SEEN_INTERVAL_MS } from './limits.ts';
+import { LAST_SEEN_INTERVAL_MS, WRITER_SEEN_STEP_MS } from './limits.ts';
 import { saveDraft } from './own-pool.ts';
 import { ValueSync } from './value-sync.ts';
 
@@ -65,7 +66,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     return this.#firstSync.load();
   }
 
-  me({ devices, wording, restore }: Me): Partial<Me> {
+  me({ devices, expiredDevices, wording, restore }: Me): Partial<Me> {
     const [firstSync, copyWarning] = [this.#firstSync.check(restore ?? {}), this.#copies.warning];
     const hasUnopened = [...this.#engine.pools.values()].some((it) => it.summary?.isUnopened);
     return {
@@ -75,11 +76,14 @@ class OwnDevices implements PartOf<typeof ownDevices> {
         copyWarning: copyWarning.english,
         wording: { ...wording, copyWarning: copyWarning.wording },
       }),
-      devices: devices.map((device) => {
-        const lastSeenMs = this.#values.get('seen', device.deviceId, timeShape);
-        return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };
-      }),
+      devices: devices.map((it) => this.#withLastSeen(it)),
+      ...(expiredDevices && { expiredDevices: expiredDevices.map((it) => this.#withLastSeen(it)) }),
     };
+  }
+
+  #withLastSeen(device: OwnDeviceView): OwnDeviceView {
+    const lastSeenMs = this.#values.get('seen', device.deviceId, timeShape);
+    return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };
   }
 
   pool(room: Room): PoolPartOf<typeof ownDevices> {
@@ -98,6 +102,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
           this.#log.spawn(saveDraft(this.#engine, room, draft), 'A replaced draft was not saved.');
       },
       onPublished: ({ draft, entries }) => {
+        this.#markWriters(entries);
         if (draft === undefined)
           this.#log.spawn(
             drafts.endSentDraft(entries),
@@ -167,6 +172,17 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     if (!session.online) return;
     const marking = this.#values.set('seen', device, Math.floor(session.nowMs()));
     this.#log.spawn(marking, 'It was not noted that a device is online.');
+  }
+
+  /** Devices that are never online together still hear of each other through their messages. */
+  #markWriters(entries: PoolView['entries']): void {
+    const { session } = this.#engine;
+    for (const { kind, mine, deviceId, timeMs } of entries) {
+      if (!mine || (kind !== 'text' && kind !== 'file') || timeMs > session.nowMs()) continue;
+      if (timeMs < this.#values.version('seen', deviceId) + WRITER_SEEN_STEP_MS) continue;
+      const marking = this.#values.raise('seen', deviceId, timeMs, timeMs);
+      this.#log.spawn(marking, 'It was not noted that a device has written.');
+    }
   }
 
   /** A node may lag, or leave a pool out of its list. The chain decides whether the person is a member. */
