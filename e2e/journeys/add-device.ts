@@ -13,7 +13,9 @@ import {
   waitUntilAdded,
 } from '../kit/devices/device-pairing.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 journey(
   'two devices without a passkey are added, by typed code and by scanned link',
@@ -46,12 +48,13 @@ journey(
       const words = 'The digits were not the same';
       await Promise.all([waitForAlert(ada, words), waitForAlert(laptop, words)]);
     });
-    await test.step('after a new code and confirmed digits, the device is added', async () => {
-      await enterCode(ada, await requestCode(laptop));
-      await assertSameDigits(ada, laptop);
-      await Promise.all([confirmDigits(ada), confirmDigits(laptop)]);
-      await waitUntilAdded(ada, 2);
-    });
+    const paperKey =
+      await test.step('with confirmed digits the device is added, and a paper key is made', async () => {
+        await enterCode(ada, await requestCode(laptop));
+        await assertSameDigits(ada, laptop);
+        await Promise.all([confirmDigits(ada), confirmDigits(laptop)]);
+        return takePaperKey(ada);
+      });
     await test.step('the new device can read and write messages', async () => {
       await ada.say('low water at six');
       await laptop.reads('low water at six');
@@ -65,8 +68,37 @@ journey(
       await Promise.all([ada.reads('from the phone'), laptop.reads('from the phone')]);
       await phone.reads('low water at six');
     });
+    await test.step('the paper key removes the lost device that had the only passkey', async () => {
+      await ada.leave();
+      await laptop.openSetting('Account');
+      await laptop
+        .list('Your devices')
+        .getByRole('button', { name: /^Remove / })
+        .last()
+        .click();
+      await laptop.page.getByText('close the passkey prompt and use your paper key').waitFor();
+      await laptop.press('Remove with your passkey');
+      await laptop.press('Use my paper key instead');
+      await laptop.page.getByRole('textbox', { name: 'Paper key' }).fill(paperKey);
+      await laptop.press('Confirm the change');
+      await expect(laptop.list('Your devices').locator('> li')).toHaveCount(2);
+    });
   },
 );
+
+/** Takes the focused choice at the end of a pairing. Resolves to the code. */
+async function takePaperKey(owner: Person): Promise<string> {
+  await expect(owner.button('Create a paper key')).toBeFocused();
+  assert.deepEqual(await accessibilityFaults(owner.page), []);
+  await keepShot(owner, 'add-device-second-way');
+  await owner.page.keyboard.press('Enter');
+  await owner.press('Show the code');
+  const code = await owner.page.locator('.step .paper-code').textContent();
+  await owner.press('I have it on paper');
+  await owner.page.getByText('You have 2 ways back into your account').waitFor();
+  await owner.press('Close');
+  return code ?? '';
+}
 
 /** Only the owner confirms the digits: the scan proves which device is new. */
 async function addByScan(owner: Person, newcomer: Person): Promise<void> {

@@ -18,7 +18,7 @@ import { hashOf } from '../src/platform/place/place.ts';
 import type { AppServices } from '../src/platform/services.ts';
 import { NOTE_PANES, type NoteTopic } from '../src/shell/notes/ranked-notes.ts';
 import { ada, leo } from './example-members.ts';
-import { me } from './own-devices.ts';
+import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 
 type Scenes = Readonly<Record<string, ClientView>>;
 
@@ -50,6 +50,12 @@ const RESTORE = {
   openingPasskeys: 0,
   paperKeyOpens: false,
 } as const;
+/** This device is a new phone, and the computers are silent. */
+const WITH_LOST_DEVICES = me.devices.map((it) => {
+  if (it.isThis) return { ...it, kind: 'phone', addedMs: NOW_MS } as const;
+  const longAgo = { addedMs: NOW_MS - 400 * DAY_MS, lastSeenMs: NOW_MS - 120 * DAY_MS };
+  return it.kind === 'desktop' ? { ...it, ...longAgo } : it;
+});
 
 /** Nothing is on its way in these, which a phone would say first. */
 function calmScenes(others: Scenes) {
@@ -141,9 +147,11 @@ export function noteScenes(others: Scenes): Scenes {
     namesake: like('conversation', { pool: { members: namesakes.toReversed() } }),
     unheard: like('marked'),
     restoreOffer: like('conversation', { me: { restore: RESTORE } }),
+    lostDevice: like('conversation', { me: { devices: WITH_LOST_DEVICES } }),
     notificationsInList: plain,
     install: plain,
     introduction: plain,
+    secondWay: like('conversation', { me: { passkeys: me.passkeys.slice(0, 1) } }),
   } satisfies Record<NoteTopic, ClientView>;
   return Object.fromEntries(Object.entries(scenes).map(([topic, view]) => [`note-${topic}`, view]));
 }

@@ -1,5 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { useId, useState } from 'react';
+import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -10,6 +11,7 @@ import { ownError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { CompareDigits } from './compare-digits.tsx';
+import { lacksSecondWay } from './lost-devices.ts';
 import { caretInCode, groupCode, isWholeCode } from './pairing-code.ts';
 import { PhoneAddress } from './phone-address.tsx';
 import { t } from './texts.ts';
@@ -18,8 +20,13 @@ import './pairing.css';
 /** After these errors the same code may still work; after others a new code is needed. */
 const SAME_CODE: readonly ActionError['code'][] = ['LINK_UNKNOWN', 'LINK_BUSY', 'OFFLINE'];
 
+interface Props {
+  readonly onEnd: () => void;
+  readonly onCreatePaperKey: () => void;
+}
+
 /** Adds a new device to the account, from its code or scanned link to the confirmation. */
-export function AddDevice(props: { readonly onEnd: () => void }) {
+export function AddDevice(props: Props) {
   const { rockpool } = useServices();
   const { arrival, linking } = useView();
   const { busy, error: failure, run } = useAction();
@@ -35,7 +42,7 @@ export function AddDevice(props: { readonly onEnd: () => void }) {
   };
   const cancel = () => rockpool.cancelLinking();
 
-  if (added) return <Added onEnd={props.onEnd} />;
+  if (added) return <Added {...props} />;
   switch (linking?.step) {
     case 'comparing':
       return <CompareDigits linking={linking} onAnswer={rockpool.answerDigits} onCancel={cancel} />;
@@ -95,15 +102,26 @@ function Waiting(props: { readonly words: string; readonly onCancel?: () => void
   );
 }
 
-function Added({ onEnd }: { readonly onEnd: () => void }) {
+/** A paired device has no passkey, and an agent never will. So the offer is made here, where the passkey probably is. */
+function Added({ onEnd, onCreatePaperKey }: Props) {
+  const { me } = useView();
   const wordsId = useId();
+  const offersPaper = me !== undefined && lacksSecondWay(me) && !isAtPhoneAddress();
   return (
     <Step>
-      <p id={wordsId}>{rich(t, 'add.done')}</p>
+      <div id={wordsId} className="dialog-form">
+        <p>{rich(t, 'add.done')}</p>
+        {offersPaper && <Caution>{t('add.secondWay')}</Caution>}
+      </div>
       <div className="dialog-actions">
-        <Button look="primary" onClick={onEnd} aria-describedby={wordsId}>
+        <Button look={offersPaper ? 'plain' : 'primary'} onClick={onEnd} aria-describedby={wordsId}>
           {t('add.showAll')}
         </Button>
+        {offersPaper && (
+          <Button look="primary" onClick={onCreatePaperKey} aria-describedby={wordsId}>
+            {t('paper.create')}
+          </Button>
+        )}
       </div>
     </Step>
   );

@@ -26,6 +26,7 @@ import { CloseAccount } from './close-account.tsx';
 import { CreatePaperKey } from './create-paper-key.tsx';
 import { listedDevices } from './listed-devices.ts';
 import { ChangeLock, LockSection } from './lock/change-lock.tsx';
+import { SilenceMark } from './lost-device-notes.tsx';
 import { WaysBack } from './passkeys.tsx';
 import { RemoveDevice } from './remove-device.tsx';
 import { SignOut } from './sign-out.tsx';
@@ -82,6 +83,10 @@ export function DevicesDialog(props: {
           onEnd={() => {
             leave();
             showList();
+          }}
+          onCreatePaperKey={() => {
+            leave();
+            setStep('paperKey');
           }}
         />
       )}
@@ -220,6 +225,7 @@ export function OwnDevice(props: {
           {device.lastSeenMs !== undefined &&
             ` · ${lastSeenInWords(device.lastSeenMs, Date.now())}`}
         </p>
+        <SilenceMark device={device} />
       </div>
       {device.isThis && <IconButton label={t('rename')} icon={<Pencil />} onClick={onRename} />}
       {props.canRemove && (

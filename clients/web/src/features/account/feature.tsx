@@ -28,6 +28,7 @@ import {
 import type { DevicesStep } from './devices-dialog.tsx';
 import { HideAddress } from './hide-address.tsx';
 import { listedDevices } from './listed-devices.ts';
+import { LostDeviceNotes } from './lost-device-notes.tsx';
 import { markSeen, useSeenMs } from './seen-paper-key-use.ts';
 
 const t = texts('account-bars', english);
@@ -52,6 +53,7 @@ export const account: Feature = {
   ],
   advancedSettings: [HideAddress],
   pageBars: [AccountBars],
+  railNotes: [LostDeviceNotes],
   pageParts: [DevicesFromLink],
 };
 

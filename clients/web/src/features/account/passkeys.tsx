@@ -114,7 +114,7 @@ export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: ()
       ) : me.passkeysMayBeLost ? (
         <Caution>{t('ways.paperOnly')}</Caution>
       ) : ways === 1 ? (
-        <Caution>{t('ways.one')}</Caution>
+        <Caution>{t('ways.onePasskey')}</Caution>
       ) : (
         <p>{t('ways.several', { count: ways })}</p>
       )}

@@ -79,7 +79,9 @@ export function RemoveDevice(props: {
           </label>
         </div>
       )}
-      {passkey !== undefined && isOnlyPasskey && <p>{t('removal.onlyPasskey')}</p>}
+      {passkey !== undefined && isOnlyPasskey && (
+        <p>{t(me.paperKeyMs === undefined ? 'removal.onlyWay' : 'removal.onlyPasskeyAndPaper')}</p>
+      )}
       {isLocking && !isOnlyPasskey && <p>{t('removal.lockingPasskey')}</p>}
       {isPaperKeyKnown && <p>{t('removal.paperKeyKnown')}</p>}
       {outcome}

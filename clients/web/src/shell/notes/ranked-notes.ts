@@ -48,9 +48,11 @@ export const NOTE_PANES = {
   unheard: 'conversation',
   // What Settings has too.
   restoreOffer: 'list',
+  lostDevice: 'list',
   notificationsInList: 'list',
   install: 'list',
   introduction: 'list',
+  secondWay: 'list',
 } as const;
 
 export type NoteTopic = keyof typeof NOTE_PANES;

@@ -57,9 +57,7 @@ export function Welcome(props: {
   const signsIn = prefersSignIn(view);
   const words = welcomeWords(view);
   const title = isStartedAnew && arrival.kind === 'none' ? t('signedOut') : words.title;
-  if (view.linking !== undefined) {
-    return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
-  }
+  if (view.linking) return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   if (way?.isOpen) {
     const paperJoin = (
       <JoinWithPaperKey name={name} isRestorable={restore.isOn} shown={paperCode} />
@@ -89,6 +87,7 @@ export function Welcome(props: {
   );
   // Inside another app, which can install nothing either, the device offers no passkeys.
   const hasPasskeys = view.capabilities.thisDevice;
+  const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
   const suggestsApp = isNewcomer && hasPasskeys && isAppleTab();
   const create = async () => {
@@ -126,9 +125,7 @@ export function Welcome(props: {
           onClose={forgetError}
         />
       )}
-      {(lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys)) && (
-        <OutOfWebView />
-      )}
+      {isInWebView && <OutOfWebView />}
       <ServerTrouble server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}
       {offersPaper && <p className="small">{t('noPasskey')}</p>}

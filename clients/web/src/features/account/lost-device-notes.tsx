@@ -1,0 +1,143 @@
+// Asks about devices that may be lost, and for a second key with which to remove one.
+
+import type { Me, OwnDeviceView } from '@rockpool/client-core';
+import { X } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import english from '../../../messages/en/account-bars.json' with { type: 'json' };
+import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { isAtPhoneAddress } from '../../platform/address-kind.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { Note } from '../../shell/notes/note.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { ownDeviceName } from '../../ui/device-words.ts';
+import { dateInWords } from '../../ui/words.ts';
+import { listedDevices } from './listed-devices.ts';
+import { lacksSecondWay, lostQuestion, newlySilent, silentSinceMs } from './lost-devices.ts';
+import '../notifications/notifications.css';
+
+const t = texts('account-bars', english);
+
+export function LostDeviceNotes() {
+  const { me } = useView();
+  // Passkeys do not work at the address for phones, so nothing that the notes offer would.
+  if (me === undefined || me.temporaryUntilMs !== undefined || isAtPhoneAddress()) return null;
+  return (
+    <>
+      <LostQuestion me={me} />
+      <SecondWayOffer me={me} />
+    </>
+  );
+}
+
+/** The state holds the answers too, so that a note also goes away in a browser that cannot store them. */
+function useAnswers() {
+  const [given, setGiven] = useState<ReadonlyMap<string, string>>(new Map());
+  return {
+    getItem: (key: string) => given.get(key) ?? pageStorage().getItem(key),
+    give(rows: readonly (readonly [string, string])[]) {
+      // The focused button disappears.
+      document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
+      for (const [key, value] of rows) keepIfPossible(key, value);
+      setGiven(new Map([...given, ...rows]));
+    },
+  };
+}
+
+function LostQuestion({ me }: { readonly me: Me }) {
+  const answers = useAnswers();
+  useEffect(() => {
+    for (const [key, value] of newlySilent(me, pageStorage(), Date.now()))
+      keepIfPossible(key, value);
+  }, [me]);
+  const question = lostQuestion(me, answers, Date.now());
+  if (question === undefined) return null;
+  const { reason, devices, kept } = question;
+  const [device] = devices;
+  const count = devices.length;
+  const name = ownDeviceName(device, listedDevices(me)).full;
+  const day = (timeMs = 0) => dateInWords(timeMs, 'dayAndYear');
+  return (
+    <Note topic="lostDevice">
+      <section className="notifications-offer" aria-label={t('lost.label')}>
+        <p className="small">
+          {reason === 'replaced'
+            ? t('replaced', { name, date: day(device.addedMs) })
+            : t('silent.question', {
+                count,
+                name,
+                date: day(silentSinceMs(me, device, Date.now())),
+              })}
+        </p>
+        <div>
+          <Button
+            look="quiet"
+            onClick={() => openDialog(count === 1 ? `devices/${device.deviceId}` : 'devices')}
+          >
+            {t('lost.remove', { count })}
+          </Button>
+          <Button look="quiet" onClick={() => answers.give(kept)}>
+            {t('lost.keep', { count })}
+          </Button>
+        </div>
+      </section>
+    </Note>
+  );
+}
+
+/** Each further device brings the offer back, because each is one more to lose. */
+function SecondWayOffer({ me }: { readonly me: Me }) {
+  const answers = useAnswers();
+  const key = 'rockpool-second-way-declined';
+  const addedMs = me.devices.filter((it) => !it.isTemporary).map((it) => it.addedMs);
+  const newestMs = Math.max(...addedMs);
+  if (!lacksSecondWay(me) || addedMs.length < 2 || newestMs <= Number(answers.getItem(key)))
+    return null;
+  return (
+    <Note topic="secondWay">
+      <section className="notifications-offer" aria-label={t('secondWay.label')}>
+        <p className="small">{t('secondWay.state')}</p>
+        <IconButton
+          label={t('secondWay.notNow')}
+          icon={<X />}
+          onClick={() => answers.give([[key, String(newestMs)]])}
+        />
+        <div>
+          <Button look="quiet" onClick={() => openDialog('paper-key')}>
+            {t('secondWay.paperKey')}
+          </Button>
+          <Button look="quiet" onClick={() => openDialog('devices')}>
+            {t('secondWay.passkey')}
+          </Button>
+        </div>
+      </section>
+    </Note>
+  );
+}
+
+/** The line below a silent device in a list. `offersRemoval` is for lists that have no such button of their own. */
+export function SilenceMark(props: {
+  readonly device: OwnDeviceView;
+  readonly offersRemoval?: boolean;
+}) {
+  const { device } = props;
+  const { me } = useView();
+  const sinceMs = me && silentSinceMs(me, device, Date.now());
+  if (sinceMs === undefined) return null;
+  return (
+    <>
+      <p className="small">
+        <strong>{t('silent.mark', { date: dateInWords(sinceMs, 'dayAndYear') })}</strong>
+      </p>
+      {props.offersRemoval && (
+        <Button
+          aria-label={t('removeNamed', { name: ownDeviceName(device, listedDevices(me)).full })}
+          onClick={() => openDialog(`devices/${device.deviceId}`)}
+        >
+          {t('remove')}
+        </Button>
+      )}
+    </>
+  );
+}
