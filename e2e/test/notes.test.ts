@@ -54,3 +54,19 @@ for (const offer of ['install', 'introduction']) {
     t.same(await shownNotes(), []);
   });
 }
+
+for (const [topic, answer] of [
+  ['lostDevice', 'I still have it'],
+  ['secondWay', 'No second key for now'],
+] as const) {
+  t.test(`the answer to "${topic}" ends the note, also at the next start`, async (t) => {
+    await visit.show(`note-${topic}`);
+    await page.getByRole('button', { name: answer }).press('Enter');
+    await page.locator('.pool-rail-item:focus').waitFor();
+    await page.locator(`[data-note=${topic}]`).waitFor({ state: 'detached' });
+    await page.reload();
+    await page.getByRole('button', { name: 'New pool' }).waitFor();
+    await visit.settle();
+    t.same(await shownNotes(), []);
+  });
+}

@@ -16,6 +16,7 @@ import { dateInWords } from '../../ui/words.ts';
 import { listedDevices } from './listed-devices.ts';
 import { lacksSecondWay, lostQuestion, newlySilent, silentSinceMs } from './lost-devices.ts';
 import '../notifications/notifications.css';
+import './lost-device-notes.css';
 
 const t = texts('account-bars', english);
 
@@ -61,7 +62,7 @@ function LostQuestion({ me }: { readonly me: Me }) {
   return (
     <Note topic="lostDevice">
       <section className="notifications-offer" aria-label={t('lost.label')}>
-        <p className="small">
+        <p className="small lost-device-question">
           {reason === 'replaced'
             ? t('replaced', { name, date: day(device.addedMs) })
             : t('silent.question', {
@@ -123,12 +124,11 @@ export function SilenceMark(props: {
 }) {
   const { device } = props;
   const { me } = useView();
-  const sinceMs = me && silentSinceMs(me, device, Date.now());
-  if (sinceMs === undefined) return null;
+  if (me === undefined || silentSinceMs(me, device, Date.now()) === undefined) return null;
   return (
     <>
       <p className="small">
-        <strong>{t('silent.mark', { date: dateInWords(sinceMs, 'dayAndYear') })}</strong>
+        <strong>{t('silent.mark')}</strong>
       </p>
       {props.offersRemoval && (
         <Button
