@@ -102,7 +102,7 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
         <IconButton
           label={t('secondWay.notNow')}
           icon={<X />}
-          onClick={() => answers.give([[key, String(newestMs)]])}
+          onClick={() => answers.give([[key, String(Math.max(newestMs, Date.now()))]])}
         />
         <div>
           <Button look="quiet" onClick={() => openDialog('paper-key')}>
