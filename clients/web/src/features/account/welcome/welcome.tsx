@@ -1,6 +1,7 @@
 import { type Capabilities, type ClientView, clockText } from '@rockpool/client-core';
+import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, type RefObject, useRef, useState } from 'react';
 import { isAppleTab, isInstalled } from '../../../platform/adapters/install-offer.ts';
 import { translated } from '../../../platform/language/language.ts';
 import { BORROWED_PAGE } from '../../../platform/place/place.ts';
@@ -13,13 +14,14 @@ import { LanguageField } from '../../../ui/language-field.tsx';
 import { contentOnUse } from '../../../ui/on-use.tsx';
 import { OperatorLine } from '../../../ui/operator.tsx';
 import { t as ofUi } from '../../../ui/texts.ts';
+import { tooLongInWords } from '../../../ui/too-long.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
 import { useRestoreChoice } from './restore-choice.tsx';
 import { SignInFailure } from './sign-in-failure.tsx';
 import { t } from './texts.ts';
-import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
+import { canCreate, canPair, welcomeWords } from './welcome-words.ts';
 
 /** The further screens, by the key of their title. */
 type Way = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
@@ -44,6 +46,8 @@ export function Welcome(props: {
   const { busy, error, run, forgetError } = useAction();
   const [way, setWay] = useState<{ readonly name: Way; readonly isOpen: boolean }>();
   const [name, setName] = useState('');
+  const nameForm = useRef<HTMLFormElement>(null);
+  const paperCode = useRef<string>(undefined);
   // Browsers do not say whether the person would not make a passkey, or could not.
   const [hasPasskeyFailed, setPasskeyFailed] = useState(false);
   const { arrival, server } = view;
@@ -53,11 +57,11 @@ export function Welcome(props: {
   const signsIn = prefersSignIn(view);
   const words = welcomeWords(view);
   const title = isStartedAnew && arrival.kind === 'none' ? t('signedOut') : words.title;
-  if (view.linking !== undefined) {
-    return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
-  }
+  if (view.linking) return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   if (way?.isOpen) {
-    const paperJoin = <JoinWithPaperKey name={name} isRestorable={restore.isOn} />;
+    const paperJoin = (
+      <JoinWithPaperKey name={name} isRestorable={restore.isOn} shown={paperCode} />
+    );
     const screens = { ...SCREENS, usePaperKey: props.paperKey, withPaperKey: paperJoin };
     return (
       <WelcomeFrame title={t(way.name)}>
@@ -73,6 +77,7 @@ export function Welcome(props: {
       look={look}
       autoFocus={way?.name === to}
       onClick={() => {
+        if (to === 'withPaperKey' && !acceptsName(nameForm.current, name)) return;
         forgetError();
         setWay({ name: to, isOpen: true });
       }}
@@ -82,6 +87,7 @@ export function Welcome(props: {
   );
   // Inside another app, which can install nothing either, the device offers no passkeys.
   const hasPasskeys = view.capabilities.thisDevice;
+  const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
   const suggestsApp = isNewcomer && hasPasskeys && isAppleTab();
   const create = async () => {
@@ -90,6 +96,7 @@ export function Welcome(props: {
   };
   const form = mayCreate && (
     <AccountForm
+      ref={nameForm}
       isPrimary={!signsIn && !suggestsApp && !lacksPasskeys}
       isBusy={busy || waiting || !restore.isKnown}
       name={name}
@@ -118,9 +125,7 @@ export function Welcome(props: {
           onClose={forgetError}
         />
       )}
-      {(lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys)) && (
-        <OutOfWebView />
-      )}
+      {isInWebView && <OutOfWebView />}
       <ServerTrouble server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}
       {offersPaper && <p className="small">{t('noPasskey')}</p>}
@@ -185,7 +190,16 @@ function OtherWays(props: {
   );
 }
 
+/** Otherwise it focuses the field, which says what is wrong. Nobody should write down a code, and only then have the name refused. */
+function acceptsName(form: HTMLFormElement | null, name: string): boolean {
+  if (form?.reportValidity() === false) return false;
+  const fits = tooLongInWords(name, DISPLAY_NAME_BYTES_MAX) === undefined;
+  if (!fits) form?.querySelector('input')?.focus();
+  return fits;
+}
+
 function AccountForm(props: {
+  readonly ref: RefObject<HTMLFormElement | null>;
   readonly isPrimary: boolean;
   readonly isBusy: boolean;
   readonly name: string;
@@ -195,6 +209,7 @@ function AccountForm(props: {
   const { arrival } = useView();
   return (
     <form
+      ref={props.ref}
       className="welcome-name"
       onSubmit={(event) => {
         event.preventDefault();
@@ -238,8 +253,7 @@ function ServerTrouble({ server }: Pick<ClientView, 'server'>) {
 
 function prefersSignIn({ arrival, server, signInEndedMs }: ClientView): boolean {
   const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
-  const hadAccount = signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
-  return !canCreate(arrival, server) || !isInvited || hadAccount;
+  return !canCreate(arrival, server) || !isInvited || signInEndedMs !== undefined;
 }
 
 function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities }) {
