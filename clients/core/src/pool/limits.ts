@@ -36,6 +36,11 @@ export const DELIVERY_DELAY_MS = 500;
 /** Newest entries of a pool among which the person's waiting messages are counted. */
 export const DELIVERY_ENTRIES_MAX = 200;
 
+/** A device that was not heard of for this long may be lost, so it counts as no copy. It still gets everything. */
+export const SILENT_DEVICE_MS = 90 * 24 * 3600 * 1000;
+/** When a device was last heard of is noted in steps of this size, so that not every frame writes a row. */
+export const HEARD_STEP_MS = 24 * 3600 * 1000;
+
 /** A pool opens at least this often, so that its status in a mailbox is renewed and expired devices leave its view. */
 export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
 /** How often a sleeping pool with a time limit opens to delete what is older than its newest entries. */

@@ -168,6 +168,9 @@ export class PoolRoom {
       onAwaited: () => host.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });
+    this.#readers.push({
+      add: ({ logKey, header }) => this.entries.heardOf(deviceOf(logKey), header.ms),
+    });
     this.unread = createUnread(this);
     this.known = new KnownLengths({ platform, writer, pool, logs });
     this.logs = createLogs(this, this.#readers);

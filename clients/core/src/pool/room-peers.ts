@@ -94,6 +94,7 @@ export class RoomPeers {
       isAuthor: (device, key) => speaksFor(room, device, deviceOf(key)),
       refreshChains: () => host.refreshChains(pool),
       onHeld: (device, held) => {
+        entries.heardOf(device, host.session.nowMs());
         entries.updateHolders(device, held);
         this.deliveries.onHeld(device, held);
       },

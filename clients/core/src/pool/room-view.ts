@@ -133,7 +133,7 @@ export class RoomView {
   #build(): PoolView {
     const { host, ref: pool, members, values, entries, history, recipients, peers } = this.#room;
     const people = this.members.list();
-    if (people !== this.#last?.members) entries.devicesChanged();
+    if (people !== this.#last?.members || entries.holders.isOutdated) entries.devicesChanged();
     entries.marks.refresh();
     const mine = this.members.own;
     const alarm =

@@ -18,11 +18,13 @@ const devices = Array.from({ length: 5 }, () => toHex(randomBytes(32)));
 async function openHolders(
   store: MemoryStore,
   deviceInUse = (device: string): string | undefined => device,
+  nowMs = () => 0,
 ): Promise<RecordHolders> {
   const clock = { nowMs: () => 0, after: () => () => {} };
   const platform = { store, clock } as unknown as Platform;
   const writer = new RowWriter(store);
-  const holders = new RecordHolders({ platform, writer, pool, self, deviceInUse });
+  const addedMs = () => 0;
+  const holders = new RecordHolders({ platform, writer, pool, self, deviceInUse, addedMs, nowMs });
   await holders.load();
   return holders;
 }
@@ -127,4 +129,29 @@ t.test('only devices in use count, each once, whatever its keys', async (t) => {
   t.ok(holders.devicesChanged());
   t.equal(count(), 0);
   t.equal(holders.lengthElsewhere(logKeyOf(own, incarnation)), 2, 'what they had still tells');
+});
+
+t.test('[CLI-52] a device that is silent for 90 days is no copy, until it is back', async (t) => {
+  const [store, [x = '', y = '']] = [new MemoryStore(), devices];
+  const log = logKeyOf(Buffer.from(x, 'hex'), randomBytes(16));
+  let day = 80;
+  const nowMs = () => day * 86_400_000;
+  const first = await openHolders(store, undefined, nowMs);
+  first.update(y, [[log, 1]], () => {});
+  await save(first);
+  t.notOk(first.heardOf(y, Infinity), 'it counted before, and its clock proves nothing');
+  await save(first);
+
+  const holders = await openHolders(store, undefined, nowMs);
+  const countAt = (next: number) => {
+    day = next;
+    if (holders.isOutdated) holders.devicesChanged();
+    return holders.count(log, 0);
+  };
+  t.same([89, 90, 169, 170].map(countAt), [2, 1, 1, 0], 'the author was never heard of');
+  t.same([holders.has(y, log, 0), holders.reached(log, 0)], [true, 2], 'nothing is forgotten');
+  t.equal(countAt(410), 0);
+  t.notOk(holders.heardOf(y, 200 * 86_400_000), 'an old sign of life is not enough');
+  t.ok(holders.heardOf(y, nowMs()));
+  t.equal(countAt(410), 1);
 });

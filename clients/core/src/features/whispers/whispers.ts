@@ -191,7 +191,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
       (seal) =>
         peers.isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
     );
-    const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
+    const count = new Set(readers.flatMap((device) => holders.counted(device) ?? [])).size;
     return Math.max(
       count,
       Number(readers.length > 0 || (isOnAny && peers.isDelivered(to, position))),

@@ -1,6 +1,6 @@
 // Counts how many other devices store each record, from the vectors that they sent. Saved across restarts,
 // because devices keep what they have stored. A device whose keys were renewed is still the same one; devices that
-// expired, were shut out or signed out do not count.
+// expired, were shut out, signed out or have long been silent do not count.
 
 import {
   array,
@@ -8,7 +8,10 @@ import {
   decodeCbor,
   encodeCbor,
   fromHex,
+  map,
+  oneOf,
   toHex,
+  uint,
   VECTOR_ENTRIES_MAX,
   vectorEntryShape,
 } from '@rockpool/protocol';
@@ -18,10 +21,13 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { deviceOf, type LogLength, logIdOf, logKeyOf } from '../../records/logs/device-log.ts';
+import { HEARD_STEP_MS, SILENT_DEVICE_MS } from '../limits.ts';
 
 const SAVE_DELAY_MS = 2_000;
 const ROW_BYTES_MAX = 128 * 1024;
 const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
+/** The first row of a device. Releases up to 0.5.0 wrote it like the others. */
+const firstRowShape = map({ v: oneOf(1), heardMs: uint(), lengths: rowShape });
 /** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
 const PAGE_ENTRIES = 16;
 
@@ -48,6 +54,9 @@ export interface RecordHoldersHost {
   readonly self: Bytes;
   /** The device (hex) that a key belonged or belongs to, under its newest key. Undefined if it is not in use any more. */
   deviceInUse(device: string): string | undefined;
+  /** When a device (hex) got its keys. */
+  addedMs(device: string): number;
+  nowMs(): number;
 }
 
 export class RecordHolders {
@@ -60,10 +69,13 @@ export class RecordHolders {
   /** By log key: its greatest length on any device except its author's, in use or not. */
   readonly #longest = new Map<string, number>();
   readonly #copies = new Map<string, Copies>();
-  /** Answers of `deviceInUse` on which the counts are based. */
+  /** By device: when it has last shown that it exists. */
+  readonly #heardMs = new Map<string, number>();
+  /** Answers of `counted` on which the counts are based. */
   readonly #inUse = new Map<string, string | undefined>();
   /** Changed pages of each device. */
   readonly #unsaved = new Map<string, Set<number>>();
+  #checkedMs = -Infinity;
   #cancelSave: (() => void) | undefined;
 
   constructor(host: RecordHoldersHost) {
@@ -75,19 +87,48 @@ export class RecordHolders {
     const { platform, pool } = this.#host;
     const prefix = rowKeys.vectors(pool);
     for (const [key, row] of await platform.store.list(prefix)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const [device = '', page = '0'] = key.slice(prefix.length).split('/');
-      if (!decoded.ok || device === this.#self) continue;
+      const { heardMs, lengths } = readRow(row) ?? {};
+      if (lengths === undefined || device === this.#self) continue;
+      if (heardMs !== undefined) this.#heardMs.set(device, heardMs);
       const isInPlace =
         (this.#vectors.get(device)?.keys.length ?? 0) === Number(page) * PAGE_ENTRIES;
-      for (const [author, incarnation, length] of decoded.value) {
+      for (const [author, incarnation, length] of lengths) {
         this.#update(device, logKeyOf(author, incarnation), length);
       }
       // Earlier versions stored more entries in a row. Those stay marked as unsaved, so that they are written again in
       // pages.
-      if (isInPlace && decoded.value.length <= PAGE_ENTRIES)
+      if (isInPlace && lengths.length <= PAGE_ENTRIES)
         this.#unsaved.get(device)?.delete(Number(page));
     }
+  }
+
+  /** [CLI-52] The newest id of a device (hex) whose copies count. */
+  readonly counted = (device: string): string | undefined => {
+    const id = this.#host.deviceInUse(device);
+    if (id === undefined || id === this.#self) return id;
+    const heardMs = Math.max(this.#heardMs.get(id) ?? 0, this.#host.addedMs(id));
+    return this.#host.nowMs() - heardMs < SILENT_DEVICE_MS ? id : undefined;
+  };
+
+  /** A device (hex) has existed at this time. True if its copies count again because of that. */
+  heardOf(device: string, claimedMs: number): boolean {
+    const ms = Math.floor(Math.min(claimedMs, this.#host.nowMs()));
+    if (ms < (this.#heardMs.get(device) ?? 0) + HEARD_STEP_MS) return false;
+    const before = this.counted(device);
+    this.#heardMs.set(device, ms);
+    if (this.#vectors.has(device)) {
+      this.#unsaved.set(device, (this.#unsaved.get(device) ?? new Set<number>()).add(0));
+      this.#saveSoon();
+    }
+    const isBack = before !== this.counted(device);
+    if (isBack) this.#checkedMs = -Infinity;
+    return isBack;
+  }
+
+  /** Whether `devicesChanged` is due, because a device is back or may have fallen silent. */
+  get isOutdated(): boolean {
+    return this.#host.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
   }
 
   /** Updates what a device stores. `onNewlyHeld` gets the range [from, to) of new records in each log. */
@@ -134,6 +175,13 @@ export class RecordHolders {
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
+  /** Like `count`, but with the silent devices, because a record need not go to them again. */
+  reached(logKey: string, seq: number): number {
+    const devices = [deviceOf(logKey), ...this.devicesWith(logKey, seq)];
+    const inUse = devices.flatMap((device) => this.#host.deviceInUse(device) ?? []);
+    return new Set(inUse.filter((device) => device !== this.#self)).size;
+  }
+
   /** Whether the device (hex) has said that it stores the record. */
   has(device: string, logKey: string, seq: number): boolean {
     return seq < this.lengthOn(device, logKey);
@@ -152,8 +200,9 @@ export class RecordHolders {
 
   /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
   devicesChanged(): boolean {
+    this.#checkedMs = this.#host.nowMs();
     const isSame = ([device, before]: [string, string | undefined]) =>
-      this.#host.deviceInUse(device) === before;
+      this.counted(device) === before;
     if ([...this.#inUse].every(isSame)) return false;
     this.#countAnew();
     return true;
@@ -216,7 +265,7 @@ export class RecordHolders {
 
   #deviceInUse(device: string): string | undefined {
     if (device === this.#self) return device;
-    if (!this.#inUse.has(device)) this.#inUse.set(device, this.#host.deviceInUse(device));
+    if (!this.#inUse.has(device)) this.#inUse.set(device, this.counted(device));
     return this.#inUse.get(device);
   }
 
@@ -259,11 +308,20 @@ export class RecordHolders {
           return [...id, lengths[from + at] ?? 0];
         });
         const key = rowKeys.vector(pool, fromHex(device) ?? new Uint8Array(0), page);
-        writer.putUnawaited(key, row.length > 0 ? encodeCbor(row) : undefined);
+        const heardMs = this.#heardMs.get(device) ?? 0;
+        const value = page === 0 ? { v: 1, heardMs, lengths: row } : row;
+        writer.putUnawaited(key, row.length > 0 ? encodeCbor(value) : undefined);
       }
     }
     this.#unsaved.clear();
   }
+}
+
+function readRow(row: Bytes) {
+  const first = decodeCbor(row, firstRowShape, ROW_BYTES_MAX);
+  if (first.ok) return first.value;
+  const plain = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  return plain.ok ? { heardMs: undefined, lengths: plain.value } : undefined;
 }
 
 function countUpTo(ascending: readonly number[], value: number): number {

@@ -33,7 +33,11 @@ export class FileKeepers {
   /** An offer for which this device should have the file. */
   offerToKeep(fileId: string): { room: Room; entryId: string } | undefined {
     return this.#offersOf(fileId).find(({ room, entryId }) =>
-      isKeeper(this.#kept(room, entryId, fileId), (device) => mayHave(room, entryId, device)),
+      // A silent device keeps its place in the order, on which all must agree, but another one stands in for it.
+      isKeeper(
+        this.#kept(room, entryId, fileId),
+        (device) => !!room.entries.holders.counted(device) && mayHave(room, entryId, device),
+      ),
     );
   }
 

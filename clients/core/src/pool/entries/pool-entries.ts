@@ -132,6 +132,8 @@ export class PoolEntries {
       pool: pool[1],
       self: self.device,
       deviceInUse: this.#deviceInUse,
+      addedMs: (device) => host.members.addedMs(device),
+      nowMs: () => host.nowMs(),
     });
     this.#names = new PoolNames({
       userOf: (device) => authors.userOf(toHex(device)),
@@ -178,7 +180,7 @@ export class PoolEntries {
       onAwaited,
       nameOf: (user) =>
         authors.isMember(user) || this.people.tag(user) ? this.people.person(user).name : undefined,
-      deviceInUse: this.#deviceInUse,
+      deviceInUse: this.holders.counted,
       // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
       isRecipient: (device) => {
         const owner = members.device(device)?.user;
@@ -203,7 +205,7 @@ export class PoolEntries {
       mayWrite: (user, key) =>
         rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms),
       unreached: (position) =>
-        Math.max(0, members.devicesInUse(nowMs()) - 1 - this.holders.count(...position)),
+        Math.max(0, members.devicesInUse(nowMs()) - 1 - this.holders.reached(...position)),
       fetch: (id) => this.stored.show(id).catch(notRead),
       recount: this.#recount,
       changed,
@@ -449,6 +451,10 @@ export class PoolEntries {
     this.#host.privateMessages()?.onHeld();
   }
 
+  heardOf(device: string, ms: number): void {
+    if (this.holders.heardOf(device, ms)) this.#host.changed();
+  }
+
   forgetHolder(device: string): void {
     this.holders.forget(device);
     this.marks.outdateAll();
@@ -513,7 +519,7 @@ export class PoolEntries {
         ? keeping.isHiddenFrom(device, written)
         : keeping.wasHiddenFrom(device, written);
     const hidden = holders.devicesWith(...position).filter(lacksBody);
-    return Math.max(0, all - new Set(hidden.flatMap((it) => this.#deviceInUse(it) ?? [])).size);
+    return Math.max(0, all - new Set(hidden.flatMap((it) => holders.counted(it) ?? [])).size);
   }
 
   #lengthOf(logKey: string): number {

@@ -219,6 +219,12 @@ export class Members {
     return this.activeDevice(newest, Math.max(nowMs, linkMs)) === undefined ? undefined : newest;
   }
 
+  /** The log time of the link that added a device id (hex). */
+  addedMs(id: string): number {
+    const found = this.#devices.get(id);
+    return (found && this.#chains.user(found.user)?.links[found.entry.addedSeq]?.time) ?? 0;
+  }
+
   /** Whether `deviceInUse` returns this very id. After some years nearly all ids have expired, and those need no look at a chain. */
   isInUse(id: string, nowMs: number): boolean {
     return this.activeDevice(id, nowMs) !== undefined && this.deviceInUse(id, nowMs) === id;
