@@ -6,7 +6,7 @@ import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
-import { labelOf } from '../../src/features/welcome/forms.ts';
+import { labelOf, secretInfo } from '../../src/features/welcome/forms.ts';
 import { MESSAGE_ITEMS_MAX, WELCOMES_MAX } from '../../src/features/welcome/limits.ts';
 import type { PoolRules } from '../../src/index.ts';
 import type { Item } from '../../src/mailbox/box.ts';
@@ -61,7 +61,10 @@ async function club(rules: Partial<PoolRules> = {}) {
   const opened = async ({ id, fragment }: Link, items: readonly Item[] = everStored()) => {
     const link = decodeInviteLink(fragment);
     if (!link.ok) throw new Error(link.detail);
-    const open = openerOf(a.platform('', {}), link.value, { hash: fromHex(id)! });
+    const [platform, invite] = [a.platform('', {}), { hash: fromHex(id)! }];
+    const open = openerOf(platform, invite, async (sealed) =>
+      platform.crypto.open?.(link.value, sealed, secretInfo(invite)),
+    );
     const wires = await world.time.settled(Promise.all(items.map(open)));
     return wires.map((it) => textOf(it?.body)).join('');
   };
@@ -106,6 +109,33 @@ t.test(
     t.same(await textsAt(dan), ['Earlier', ...texts]);
   },
 );
+
+t.test("[WEL-8] a newcomer's second device shows what the first one did", async (t) => {
+  const { world, a, invite } = await club();
+  const photo = await visit(a, sendPhoto);
+  const [link, first] = [await invite(1), world.device()];
+  const greet = async (dan: TestClient) => {
+    await dan.succeeds(dan.rockpool.createAccount('Dan', true));
+    await world.time.pass(1_000);
+    await say(dan, 'I am new');
+  };
+  await visit(first, greet, link.fragment);
+  const second = world.device(first.authenticator);
+  await visit(second, async (dan) => {
+    await dan.succeeds(dan.rockpool.signIn());
+    await world.time.pass(3_000);
+    t.same(dan.texts, ['Earlier', 'I am new']);
+    t.same(await dan.succeeds(dan.rockpool.readPreview(dan.pool.id, photo)), preview);
+  });
+  const sizeOfSecrets = async () => {
+    const rows = await second.store.list('shared/');
+    return rows.find(([key]) => key.includes('/welcome/'))?.[1].length ?? 0;
+  };
+  const before = await sizeOfSecrets();
+  await visit(a);
+  await visit(second);
+  t.ok(before - (await sizeOfSecrets()) > 32, 'the secrets end with the welcome');
+});
 
 t.test('[WEL-7] a greeting notifies the others, even one from before the welcome', async (t) => {
   const { world, b, invite } = await club({ history: 'sinceJoining' });

@@ -1,6 +1,8 @@
 // [WEL-7] Opens the welcome of a link, and hands its records to the pool, which verifies them.
 
 import {
+  type Bytes,
+  equalBytes,
   findFormerMember,
   isOfSecondLog,
   toHex,
@@ -12,10 +14,17 @@ import type { Item } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
-import { itemShape, type Layer, secretInfo, welcomesIn } from './forms.ts';
-import { givesHistory, type Invite, inviteWithKey } from './invites.ts';
+import { itemShape, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
+import { givesHistory, type Invite, inviteAt, inviteWithKey } from './invites.ts';
 import type { KeptLink } from './kept-links.ts';
 import { SECRETS_TRIED_MAX, WELCOME_READ_BYTES_MAX } from './limits.ts';
+import {
+  forgetSecrets,
+  type Secrets,
+  sharedSecrets,
+  shareSecrets,
+  TAIL_BYTES,
+} from './shared-secrets.ts';
 
 interface Opened {
   readonly layer: Layer;
@@ -23,16 +32,51 @@ interface Opened {
 }
 
 /** Resolves with false if some records must be tried again once the chains have grown. */
-export async function fetchWelcome({ room, box }: Parts, link: KeptLink): Promise<boolean> {
+export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolean> {
+  const { room, box } = parts;
   // The room of somebody who has joined again may have a listing from their earlier membership.
   if (findFormerMember(room.members.state, room.self.user)) await box.look();
   const invite = inviteWithKey(room, link.pub);
-  const listing = invite && welcomesIn(box).get(invite.seq);
-  if (invite === undefined || listing === undefined) return true;
+  if (invite === undefined) return true;
+  const { platform } = room.host;
+  const secrets: Secrets[number][] = [];
+  const open = openerOf(platform, invite, async (sealed) => {
+    const secret = await platform.crypto.open?.(link, sealed, secretInfo(invite));
+    if (secret?.length === SECRET_BYTES) secrets.push([sealed.slice(-TAIL_BYTES), secret]);
+    return secret;
+  });
+  const isTaken = await read(parts, invite, open);
+  if (secrets.length > 0) await shareSecrets(room, invite.seq, secrets);
+  return isTaken;
+}
+
+/** [WEL-8] Like `fetchWelcome`, with the secrets that another device of the person has found. */
+export async function fetchSharedWelcome(parts: Parts, isLastTry: boolean): Promise<boolean> {
+  const { room, box } = parts;
+  const shared = sharedSecrets(room);
+  const invite = shared && inviteAt(room, shared.invite);
+  if (shared === undefined) return true;
+  if (invite === undefined) return false;
+  const isListed = () => welcomesIn(box).has(invite.seq);
+  // The listing may be older than the join.
+  if (!isListed()) await box.look();
+  if (!isListed()) await forgetSecrets(room);
+  if (!isListed() || shared.isRead) return true;
+  const find = async (sealed: Bytes) =>
+    shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
+  const isTaken = await read(parts, invite, openerOf(room.host.platform, invite, find));
+  // A room that is closing takes no records.
+  if ((isTaken || isLastTry) && !room.scope.isClosed)
+    await shareSecrets(room, invite.seq, shared.secrets);
+  return isTaken;
+}
+
+async function read({ room, box }: Parts, invite: Invite, open: Opener): Promise<boolean> {
+  const listing = welcomesIn(box).get(invite.seq);
+  if (listing === undefined) return true;
   const labels = new Map(
     listing.of('standing', 'headers', 'messages').map((it) => [it.stream, it]),
   );
-  const open = openerOf(room.host.platform, link, invite);
   const opening: Promise<Opened>[] = [];
   let bytes = 0;
   for await (const [stream, items] of box.readAll([...labels.keys()])) {
@@ -58,21 +102,23 @@ export async function fetchWelcome({ room, box }: Parts, link: KeptLink): Promis
   return (!givesHistory(room, invite) || (await receive('messages'))) && hasStanding;
 }
 
-/** The function resolves with undefined for an item that was not sealed to this link for its place. */
+/** Resolves with undefined for an item that was not sealed to the link for its place. */
+type Opener = (item: Item) => Promise<WireRecord | undefined>;
+
 export function openerOf(
   platform: Pick<Platform, 'crypto' | 'random'>,
-  pair: Pick<KeptLink, 'priv' | 'pub'>,
   invite: Pick<Invite, 'hash'>,
-): (item: Item) => Promise<WireRecord | undefined> {
-  const ciphers = new Map<string, Promise<Cipher | undefined> | undefined>();
+  openSecret: (sealed: Bytes) => Promise<Bytes | undefined>,
+): Opener {
+  const ciphers = new Map<string, Promise<Cipher | undefined>>();
   return async (item) => {
     const [sealedSecret, sealed] = decoded(item.data, itemShape) ?? [];
     if (sealedSecret === undefined || sealed === undefined) return undefined;
     const id = toHex(sealedSecret);
     if (!ciphers.has(id) && ciphers.size < SECRETS_TRIED_MAX) {
-      const cipher = platform.crypto
-        .open?.(pair, sealedSecret, secretInfo(invite))
-        .then((secret) => secret && new Cipher(platform, invite.hash, secret));
+      const cipher = openSecret(sealedSecret).then(
+        (secret) => secret && new Cipher(platform, invite.hash, secret),
+      );
       ciphers.set(id, cipher);
     }
     return decoded(await (await ciphers.get(id))?.open(item, sealed), wireRecordShape);

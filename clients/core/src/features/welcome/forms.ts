@@ -114,3 +114,5 @@ export class Listing {
     return this.has('deleted', log, seq) || (of !== undefined && this.has('deleted', ...of));
   }
 }
+
+export const SECRET_BYTES = 32;

@@ -12,6 +12,10 @@ export const WELCOME_READ_BYTES_MAX = 16 * 1024 * 1024;
 export const FETCHES_MAX = 3;
 /** Each costs the newcomer a key exchange, and may be junk. */
 export const SECRETS_TRIED_MAX = 2_048;
+/** This many secrets of a welcome fit into a shared value. Each opens what one request has uploaded. */
+export const SECRETS_SHARED_MAX = 1_024;
+/** Devices of a person that are noted as having read a welcome. An earlier one would only read it again. */
+export const READERS_MAX = 32;
 /** An owner gives the author of a new record this long to add it. */
 export const AUTHOR_WAIT_MS = 2_000;
 /** How long the welcome of a used-up invite waits for a newcomer who has written no status. */

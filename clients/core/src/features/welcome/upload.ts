@@ -12,13 +12,11 @@ import { lifeOf } from '../../mailbox/upload-records.ts';
 import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
 import type { Content, Contents } from './contents.ts';
-import { Listing, placeOf, secretInfo, welcomesIn } from './forms.ts';
+import { Listing, placeOf, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, invitesToFill, leaversSince } from './invites.ts';
 import { MESSAGE_ITEMS_MAX, WELCOME_PUT_BYTES } from './limits.ts';
 
 type Due = Content & { readonly place: ReturnType<typeof placeOf> };
-
-const SECRET_BYTES = 32;
 
 /** Makes one request, if one is due. Resolves with whether there may be more to do. */
 export async function uploadSome(

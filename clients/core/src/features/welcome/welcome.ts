@@ -17,11 +17,12 @@ import type { Id } from '../../view/entries.ts';
 import type { welcome } from './api.ts';
 import { Contents } from './contents.ts';
 import { WelcomeDrops } from './drops.ts';
-import { fetchWelcome } from './fetch.ts';
+import { fetchSharedWelcome, fetchWelcome } from './fetch.ts';
 import { welcomesIn } from './forms.ts';
 import { staleInviteIds } from './invites.ts';
 import { type KeptLinks, keptLinksOf } from './kept-links.ts';
 import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
+import { forgetSecrets, sharedSecrets } from './shared-secrets.ts';
 import { uploadSome } from './upload.ts';
 
 export function start(engine: FeatureContext): PartOf<typeof welcome> {
@@ -40,6 +41,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   readonly #contents: Contents;
   readonly #drops: WelcomeDrops;
   readonly #writing: Task;
+  readonly #reading: Task;
   readonly #chains: FreshChains;
   #staleIds: readonly Id[] = [];
   /** Counts the events that may have made work due, and those of them whose work is done. */
@@ -55,6 +57,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
     this.#chains = new FreshChains(room);
     this.#writing = new Task(room.scope, () => this.#write());
+    this.#reading = new Task(room.scope, () => this.#box.catchUp());
     this.urgent = [this.#writing];
   }
 
@@ -76,9 +79,22 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     return this.#room.isMember && this.#links.of(this.#room.id) !== undefined;
   }
 
+  onValuesChanged(): void {
+    const isUnread = sharedSecrets(this.#room)?.isRead === false;
+    if (isUnread && this.#partialFetches < FETCHES_MAX) this.#reading.runAfter(0);
+  }
+
+  onLeft(): Promise<void> {
+    return forgetSecrets(this.#room);
+  }
+
   async fetch(): Promise<void> {
     const link = this.#links.of(this.#room.id);
-    if (link === undefined) return;
+    if (link === undefined) {
+      const isLastTry = this.#partialFetches + 1 >= FETCHES_MAX;
+      if (!(await fetchSharedWelcome(this.#box.parts, isLastTry))) this.#partialFetches += 1;
+      return;
+    }
     const isTaken = await fetchWelcome(this.#box.parts, link);
     if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
@@ -91,7 +107,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   }
 
   hasWork(): boolean {
-    return this.#writing.isPending;
+    return this.#writing.isPending || this.#reading.isPending;
   }
 
   /** It never says true, because that reminds the person of an unsent message. */

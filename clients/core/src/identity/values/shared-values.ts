@@ -124,9 +124,11 @@ export class SharedValues {
   }
 }
 
-/** Whether the value before was a draft, or had the name of a file that is now forgotten. */
+/** Whether the value before was a draft, or had a file's name or a welcome's secrets that are now forgotten. */
 function replacesWords(section: string, held: SharedValue | undefined): boolean {
-  return section === 'draft' || (['transfer', 'link'].includes(section) && !held?.[2].length);
+  return (
+    section === 'draft' || (['transfer', 'link', 'welcome'].includes(section) && !held?.[2].length)
+  );
 }
 
 function rowOf(held: SharedValue | undefined): Bytes | undefined {

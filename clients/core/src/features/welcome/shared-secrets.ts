@@ -1,0 +1,41 @@
+// [WEL-8] The secrets with which a person's other devices open what the first one has found in a welcome. They do not get the link's
+// key, because a thief could join with that.
+
+import { array, type Bytes, bytes, equalBytes, map, oneOf, tuple, uint } from '@rockpool/protocol';
+import type { Room } from '../../pool/room.ts';
+import { SECRET_BYTES } from './forms.ts';
+import { READERS_MAX, SECRETS_SHARED_MAX } from './limits.ts';
+
+/** The section of the shared values. Its keys are the ids of pools. */
+const SECTION = 'welcome';
+export const TAIL_BYTES = 8;
+
+export type Secrets = readonly (readonly [tail: Bytes, secret: Bytes])[];
+
+const shape = map({
+  v: oneOf(1),
+  invite: uint(),
+  /** Each with the tail of its sealed form. */
+  secrets: array(tuple(bytes(TAIL_BYTES), bytes(SECRET_BYTES)), SECRETS_SHARED_MAX),
+  /** The tails of the ids of the devices that have read the welcome. */
+  readers: array(bytes(TAIL_BYTES), READERS_MAX),
+});
+
+export function sharedSecrets({ values, id, self }: Room) {
+  const value = values.shared.get(SECTION, id, shape);
+  const isRead = value?.readers.some((it) => equalBytes(it, self.device.subarray(-TAIL_BYTES)));
+  return value && { ...value, isRead };
+}
+
+/** Also notes that this device has read the welcome. */
+export function shareSecrets(room: Room, invite: number, secrets: Secrets): Promise<void> {
+  const before = sharedSecrets(room);
+  const others = before?.invite === invite ? before.readers : [];
+  const readers = [...others, room.self.device.slice(-TAIL_BYTES)].slice(-READERS_MAX);
+  const value = { v: 1, invite, secrets: secrets.slice(-SECRETS_SHARED_MAX), readers };
+  return room.values.shared.set(SECTION, room.id, value);
+}
+
+export async function forgetSecrets(room: Room): Promise<void> {
+  if (sharedSecrets(room)) await room.values.shared.set(SECTION, room.id, undefined);
+}
