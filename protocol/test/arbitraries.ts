@@ -250,6 +250,7 @@ export const serverFrame = fc.oneof(
   frame('met', {}),
   frame('passed', { body: upTo(2000, 1) }),
   frame('parted', {}),
+  frame('deleted', { user: ref }),
   frame('meets', { device: id }),
   frame('nodes', { nodes: fc.array(nodeState, { maxLength: 5 }) }),
   frame('drain', { to: fc.array(line(16), { maxLength: 5 }) }),

@@ -101,6 +101,8 @@ export class FakeCluster {
   accountSettings: { readonly register?: 'admin' | 'everybody' } = {};
   /** Ids (hex) of suspended accounts. */
   readonly suspended = new Set<string>();
+  /** Ids (hex) of the accounts that the nodes call deleted. */
+  readonly deleted = new Set<string>();
   /** TURN servers that members' devices receive. */
   relays: () => Omit<Extract<ServerFrame, { type: 'relays' }>, 'type' | 're'> = () => {
     return { urls: [], username: '', credential: '' };
@@ -334,6 +336,16 @@ export class FakeCluster {
       if (socket.user !== undefined) socket.push(full);
     }
     return { ok: true, value: { head, time: link.time } };
+  }
+
+  deleteAccount(id: string): void {
+    const user = this.users.get(id)?.ref;
+    if (user === undefined) throw new Error('no such account');
+    for (const ids of [this.suspended, this.deleted]) ids.add(id);
+    for (const socket of [...this.sockets]) {
+      if (socket.user && toHex(socket.user[1]) === id) socket.break(ERRORS.AUTH_SUSPENDED.close);
+      else if (socket.user) socket.push({ type: 'deleted', user });
+    }
   }
 
   #endShutOut(nowMs: number): void {

@@ -285,6 +285,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   /** [CMD-10] Each page is made like the answer to a `fetch`, so that a test's refusals and lies apply to both requests. */
   #compare({ chains, re }: Extract<ClientFrame, { type: 'chains' }>): Answer {
     const differing: [number, readonly StoredLink[], 0 | 1][] = [];
+    const deleted: number[] = [];
     let [count, bytes] = [0, 0];
     for (const [chain, ref, [head]] of chains) {
       const answer = this.#handle({
@@ -304,9 +305,10 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         if (bytes > 1.5 * FRAME_BYTES_MAX) break;
         differing.push([count, links, more]);
       }
+      if (page?.type === 'chain' && page.deleted) deleted.push(count);
       count += 1;
     }
-    return { type: 'chains', count, differing };
+    return { type: 'chains', count, differing, ...(deleted.length > 0 && { deleted }) };
   }
 
   #listTicket(pools: readonly Ref[]): Answer {
@@ -474,6 +476,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const state = stored.states.at(-1);
     const isBehind = from >= stored.links.length && state !== undefined;
     const newest = isBehind ? { head: [state.seq, state.head] as const } : {};
-    return { type: 'chain', chain, ref: stored.ref, from, links, more, ...newest };
+    const isDeleted = chain === 'user' && this.#cluster.deleted.has(toHex(ref[1]));
+    const deleted = isDeleted && ({ deleted: 1 } as const);
+    return { type: 'chain', chain, ref: stored.ref, from, links, more, ...newest, ...deleted };
   }
 }

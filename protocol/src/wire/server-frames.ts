@@ -109,22 +109,30 @@ export const serverFrameShape = union('type', {
       links: array(storedLinkShape, CHAIN_PAGE_LINKS_MAX),
       more: oneOf(0, 1),
     },
-    /** This node's head of the chain. Sent only if `from` is beyond it. */
-    { head: headShape },
+    {
+      /** This node's head of the chain. Sent only if `from` is beyond it. */
+      head: headShape,
+      /** The chain is that of a deleted account. */
+      deleted: oneOf(1),
+    },
   ),
   /**
    * Answers for the first `count` chains of the request. Each that differs has its place, and the `links` and `more` of a page
    * from the client's head on. Without links, only `fetch` tells more.
    */
-  chains: map({
-    type: oneOf('chains'),
-    re,
-    count: uint(CHAINS_PER_REQUEST_MAX),
-    differing: array(
-      tuple(uint(), array(storedLinkShape, CHAIN_PAGE_LINKS_MAX), oneOf(0, 1)),
-      CHAINS_PER_REQUEST_MAX,
-    ),
-  }),
+  chains: map(
+    {
+      type: oneOf('chains'),
+      re,
+      count: uint(CHAINS_PER_REQUEST_MAX),
+      differing: array(
+        tuple(uint(), array(storedLinkShape, CHAIN_PAGE_LINKS_MAX), oneOf(0, 1)),
+        CHAINS_PER_REQUEST_MAX,
+      ),
+    },
+    /** The places of deleted accounts. */
+    { deleted: array(uint(), CHAINS_PER_REQUEST_MAX) },
+  ),
   pools: map({
     type: oneOf('pools'),
     re,
@@ -183,6 +191,8 @@ export const serverFrameShape = union('type', {
     /** The link, and the chain of the user if the link made that user a member. */
     { link: storedLinkShape, evidence: array(storedLinkShape, CHAIN_PAGE_LINKS_MAX) },
   ),
+  /** The account of a member of a watched pool was deleted. */
+  deleted: map({ type: oneOf('deleted'), user: refShape }),
   signal: map({
     type: oneOf('signal'),
     pool: refShape,

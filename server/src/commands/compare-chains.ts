@@ -37,13 +37,28 @@ export function compareChains(
     const read = async ([chain, ref, [head]]: Asked): Promise<ChainPage | undefined> => {
       const from = head?.[0] ?? 0;
       // What is visible of anybody else takes a read of all the reader's pools, so that costs a request each.
-      if (chain === 'user')
-        return sharesPool(ref) ? context.view.page(chain, ref, from) : undefined;
+      if (chain === 'user') {
+        if (!sharesPool(ref)) return undefined;
+        const { view } = context;
+        const [page, isDeleted] = await Promise.all([
+          view.page(chain, ref, from),
+          view.isDeleted(ref),
+        ]);
+        return page && isDeleted ? { ...page, deleted: 1 } : page;
+      }
       const page = await readChain(context, reader, { chain, ref, from, fresh: 0 });
       return page.ok ? page.value : undefined;
     };
     const differing: Compared['differing'][number][] = [];
+    const deleted: number[] = [];
     let [count, bytes] = [0, 0];
+    const answer = () =>
+      accept<Compared>({
+        type: 'chains',
+        count,
+        differing,
+        ...(deleted.length > 0 && { deleted }),
+      });
     while (count < chains.length) {
       const group = chains.slice(count, count + READS_AT_ONCE);
       const pages = await Promise.all(group.map(read));
@@ -51,13 +66,14 @@ export function compareChains(
         const page = pages[at] ?? NO_PAGE;
         if (!endsAtHead(page, asked)) {
           for (const { envelope } of page.links) bytes += envelope.length + BYTES_AROUND_ENVELOPE;
-          if (bytes > LINKS_BYTES_MAX) return accept({ type: 'chains', count, differing });
+          if (bytes > LINKS_BYTES_MAX) return answer();
           differing.push([count, page.links, page.more ? 1 : 0]);
         }
+        if (page.deleted) deleted.push(count);
         count += 1;
       }
     }
-    return accept({ type: 'chains', count, differing });
+    return answer();
   });
 }
 

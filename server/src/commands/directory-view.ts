@@ -166,6 +166,10 @@ export class DirectoryView {
     return account(this.#cluster, user);
   }
 
+  async isDeleted(user: Ref): Promise<boolean> {
+    return (await this.account(user)).deleted !== undefined;
+  }
+
   async isSuspended(user: Ref): Promise<boolean> {
     return (await this.account(user)).suspendedMs !== undefined;
   }

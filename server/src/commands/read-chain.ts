@@ -43,7 +43,10 @@ export function readChain(
     if (page === undefined) {
       return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
     }
-    if (sight.seq === ALL) return accept(page);
+    if (sight.seq === ALL) {
+      const isDeleted = chain === 'user' && (await context.view.isDeleted(ref));
+      return accept(isDeleted ? { ...page, deleted: 1 } : page);
+    }
     // Beyond the chain's end, a page names the newest link. Devices need it to bring back what a restore has lost.
     const [seq = from] = page.head ?? [];
     const { links } = (page.head && (await context.view.page(chain, ref, seq))) ?? page;

@@ -59,6 +59,8 @@ export interface ChainPage {
   readonly more: boolean;
   /** The newest link. Present if there are no links from the requested seq on. */
   readonly head?: Head;
+  /** [CMD-11] Set only for a client that may see the whole chain. */
+  readonly deleted?: 1;
 }
 
 export async function userState(reader: RowReader, user: Ref): Promise<UserState | undefined> {

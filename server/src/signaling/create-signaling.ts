@@ -133,7 +133,9 @@ export async function notifyHub(
     case 'userDropped':
       return hub.userChanged(event.user, undefined);
     case 'accountSuspended':
-      return hub.userSuspended(event.user);
+      hub.userSuspended(event.user);
+      if (await view.isDeleted(event.user)) hub.userDeleted(event.user);
+      return;
     case 'accountSettingsChanged':
       return view.accountSettingsChanged();
     case 'poolChanged':

@@ -196,17 +196,29 @@ export class SignalingHub {
   async userChanged(ref: Ref, head: Head | undefined): Promise<void> {
     this.#countChange(ref[0]);
     const user = toHex(ref[1]);
-    const audience = new Set(this.#byUser.get(user));
-    for (const pool of this.#pools.values()) {
-      if (pool.hasMemberId(user)) for (const socket of pool.sockets()) audience.add(socket);
-    }
+    const audience = this.#audienceOf(user);
     for (const socket of [...(this.#byUser.get(user) ?? [])]) {
       if (!(await this.#ports.directory.deviceActive(ref, socket.device))) {
         socket.end('AUTH_DEVICE_UNKNOWN');
       }
     }
     if (head === undefined) return;
-    await pushLinkNews(this.#ports.directory, { chain: 'user', ref, head }, [...audience]);
+    await pushLinkNews(this.#ports.directory, { chain: 'user', ref, head }, audience);
+  }
+
+  /** [CMD-11] */
+  userDeleted(user: Ref): void {
+    const frame = encodeFrame({ type: 'deleted', user });
+    for (const socket of this.#audienceOf(toHex(user[1]))) socket.push(frame);
+  }
+
+  /** The sockets of a user (hex), and those that watch one of the user's pools. */
+  #audienceOf(user: string): readonly HubSocket[] {
+    const audience = new Set(this.#byUser.get(user));
+    for (const pool of this.#pools.values()) {
+      if (pool.hasMemberId(user)) for (const socket of pool.sockets()) audience.add(socket);
+    }
+    return [...audience];
   }
 
   userSuspended(user: Ref): void {

@@ -1,4 +1,4 @@
-import type { ClientFrame } from '@rockpool/protocol';
+import { accountId, type ClientFrame } from '@rockpool/protocol';
 import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
@@ -71,6 +71,43 @@ t.test('[CMD-10] a node says which chains differ, and shows no more than `fetch`
   const answers = await Promise.all(Array.from({ length: 21 }, () => compare(owner, ...most)));
   t.ok(answers.includes('LIMIT_RATE'), '[GW-10]');
 });
+
+t.test(
+  '[CMD-11] fellow members learn that an account is deleted, and strangers do not',
+  async (t) => {
+    const { cluster, connect, ada, owner } = await withAda(t);
+    const [ben, guest, pool] = [createTestPerson(HERE), await connect(), createTestPool(ada)];
+    await owner.statement('pool', pool.ref, pool.genesis);
+    const invite = pool.invite(ada);
+    await owner.statement('pool', pool.ref, invite.envelope);
+    pool.append(invite.envelope, ada);
+    const [cy, stranger] = [createTestPerson(HERE), await connect()];
+    await stranger.register(cy, { admission: stranger.admission(pool.ref, invite.key, cy) });
+    await stranger.auth(cy);
+    await guest.register(ben, { admission: guest.admission(pool.ref, invite.key, ben) });
+    await guest.auth(ben);
+    await guest.statement('pool', pool.ref, pool.join(ben, invite));
+    await owner.request({ type: 'watch', pools: [pool.ref] });
+    const marksFor = async (client: TestClient) => {
+      const answers = [
+        await client.request({ type: 'fetch', chain: 'user', ref: ben.ref, from: 0, fresh: 0 }),
+        await client.request({
+          type: 'chains',
+          chains: [ada, ben].map(({ ref, head }) => ['user', ref, [head]] as const),
+        }),
+      ];
+      return answers.map((it) => ('deleted' in it ? it.deleted : undefined));
+    };
+    const change = (...args: string[]) =>
+      run('accounts', ...args, accountId(ben.ref), '--data', cluster.dataDir('1'));
+    t.match(await change('suspend'), { code: 0 });
+    t.same(await marksFor(owner), [undefined, undefined], 'a suspension stays private');
+    t.match(await change('delete', '--yes'), { code: 0 });
+    t.same((await owner.push('deleted')).user, ben.ref);
+    t.same(await marksFor(owner), [1, [1]]);
+    t.same(await marksFor(stranger), [undefined, undefined]);
+  },
+);
 
 t.test('from level 3 on, a person has 500 pools', async (t) => {
   const { cluster, connect, ada, owner } = await withAda(t, 2);

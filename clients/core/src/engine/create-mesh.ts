@@ -59,7 +59,10 @@ export function createMesh(
       };
     },
     // A server may send any pool's chain, so connect only in pools of which this person is a member.
-    device: (pool, device) => engine.connectedPool(pool)?.device(device),
+    device: (pool, device) => {
+      const found = engine.connectedPool(pool)?.device(device);
+      return found && !chains.isDeleted(found.user) ? found : undefined;
+    },
     ...needsOf(engine),
     awaitedDevices: (pool) => {
       const room = roomOf(pool);

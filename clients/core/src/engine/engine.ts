@@ -542,6 +542,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       mesh.onOnlineChanged(frame.pool, frame.up.map(online), frame.down);
     else if (frame.type === 'signal' && isOpen && !isSelf(frame.from)) mesh.onSignal(frame);
     else if (frame.type === 'changed') this.#background(this.#follower.onChanged(frame));
+    else if (frame.type === 'deleted') this.chains.setDeleted(frame.user, true);
     else if (frame.type === 'meets' && isSelf(frame.device) === false)
       this.notify('info', say('pairingElsewhere'));
     else if (frame.type === 'met' || frame.type === 'passed' || frame.type === 'parted')

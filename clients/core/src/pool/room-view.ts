@@ -48,6 +48,7 @@ export class RoomView {
     const { host, ref: pool, members, entries } = room;
     this.#room = room;
     this.members = new MemberViews({
+      isDeleted: (user) => host.chains.isDeleted(user),
       pool,
       members,
       people: entries.people,

@@ -69,6 +69,8 @@ export interface MemberView extends PersonView {
   readonly online: boolean;
   /** The name is the one that the person chose for this pool. */
   readonly hasAlias?: true;
+  /** The servers say that the account is deleted. It has no devices, and stays a member until an owner removes it. */
+  readonly isDeleted?: true;
   readonly devices: readonly DeviceView[];
 }
 

@@ -46,6 +46,8 @@ export interface PoolMembers {
     readonly role: Role;
     readonly isMe: boolean;
     readonly online: boolean;
+    /** The servers say that the account is deleted. Omitted otherwise. */
+    readonly isDeleted?: true;
     readonly invite?: string;
     /** Omitted if there are none. */
     readonly connections?: readonly Connection[];
@@ -131,7 +133,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
   return {
     role: pool.role,
     members: pool.members.map((member) => {
-      const { userId: id, name, role, isMe, online, inviteId } = member;
+      const { userId: id, name, role, isMe, online, inviteId, isDeleted } = member;
       const connections = connectionsOf(member, pool);
       const lacks = [...new Set(member.devices.flatMap((it) => it.lacks ?? []))];
       return {
@@ -140,6 +142,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
         role,
         isMe,
         online,
+        ...(isDeleted && { isDeleted }),
         ...(inviteId && { invite: inviteId }),
         ...(connections.length > 0 && { connections }),
         ...(lacks.length > 0 && { lacks }),

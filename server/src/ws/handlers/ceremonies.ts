@@ -129,7 +129,7 @@ async function refusalIfInBranch(
 
 /** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
 async function suspended(view: DirectoryView, user: Ref) {
-  if ((await view.account(user)).deleted)
+  if (await view.isDeleted(user))
     return refuse('AUTH_DELETED', 'the operator has deleted the account');
   return refuse('AUTH_SUSPENDED', 'the operator has suspended the account');
 }

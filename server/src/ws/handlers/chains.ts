@@ -88,7 +88,7 @@ export function chainAnswer(
 ): Answer | RefusedAnswer {
   if (page === undefined)
     return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
-  const { links, more, head } = page;
-  const optional = head === undefined ? {} : { head };
+  const { links, more, head, deleted } = page;
+  const optional = { ...(head && { head }), ...(deleted && { deleted }) };
   return { type: 'chain', chain, ref, from, links, more: more ? 1 : 0, ...optional };
 }

@@ -122,6 +122,8 @@ export const rowKeys = {
   link: (name: ChainName, id: Bytes, seq: number) => `chain/${name}/${toHex(id)}/${digits(seq)}`,
   /** Prefix that is followed by the hash of a removal that only other devices have shown. */
   suspensions: 'suspension/',
+  /** Prefix that is followed by the id of a user whose account a node has called deleted. */
+  deletedUsers: 'deletedUser/',
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,

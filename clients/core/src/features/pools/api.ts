@@ -47,6 +47,10 @@ const ERRORS = {
     message: 'You are the only owner of this pool.',
     remedy: 'Make another member an owner first.',
   },
+  MEMBER_DELETED: {
+    message: 'This member’s account is deleted, so it cannot become an owner.',
+    remedy: 'Choose another member. You can remove this one from the pool.',
+  },
   POOL_IS_CHAT: {
     message: 'Nobody else can be invited to a private chat.',
     remedy: 'Create a pool, and invite everybody to that.',

@@ -1,6 +1,6 @@
 // Links that take something back: they end a membership, lower an owner, or withdraw an invite.
 
-import { fromHex, toHex } from '@rockpool/protocol';
+import { fromHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -43,6 +43,11 @@ export async function setRole(
   const member = room.members.all().get(userId);
   if (member === undefined) return failed('CHAIN_UNKNOWN');
   const { user } = member.entry;
+  if (role === 'owner') {
+    // In a large pool, nothing else asks about this member. If no node answers, the change fails too.
+    if (engine.session.online) await engine.chains.refreshUser(user);
+    if (engine.chains.isDeleted(user)) return failed('MEMBER_DELETED');
+  }
   const submitted = await changePool(engine, room.ref, { kind: 'pool.role', user, role });
   // The person may leave the pool next, and nodes then take no push of theirs.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok)
@@ -79,15 +84,13 @@ async function unlessDone(
   return isDone() ? succeeded() : resultOf(submitted);
 }
 
-/** This person is the only owner, and there are other members. */
-export function isOnlyOwner(engine: FeatureContext, room: Room, userId: Id): boolean {
-  const members = [...room.members.all().values()];
-  const owners = members.filter(({ entry }) => entry.role === 'owner');
-  const isSelf = userId === toHex(engine.account()?.user[1] ?? new Uint8Array(0));
-  return (
-    isSelf &&
-    members.length > 1 &&
-    owners.length === 1 &&
-    owners[0] === room.members.all().get(userId)
-  );
+/** This person is an owner, and the other members would have none without them. A deleted one is of no use to anybody. */
+export function isOnlyOwner({ chains }: FeatureContext, room: Room, userId: Id): boolean {
+  const all = room.members.all();
+  if (userId !== room.userId || all.get(userId)?.entry.role !== 'owner') return false;
+  const others = [...all].flatMap(([id, { entry }]) => (id === userId ? [] : entry));
+  const living = others.filter(({ user }) => !chains.isDeleted(user));
+  // The chain demands an owner even for members who are all deleted.
+  const needing = living.length > 0 ? living : others;
+  return needing.length > 0 && needing.every(({ role }) => role === 'member');
 }

@@ -52,7 +52,7 @@ export interface ChainsHost {
   readonly ask: Ask;
   /** The user whose device this is. */
   self(): Ref | undefined;
-  /** A chain grew or forked. */
+  /** A chain grew or forked, or its account was deleted. */
   onChanged(name: ChainName, ref: Ref): void;
 }
 
@@ -76,6 +76,8 @@ export class Chains {
     (id) => this.#newer.add(`pool/${id}`),
   );
   readonly #forked = new Set<string>();
+  /** Users (hex). */
+  readonly #deleted = new Set<string>();
   /**
    * The servers' head of chains for which they have fewer links than this device; 'unknown' if they do not
    * send the chain.
@@ -133,16 +135,34 @@ export class Chains {
     return this.#forked.has(`${name}/${toHex(ref[1])}`);
   }
 
+  /** [CLI-53] Whether a node has said that the account is deleted. Nobody signs that, so no chain is judged by it. */
+  isDeleted(user: Ref): boolean {
+    return this.#deleted.has(toHex(user[1]));
+  }
+
+  /** A restore of the servers may bring an account back. */
+  setDeleted(user: Ref, isDeleted: boolean): void {
+    if (isDeleted === this.isDeleted(user) || !this.user(user) || this.#isOwn(user)) return;
+    const id = toHex(user[1]);
+    this.#deleted[isDeleted ? 'add' : 'delete'](id);
+    // If this fails, a node says it again.
+    const row = isDeleted ? encodeCbor({ v: 1 }) : undefined;
+    this.#host.writer.putUnawaited(rowKeys.deletedUsers + id, row);
+    this.#host.onChanged('user', user);
+  }
+
   async load(): Promise<void> {
     const { store } = this.#host;
-    const [users, pools, forks] = await Promise.all([
+    const [users, pools, forks, deleted] = await Promise.all([
       store.list(rowKeys.chains('user')),
       store.list(rowKeys.chains('pool')),
       store.list(rowKeys.forks),
+      store.list(rowKeys.deletedUsers),
     ]);
     this.#users.load(users);
     this.#pools.load(pools);
     for (const [key] of forks) this.#forked.add(key.slice(rowKeys.forks.length));
+    for (const [key] of deleted) this.#deleted.add(key.slice(rowKeys.deletedUsers.length));
   }
 
   /** Asks about many chains at once, if the nodes can answer that. The pages are for `refreshUser` and `refreshPool`. */
@@ -185,7 +205,10 @@ export class Chains {
       const before = chain.links.length;
       const extension = await extendUser(chain, fetched.value, this.verify);
       this.#users.keep(chain);
-      return this.#persist('user', chain, before, extension);
+      const refreshed = await this.#persist('user', chain, before, extension);
+      // Another source, such as an archive, knows of no deletion.
+      if (ask === this.#host.ask) this.setDeleted(ref, fetched.isDeleted);
+      return refreshed;
     });
   }
 

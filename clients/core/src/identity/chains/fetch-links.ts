@@ -6,8 +6,13 @@ import type { Ask } from '../../net/session/node-request.ts';
 import { CHAIN_PAGES_MAX, CHAINS_AT_ONCE } from '../limits.ts';
 
 export type Fetched =
-  /** `head`: the head of the servers' chain, if it is before `from`. */
-  | { readonly ok: true; readonly value: readonly StoredLink[]; readonly head?: Head }
+  | {
+      readonly ok: true;
+      readonly value: readonly StoredLink[];
+      /** The head of the servers' chain, if it is before `from`. */
+      readonly head?: Head;
+      readonly isDeleted: boolean;
+    }
   | Refusal
   | 'offline';
 
@@ -33,8 +38,8 @@ export async function fetchLinks(
     }
     links.push(...page.links);
     if (page.more === 0 || page.links.length === 0) {
-      const { head } = page;
-      return { ok: true, value: links, ...(head === undefined ? {} : { head }) };
+      const { head, deleted } = page;
+      return { ok: true, value: links, ...(head && { head }), isDeleted: deleted === 1 };
     }
     page = undefined;
   }
@@ -60,7 +65,8 @@ export async function fetchFirstPages(
     for (const [at, [chain, ref, [head]]] of chains.slice(0, answer.value.count).entries()) {
       const [links, more] = differing.get(at) ?? [[], 0];
       const page = { type: 'chain', re: 0, chain, ref, from: head?.[0] ?? 0, links, more } as const;
-      if (links.length > 0 || !differing.has(at)) pages.set(toHex(ref[1]), page);
+      const deleted = answer.value.deleted?.includes(at) && ({ deleted: 1 } as const);
+      if (links.length > 0 || !differing.has(at)) pages.set(toHex(ref[1]), { ...page, ...deleted });
       done += 1;
     }
   }

@@ -90,7 +90,7 @@ export class Recipients {
 
   #others(members: readonly MemberView[]) {
     if (!this.#members.isOwn) {
-      const others = members.filter(({ isMe }) => !isMe);
+      const others = members.filter(({ isMe, isDeleted }) => !isMe && !isDeleted);
       return others.map(({ userId: id, name }) => ({ id, name, number: this.ofUser(id) }));
     }
     const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);

@@ -23,6 +23,7 @@ export interface MemberViewsHost {
   inviteAt(seq: number): string | undefined;
   /** What features add to the view of a member (hex). */
   additions(user: string): Partial<MemberView>;
+  isDeleted(user: Ref): boolean;
   nowMs(): number;
   /** Whether this device is connected to a node. */
   selfOnline(): boolean;
@@ -110,7 +111,8 @@ export class MemberViews {
     const { people, deviceNames, selfUser, selfDevice } = this.#host;
     const nowMs = this.#host.nowMs();
     const devices: DeviceView[] = [];
-    for (const [deviceId, { entry }] of held) {
+    const isDeleted = this.#host.isDeleted(member.user);
+    for (const [deviceId, { entry }] of isDeleted ? [] : held) {
       const isThis = deviceId === selfDevice;
       const isActive = this.#host.members.activeDevice(deviceId, nowMs) !== undefined;
       if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);
@@ -131,6 +133,7 @@ export class MemberViews {
       ...(inviteId !== undefined && { inviteId }),
       ...this.#host.additions(id),
       ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
+      ...(isDeleted && { isDeleted }),
       role: member.role,
       isMe: id === selfUser,
       isRemovable: id !== selfUser && self !== undefined && mayOverrule(self, member),

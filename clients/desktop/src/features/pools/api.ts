@@ -19,6 +19,8 @@ export interface Member extends Named {
   readonly role: 'owner' | 'member';
   readonly isMe: boolean;
   readonly online: boolean;
+  /** The servers say that the account is deleted. It cannot be made an owner. */
+  readonly isDeleted?: true;
   /** The id of the invite with which they joined. */
   readonly invite?: string;
   /** How this device reaches the member's devices that are its neighbours. Omitted if there are none. */

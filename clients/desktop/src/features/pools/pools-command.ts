@@ -249,7 +249,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       );
     }
     const people = members.map((member) => {
-      const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
+      const away = member.isDeleted ? 'account deleted' : 'offline';
+      const state = member.isMe ? 'you' : member.online ? 'online' : away;
       const untilMs = member.role === 'member' ? untilOf(member.invite) : undefined;
       const until = untilMs ? `, until ${localTime(untilMs)}` : '';
       return [member.name, shortId(member.id), member.role, state + until];
