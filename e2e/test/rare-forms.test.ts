@@ -14,6 +14,7 @@ import { stateOf } from '../../cli/src/service/unit-file.ts';
 import { begunShape } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
 import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
 import { unpackParcel } from '../../clients/core/src/features/shared-folders/parcel-file.ts';
+import { sharedSecrets } from '../../clients/core/src/features/welcome/shared-secrets.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
 import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
@@ -438,6 +439,19 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.same(ends.all(), [{ pool: 'pool', invite: 'invite', untilMs: 7 }]);
       t.ok(eve.engine.credibility.isSilent('07'.repeat(32)));
       await eve.stop();
+    });
+  }
+
+  const newcomer = later?.newcomer;
+  if (newcomer !== undefined) {
+    t.test(`${commit}: a deleted account and the secrets of a welcome stay`, async (t) => {
+      const max = await openAlone(newcomer);
+      t.same(
+        max.pool.members.flatMap((it) => (it.isDeleted ? it.name : [])),
+        ['Lou'],
+      );
+      t.ok(sharedSecrets(max.room)?.isRead);
+      await max.stop();
     });
   }
 

@@ -56,6 +56,8 @@ export interface RareForms {
     unfinished?: KeptDevice;
     /** Not in 819604aa. It holds a removed device's other branch, the withdrawal of a restored one, and an erased shape. */
     forked?: KeptDevice;
+    /** Not in 819604aa. It shares the secrets of its welcome, and knows that another member's account is deleted. */
+    newcomer?: KeptDevice;
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };

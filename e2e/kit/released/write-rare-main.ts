@@ -454,6 +454,19 @@ await session([hal, ida], async (h) => {
 });
 later.forked = await ida.keep();
 
+// Max reads a welcome, and learns that Lou's account is deleted.
+const shore = new Club();
+const [kim, lou, max] = [shore.device(), shore.device(), keptDevice(shore.world.device())];
+await shore.found({ Kim: kim, Lou: lou });
+const louId = await shore.visit(lou, userOf);
+const greeted = max.open(await shore.visit(kim, (k) => k.inviteFragment()));
+await greeted.succeeds(greeted.rockpool.createAccount('Max', true));
+await shore.world.time.pass(10_000);
+shore.world.cluster.deleteAccount(louId);
+await shore.world.time.pass(10_000);
+await greeted.stop();
+later.newcomer = await max.keep();
+
 // Gil's page ends between the two links of an account with only a paper key.
 const gil = keptDevice(new TestWorld().device());
 const page = gil.open(gil.world.adminFragment);
