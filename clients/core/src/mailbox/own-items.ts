@@ -56,17 +56,7 @@ export class OwnItems {
 
   /** Takes over what the box lists. */
   updateLogs(index: StreamIndex): void {
-    const { authors, userId } = this.#room;
-    const own = index.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);
-    const logs = own.sort().flatMap((logKey) => {
-      const whole = index
-        .ofLog(logKey)
-        .filter((it) => it.layer === 'whole' && toHex(it.stream.account) === userId);
-      const ranges = mergeRanges(whole.flatMap(({ stream }) => stream.ranges)).slice(
-        -MAILBOX_RANGES_MAX,
-      );
-      return ranges.length === 0 ? [] : [[logKey, ranges] as const];
-    });
+    const logs = ownRanges(this.#room, index);
     for (const [logKey, ranges] of logs) {
       this.#before = {
         ...this.#before,
@@ -115,4 +105,21 @@ export class OwnItems {
     );
     this.#room.changed();
   }
+}
+
+/** By log: the records of this person that their account has uploaded with their bodies. */
+export function ownRanges(
+  { authors, userId }: Pick<Room, 'authors' | 'userId'>,
+  index: StreamIndex,
+) {
+  const own = index.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);
+  return own.sort().flatMap((logKey) => {
+    const whole = index
+      .ofLog(logKey)
+      .filter((it) => it.layer === 'whole' && toHex(it.stream.account) === userId);
+    const ranges = mergeRanges(whole.flatMap(({ stream }) => stream.ranges)).slice(
+      -MAILBOX_RANGES_MAX,
+    );
+    return ranges.length === 0 ? [] : [[logKey, ranges] as const];
+  });
 }

@@ -65,6 +65,8 @@ export interface PoolBackup {
     | 'atLimit'
     | 'emptied'
     | 'faulty';
+  /** This person's records that it has. Only in a pool without other members, for whom nothing is left in the mailbox. */
+  readonly saved?: PoolMailbox['left'];
   /** Records are being fetched from it. */
   readonly isFetching?: true;
   /** This device is uploading history or files that it lacks. */

@@ -2,11 +2,17 @@
 
 import t from 'tap';
 import { SECOND_OWNER_FROM_MEMBERS } from '../../src/features/pools/limits.ts';
-import type { Id } from '../../src/index.ts';
-import { DAY_MS, visit } from '../../testing/apart.ts';
+import { deliveryMark, type Id } from '../../src/index.ts';
+import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { poolAt, textsIn } from '../../testing/chats.ts';
 import { act, join, restart, userOf } from '../../testing/conversation.ts';
-import { furtherDevice, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
+import {
+  furtherDevice,
+  stopAll,
+  type TestClient,
+  TestWorld,
+  twoInAPool,
+} from '../../testing/index.ts';
 import { apart } from '../../testing/phones.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
@@ -36,6 +42,49 @@ t.test(
     await stopAll(again, laptop, ...others);
   },
 );
+
+t.test('[CLI-53] a deleted account is labelled and disconnected, and loses nothing', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const id = userOf(b);
+  const benAt = ({ pool }: TestClient) => pool.members.find(({ userId }) => userId === id);
+  await b.sendText('Before');
+  await world.time.pass(3_000);
+  world.cluster.deleteAccount(id);
+  await world.time.pass(1_000);
+  t.has(benAt(a), { isDeleted: true, online: false, role: 'member' });
+  await a.sendText('After');
+  await world.time.pass(60_000);
+  t.same([a.texts, b.texts], [['Before', 'After'], ['Before']]);
+  t.notOk(a.pool.delivery?.length, 'nothing waits for it');
+
+  world.cluster.refuses = () => ({ code: 'CLUSTER_UNAVAILABLE' });
+  const offline = await restart(a, placeA);
+  t.ok(benAt(offline)?.isDeleted, 'it is known without a node');
+  world.cluster.refuses = () => undefined;
+  for (const ids of [world.cluster.deleted, world.cluster.suspended]) ids.clear();
+  const restored = await restart(offline, placeA);
+  await world.time.pass(10_000);
+  t.equal(benAt(restored)?.isDeleted, undefined, 'a restore of the servers brings it back');
+  await stopAll(restored, b);
+});
+
+t.test('[CLI-53] a deleted account inherits no pool', async (t) => {
+  const { world, a, userB, userC } = await threeApart();
+  await visit(a, (it) => act(it, (rockpool, pool) => rockpool.setRole(pool, userB, 'owner')));
+  world.cluster.deleteAccount(userB);
+  await visit(a, async (it) => {
+    const { rockpool, pool } = it;
+    const leave = () => rockpool.endMembership(pool.id, userOf(it));
+    t.equal(await it.failureOf(leave()), 'POOL_ONLY_OWNER', 'the other owner is of no use');
+    // Nothing has told this device, as in a large pool.
+    world.cluster.deleted.add(userC);
+    t.equal(await it.failureOf(rockpool.setRole(pool.id, userC, 'owner')), 'MEMBER_DELETED');
+    await it.succeeds(rockpool.endMembership(pool.id, userB));
+    t.equal(await it.failureOf(leave()), 'POOL_ONLY_OWNER');
+    await it.succeeds(rockpool.endMembership(pool.id, userC));
+    await it.succeeds(leave());
+  });
+});
 
 t.test('[PUSH-17] a successor is notified, although the founder leaves at once', async (t) => {
   const { a, b, userB, toBen, toCy } = await apart();
@@ -147,4 +196,21 @@ t.test('[CHAT-16] all are asked although the phone is locked two seconds later',
   await ben.stop();
   t.match(toCy(), [{ says: 'anew' }]);
   for (const place of [a, c]) t.equal(await visit(place, (it) => it.pool.poolRequests?.length), 1);
+});
+
+t.test('the message of somebody who is alone in a pool says when the backup has it', async (t) => {
+  const world = new TestWorld();
+  const isBackedUp = ({ pool }: TestClient) =>
+    pool.entries.flatMap((it) => (it.kind === 'text' ? !!deliveryMark(it, pool)?.isBackedUp : []));
+  const write = async (ada: TestClient) => {
+    await ada.createAccount();
+    await ada.createPool('Harbour');
+    await ada.sendText('Saved');
+    await world.time.pass(3_000);
+    world.cluster.mailbox.state = 'down';
+    await ada.sendText('Not saved');
+    await world.time.pass(3_000);
+    t.same(isBackedUp(ada), [true, false]);
+  };
+  await visit(world.device(), write, world.adminFragment);
 });

@@ -2,7 +2,7 @@
 
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
-import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
 import type { Room } from '../../pool/room.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
@@ -12,6 +12,7 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
+import { ownRanges } from '../own-items.ts';
 import type { Visitor } from '../scheduler.ts';
 import type { MailboxService } from '../service.ts';
 import { NotNow, type Task } from '../task.ts';
@@ -254,8 +255,13 @@ export class BackupInPool implements PoolPart, Visitor {
     // In whole days, so that the view does not change all the time.
     const endedMs = this.parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
+    const { room, index } = this.parts;
+    const saved = isOn && room.members.all().size === 1 ? ownRanges(room, index) : [];
     this.#view = reuseIfSameFields<PoolBackup>(this.#view, {
       isOn,
+      ...(saved.length > 0 && {
+        saved: reuseIfEqual(this.#view?.saved, Object.fromEntries(saved)),
+      }),
       ...(isOn && trouble && { trouble }),
       ...(isFetching && { isFetching }),
       ...(saving.size > 0 && { isSaving: true }),

@@ -2,6 +2,7 @@
 
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
+import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { has } from '../unread/runs.ts';
 
@@ -21,6 +22,8 @@ export interface DeliveryMark {
   readonly isWithAll: boolean;
   /** All of it is in the mailbox, also if some have it already. */
   readonly isLeft: boolean;
+  /** It has no recipient, and all of it is in the pool's backup. */
+  readonly isBackedUp?: true;
   /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
   readonly isUnpushed?: true;
   /** The number of other devices that are known to have all of it, including the person's own. */
@@ -52,7 +55,9 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
   const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
-  return { state, ...reach, isWithAll, isLeft, ...(isUnpushed && { isUnpushed }) };
+  const isBackedUp = all === 0 && isInBackup(entry, pool);
+  const flags = { ...(isUnpushed && { isUnpushed }), ...(isBackedUp && { isBackedUp }) };
+  return { state, ...reach, isWithAll, isLeft, ...flags };
 }
 
 /** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */
@@ -116,10 +121,16 @@ function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): 
 }
 
 function isInMailbox(entry: Message, { mailbox }: Pool): boolean {
-  const hasRecord = (id: Id) => {
-    const [logKey, seq] = recordPlace(id);
-    return has(mailbox?.left[logKey] ?? [], seq);
-  };
-  if (entry.kind === 'text') return hasRecord(entry.editId ?? entry.id);
-  return hasRecord(entry.id) && mailbox?.files[entry.id]?.state === 'left';
+  const hasContent = entry.kind === 'text' || mailbox?.files[entry.id]?.state === 'left';
+  return hasContent && hasRecord(mailbox?.left, entry);
+}
+
+function isInBackup(entry: Message, { backup }: Pool): boolean {
+  const hasContent = entry.kind === 'text' || backup?.files?.includes(entry.id) === true;
+  return hasContent && hasRecord(backup?.saved, entry);
+}
+
+function hasRecord(logs: PoolMailbox['left'] | undefined, entry: Message): boolean {
+  const [logKey, seq] = recordPlace((entry.kind === 'text' && entry.editId) || entry.id);
+  return has(logs?.[logKey] ?? [], seq);
 }

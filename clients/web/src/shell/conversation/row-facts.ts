@@ -106,7 +106,8 @@ function deviceChanges({ entries, members }: PoolView): ReadonlySet<Entry> {
 const STATES: readonly DeliveryMark['state'][] = ['here', 'left', 'delivered', 'seen'];
 
 /** People lock their phones as soon as the clock has gone. */
-function shownState({ state, isUnpushed }: DeliveryMark): DeliveryMark['state'] {
+function shownState({ state, isUnpushed, isBackedUp }: DeliveryMark): DeliveryMark['state'] {
+  if (state === 'here' && isBackedUp) return 'left';
   return isUnpushed ? 'here' : state;
 }
 

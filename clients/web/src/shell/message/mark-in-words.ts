@@ -27,9 +27,12 @@ export function markInWords(
   return [first, rest, notifying, !hasAll && upload].filter(Boolean).join(' · ');
 }
 
-function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark): string {
+function hereInWords(
+  { whisperTo }: Message,
+  { copies, awaited, isBackedUp }: DeliveryMark,
+): string {
   // Other devices may carry a whisper, but only those of its recipient are counted.
   if (whisperTo !== undefined) return t('mark.notDelivered');
-  if (copies === 0) return t('mark.here');
+  if (copies === 0) return t(isBackedUp ? 'mark.backedUp' : 'mark.here');
   return awaited.length > 0 ? t('mark.ownDevices') : t('onOtherDevices', { count: copies });
 }
