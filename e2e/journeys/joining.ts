@@ -24,6 +24,9 @@ journey(
       await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
       await ada.button('Join with a link').waitFor();
       await looksRight(ada, 'no-pools');
+      const name = ada.page.getByRole('textbox', { name: 'Pool name' });
+      await name.fill('   ');
+      await expect(name, 'blanks are no name').toHaveValue('');
       await ada.createPool('Harbour');
       await expect(offer(ada)).toHaveCount(0);
       const made = await ada.invite();

@@ -24,7 +24,7 @@ import { Dialogs } from './dialogs.tsx';
 import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
 import { LocationQuestion } from './location/location-notes.tsx';
 import { DeviceNotes } from './notes/device-notes.tsx';
-import { useOpenPool } from './open-pool.ts';
+import { hasHadPool, useOpenPool } from './open-pool.ts';
 import { PageBars, PlaceOfBars } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
@@ -78,7 +78,9 @@ function Panes() {
   const active = open === 'missing' ? undefined : open;
   const details = useDetails(active?.id);
   const isOnePane = useMediaQuery(ONE_PANE);
-  const shown = place.pane === 'pools' ? 'pools' : details.isOpen ? 'details' : 'conversation';
+  // Only the list says why the last pool is gone.
+  const isListShown = place.pane === 'pools' || (isOnePane && !open && hasHadPool(view.me));
+  const shown = isListShown ? 'pools' : details.isOpen ? 'details' : 'conversation';
   const isConversationShown = shown === 'conversation' || !isOnePane;
   const isCovered = useHeld(isConversationCovered);
   const isRead = usePageInUse() && isConversationShown && !isCovered;

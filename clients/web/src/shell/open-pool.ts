@@ -1,6 +1,6 @@
 // Which pool is open.
 
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { keepIfPossible, pageStorage } from '../platform/adapters/borrowed-computer.ts';
 import { OPEN_POOL } from '../platform/first-screen.ts';
@@ -38,6 +38,13 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
   }, [known, namedId]);
   useKeepInAddress(open?.id);
   return isMissing ? 'missing' : open;
+}
+
+/** Whether the person has had a pool, and so needs no invitation to make their first one. */
+export function hasHadPool(me: Me | undefined): boolean {
+  if (me === undefined || me.isReadingPools) return false;
+  // Of a pool that was left, the engine soon knows nothing any more.
+  return me.removedFrom !== undefined || !!pageStorage().getItem(OPEN_POOL);
 }
 
 /** Puts the open pool into the address. On a phone, Back then leads to the list of pools before it leaves the app. */

@@ -1,12 +1,13 @@
 import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
-import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
-import { Link, MonitorSmartphone, QrCode } from 'lucide-react';
+import { POOL_NAME_BYTES_MAX, toCleanLine } from '@rockpool/protocol';
+import { Link, MonitorSmartphone, QrCode, Settings } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog, openNewPool, openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { SETTINGS_DIALOG } from '../../shell/dialogs.tsx';
 import { unreadRows } from '../../shell/message/albums.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -15,6 +16,7 @@ import { TextField } from '../../ui/field.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
 import { type Kept, keptChoices, setKept } from '../mailbox/kept-on-server.ts';
 import { ServerField } from '../mailbox/server-choice.tsx';
@@ -73,7 +75,8 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
         value={name}
         required
         bytesMax={POOL_NAME_BYTES_MAX}
-        onChange={(event) => setName(event.target.value)}
+        // Blanks alone would satisfy `required`.
+        onChange={({ target }) => setName(toCleanLine(target.value) === '' ? '' : target.value)}
       />
       {choices.length > 1 && <ServerField value={kept} choices={choices} onChoose={setChosen} />}
       {hasOwnAnchor && (
@@ -181,6 +184,7 @@ export function PoolFromChatDialog(props: {
 /** The first screen of a new account: explains pools and creates one. */
 export function NoPools() {
   const { ownPool, me } = useView();
+  const isListHidden = useMediaQuery(ONE_PANE);
   if (me?.isReadingPools) return <h1 className="soft">{t('reading')}</h1>;
   return (
     <>
@@ -196,6 +200,15 @@ export function NoPools() {
           onClick={() => openPool(ownPool.id)}
         >
           {ownPool.unread > 0 ? t('notesUnread', { count: unreadRows(ownPool) }) : t('notes')}
+        </Button>
+      )}
+      {isListHidden && (
+        <Button
+          look="quiet"
+          icon={<Settings aria-hidden="true" />}
+          onClick={() => openDialog(SETTINGS_DIALOG)}
+        >
+          {t('settings')}
         </Button>
       )}
     </>
