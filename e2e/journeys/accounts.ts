@@ -134,6 +134,25 @@ async function deleteAccount(test: ClusterTest, { ada, ben, id, accounts }: Know
     await ben.page.getByRole('link', contact).waitFor();
     await keepShot(ben, 'accounts-deleted');
   });
+  await test.step('the owner is told of it, and can hand the pool to nobody', async () => {
+    await ada.open(test.cluster.origin);
+    await page.getByText(/account was deleted\. You can remove them/).waitFor();
+    await keepShot(ada, 'accounts-deleted-note');
+    await page.getByRole('button', { name: /^Remove .*…$/ }).click();
+    await page.getByRole('dialog').getByText('Account deleted').waitFor();
+    await expect(ada.button('Make an owner')).toHaveCount(0);
+    await keepShot(ada, 'accounts-deleted-member');
+    await ada.press('Close');
+    await ada.leavesDialog();
+    await ada.press('Members and files');
+    await ada.list('Members').getByText('Account deleted').waitFor();
+    await keepShot(ada, 'accounts-deleted-list');
+    await ada.press('Leave');
+    await page.getByText(/accounts of all other members are deleted/).waitFor();
+    await keepShot(ada, 'accounts-deleted-leave');
+    await ada.press('Cancel');
+    await ada.leavesDialog();
+  });
   await test.step('a newcomer reads the notice first, and can verify the pool of the deleted person', async () => {
     await page.setViewportSize({ width: 1100, height: 760 });
     await ada.open(test.cluster.origin);

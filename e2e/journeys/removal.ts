@@ -6,6 +6,7 @@ import { changeMember } from '../kit/pools/membership.ts';
 import { expect } from '../kit/waiting.ts';
 
 const AWAY = 'about:blank';
+const PHONE = { width: 360, height: 740 };
 const TEXT = 'The key is with the baker';
 
 journey(
@@ -41,8 +42,14 @@ journey(
       await note.waitFor();
       await cam.page.getByRole('heading', { name: /^You are no longer in/ }).waitFor();
       await shoot(cam, 'removed');
+      await cam.page.setViewportSize(PHONE);
+      await cam.open(test.cluster.origin);
+      await note.waitFor();
+      await cam.button('Settings').waitFor();
+      await shoot(cam, 'phone');
       await cam.page.getByRole('button', { name: /^Dismiss the note about/ }).click();
       await note.waitFor({ state: 'detached' });
+      await cam.button('New pool').waitFor();
     });
   },
 );
@@ -52,8 +59,21 @@ journey(
   tags({ tier: 'ci', features: ['moderation'] }),
   async ({ onCluster: test }) => {
     const { ada, ben, pool, mark } = await writeWhileOwnerIsAway(test, true);
-    await test.step('the owner, alone, removes Cam; both have the message, and nobody is asked', async () => {
+    const wide = ada.page.viewportSize() ?? PHONE;
+    await test.step('the owner is asked before a removal, and cancels it', async () => {
       await ada.open(pool);
+      await ada.press('Change the membership of Cam');
+      await ada.page.setViewportSize(PHONE);
+      await ada.press('Remove from this pool');
+      await expect(ada.page.getByText(/^Remove .?Cam.? from/)).toBeFocused();
+      await keepShot(ada, 'removal-asked');
+      await ada.press('Cancel');
+      await expect(ada.button('Remove from this pool')).toBeFocused();
+      await ada.page.setViewportSize(wide);
+      await ada.press('Close');
+      await ada.leavesDialog();
+    });
+    await test.step('the owner, alone, removes Cam; both have the message, and nobody is asked', async () => {
       await changeMember(ada, 'Cam', 'Remove from this pool');
       await ada.reads(TEXT);
       await ben.open(pool);

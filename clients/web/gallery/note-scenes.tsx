@@ -90,6 +90,11 @@ export function noteScenes(others: Scenes): Scenes {
       ? { ...it, name: 'Peter', distinctName: `Peter ${it.userId.toUpperCase()}` }
       : it,
   );
+  const withDeleted = members.map((it) =>
+    it.userId === leo.userId
+      ? { ...it, isDeleted: true as const, isRemovable: true, online: false, devices: [] }
+      : it,
+  );
   const scenes = {
     notice: like('device-added'),
     refused: like('shut-out'),
@@ -124,6 +129,7 @@ export function noteScenes(others: Scenes): Scenes {
     newDevice: like('new-device-locked'),
     reported: like('reaching'),
     staleLink: like('stale-link'),
+    deletedMember: like('conversation', { pool: { members: withDeleted } }),
     secondOwner: like('lone-owner'),
     added: like('conversation', { pool: { addedBy: leo } }),
     timeLimit: like('conversation', {

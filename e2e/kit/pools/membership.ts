@@ -5,7 +5,9 @@ import type { Person } from '../person.ts';
 export async function changeMember(owner: Person, member: string, choice: string): Promise<void> {
   await owner.press(`Change the membership of ${member}`);
   await owner.press(choice);
-  await owner.button(choice).waitFor({ state: 'detached' });
+  const last = choice === 'Remove from this pool' ? 'Remove' : choice;
+  if (last !== choice) await owner.press(last);
+  await owner.button(last).waitFor({ state: 'detached' });
 }
 
 /** Resolves to a link for this number of people, one of those that the dialog offers. */

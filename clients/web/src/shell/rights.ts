@@ -51,10 +51,13 @@ export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {
   return isOwnText && !entry.isFixed && mayWrite(pool);
 }
 
-/** Whether the others would have no owner without this person. */
+/** Whether the others would have no owner without this person. A deleted one is of no use to anybody. */
 export function isOnlyOwner({ role, members }: PoolView): boolean {
   const others = members.filter(({ isMe }) => !isMe);
-  return role === 'owner' && others.length > 0 && others.every((it) => it.role === 'member');
+  const living = others.filter(({ isDeleted }) => !isDeleted);
+  // The pool's chain demands an owner even for members who are all deleted.
+  const needing = living.length > 0 ? living : others;
+  return role === 'owner' && needing.length > 0 && needing.every((it) => it.role === 'member');
 }
 
 /** An alarm about the pool's chains can stop all sending. */

@@ -18,7 +18,7 @@ import { t } from './members/texts.ts';
 export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const others = pool.members.filter(({ isMe }) => !isMe);
+  const others = pool.members.filter(({ isMe, isDeleted }) => !isMe && !isDeleted);
   const [leftOut, setLeftOut] = useState<readonly Id[]>(() =>
     others.flatMap(({ userId }) => (pool.ignored[userId]?.how === 'blocked' ? userId : [])),
   );

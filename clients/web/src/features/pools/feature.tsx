@@ -14,6 +14,7 @@ import { LeaveDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
 import {
+  useDeletedMemberNote,
   useNamesakeNote,
   useSecondOwnerNote,
   useStaleLinkNote,
@@ -51,7 +52,13 @@ export const pools: Feature = {
     }),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
-  poolNotes: [useStaleLinkNote, useSecondOwnerNote, useNamesakeNote, useTimeLimitNote],
+  poolNotes: [
+    useStaleLinkNote,
+    useDeletedMemberNote,
+    useSecondOwnerNote,
+    useNamesakeNote,
+    useTimeLimitNote,
+  ],
   withoutPools: [atEnd(NoPools)],
   detailControls: [MemberList],
   detailSections: [atEnd(Ignoring)],

@@ -1,8 +1,8 @@
 // What a conversation asks for: a second owner, a new link in place of one whose welcome has stopped, or another name.
-// It also tells members of a time limit.
+// It also tells members of a time limit, and owners of a deleted account.
 
 import { nameKey, type PoolView } from '@rockpool/client-core';
-import { Link, Timer, UserPlus, Users, X } from 'lucide-react';
+import { Link, Timer, UserPlus, Users, UserX, X } from 'lucide-react';
 import { type ReactNode, useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -10,6 +10,7 @@ import { useServices } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
 import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
 import { t } from './members/texts.ts';
 
 export function useSecondOwnerNote({ id, asksForOwner }: PoolView): PoolNote | undefined {
@@ -26,6 +27,33 @@ export function useSecondOwnerNote({ id, asksForOwner }: PoolView): PoolNote | u
     </Asking>
   );
   return { topic: 'secondOwner', content };
+}
+
+export function useDeletedMemberNote({ id, members, chat }: PoolView): PoolNote | undefined {
+  const [, update] = useReducer((count: number) => count + 1, 0);
+  const dismissed = (userId: string) => pageFlag(`rockpool-deleted-${userId}-${id}`);
+  const member = members.find(
+    (it) => it.isDeleted && it.isRemovable && !dismissed(it.userId).isSet(),
+  );
+  if (member === undefined || chat !== undefined) return undefined;
+  const hide = () => {
+    dismissed(member.userId).set(true);
+    update();
+  };
+  const name = shownName(member);
+  const content = (
+    <Asking
+      icon={<UserX aria-hidden="true" />}
+      text={t('deleted.note', { name })}
+      hide={t('deleted.hide')}
+      onHide={hide}
+    >
+      <Button onClick={() => openDialog(`member/${member.userId}`)}>
+        {t('deleted.remove', { name })}
+      </Button>
+    </Asking>
+  );
+  return { topic: 'deletedMember', content };
 }
 
 /** It ends once there is a current link for several people. */

@@ -33,6 +33,7 @@ export const NOTE_PANES = {
   newDevice: 'page',
   reported: 'conversation',
   staleLink: 'conversation',
+  deletedMember: 'conversation',
   secondOwner: 'conversation',
   added: 'conversation',
   timeLimit: 'conversation',

@@ -21,7 +21,11 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const { busy, error, run } = useAction();
   const others = pool.members.filter(({ isMe }) => !isMe);
   const needsOwner = isOnlyOwner(pool);
-  const [heir, setHeir] = useState(others[0]?.userId ?? '');
+  const heirs = others.filter(({ isDeleted }) => !isDeleted);
+  const [chosen, setChosen] = useState<string>();
+  // The chosen member may turn out to be deleted while the dialog is open.
+  const heir = (heirs.find(({ userId }) => userId === chosen) ?? heirs[0])?.userId ?? '';
+  const lacksHeir = needsOwner && heirs.length === 0;
   const mayLoseFiles = others.length > 0 && (pool.files.length > 0 || pool.isReading === true);
   const [isCounted, setCounted] = useState(false);
   const me = pool.members.find(({ isMe }) => isMe);
@@ -52,12 +56,13 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         />
       )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
-      {needsOwner && (
+      {lacksHeir && <Caution>{t('leaving.noSuccessor')}</Caution>}
+      {needsOwner && !lacksHeir && (
         <SelectField
           label={t('leaving.successor')}
           value={heir}
-          options={others.map((it) => ({ value: it.userId, text: shownName(it) }))}
-          onChoose={setHeir}
+          options={heirs.map((it) => ({ value: it.userId, text: shownName(it) }))}
+          onChoose={setChosen}
         />
       )}
       {error !== undefined && <Failure error={error} />}
@@ -65,7 +70,12 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         <Button data-first onClick={onClose}>
           {t('cancel')}
         </Button>
-        <Button look="danger" busy={busy || (mayLoseFiles && !isCounted)} onClick={leave}>
+        <Button
+          look="danger"
+          disabled={lacksHeir}
+          busy={busy || (mayLoseFiles && !isCounted)}
+          onClick={leave}
+        >
           {t(pool.chat ? 'chat.leave' : 'leave')}
         </Button>
       </div>

@@ -102,6 +102,7 @@ const Member = memo(function Member({
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
+  const isPlainlyOffline = presence === 'offline' && !member.isDeleted;
   const { memberButtons } = useSlots();
   return (
     <li className="details-member">
@@ -117,8 +118,8 @@ const Member = memo(function Member({
           )}
         </p>
         {/* Most members are offline most of the time, which only the lack of a dot shows. */}
-        <p className={presence === 'offline' && !hasDevices ? 'visually-hidden' : 'soft small'}>
-          {presenceInWords(presence)}
+        <p className={isPlainlyOffline && !hasDevices ? 'visually-hidden' : 'soft small'}>
+          {presenceInWords(member)}
         </p>
         <ul>
           {member.devices.map((device) => (
@@ -132,7 +133,7 @@ const Member = memo(function Member({
           ))}
         </ul>
       </div>
-      {!member.isMe && drawAll(memberButtons, { poolId, member })}
+      {!member.isMe && !member.isDeleted && drawAll(memberButtons, { poolId, member })}
       {member.isMe ? (
         <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
       ) : (

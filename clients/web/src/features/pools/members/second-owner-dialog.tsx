@@ -15,7 +15,7 @@ export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
   const { busy, error, run } = useAction();
   const [userId, setUserId] = useState('');
   const people = pool.members
-    .filter(({ isMe }) => !isMe)
+    .filter(({ isMe, isDeleted }) => !isMe && !isDeleted)
     .map((it) => ({ value: it.userId, text: shownName(it) }))
     .sort((a, b) => a.text.localeCompare(b.text));
   const choose = async () => {

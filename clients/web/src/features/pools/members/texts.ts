@@ -1,8 +1,10 @@
+import type { MemberView } from '@rockpool/client-core';
 import english from '../../../../messages/en/members.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { presenceOf } from '../../../ui/presence.ts';
 
 export const t = texts('members', english);
 
-export function presenceInWords(presence: 'online' | 'away' | 'offline'): string {
-  return t(presence);
+export function presenceInWords(member: MemberView): string {
+  return t(member.isDeleted ? 'deleted' : presenceOf(member));
 }
