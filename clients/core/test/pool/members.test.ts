@@ -107,6 +107,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     nowMs: () => nowMs,
     inviteAt: () => undefined,
     selfOnline: () => true,
+    isDeleted: () => false,
   });
   const first = views.list();
   t.equal(first.length, 50);
