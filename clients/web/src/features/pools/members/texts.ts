@@ -6,5 +6,8 @@ import { presenceOf } from '../../../ui/presence.ts';
 export const t = texts('members', english);
 
 export function presenceInWords(member: MemberView): string {
-  return t(member.isDeleted ? 'deleted' : presenceOf(member));
+  const state: 'deleted' | 'online' | 'away' | 'offline' = member.isDeleted
+    ? 'deleted'
+    : presenceOf(member);
+  return t(state);
 }
