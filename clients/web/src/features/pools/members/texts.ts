@@ -1,8 +1,13 @@
+import type { MemberView } from '@rockpool/client-core';
 import english from '../../../../messages/en/members.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { presenceOf } from '../../../ui/presence.ts';
 
 export const t = texts('members', english);
 
-export function presenceInWords(presence: 'online' | 'away' | 'offline'): string {
-  return t(presence);
+export function presenceInWords(member: MemberView): string {
+  const state: 'deleted' | 'online' | 'away' | 'offline' = member.isDeleted
+    ? 'deleted'
+    : presenceOf(member);
+  return t(state);
 }
