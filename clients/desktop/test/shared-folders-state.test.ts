@@ -257,6 +257,31 @@ t.test('[FOLD-23] the sharer of an older folder is asked once, and it goes on', 
   await shows(pool, a, 'upToDate');
 });
 
+t.test('[CLI-52] a computer that has long been silent makes no folder safe to lose', async (t) => {
+  const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
+  a.write('minutes', 'old');
+  await a.share();
+  await b.join();
+  await pool.until('both are up to date', () => a.state === 'upToDate' && b.state === 'upToDate');
+  const onlyOnA = () => {
+    const { rockpool, pool: view, view: all } = a.client;
+    return pool.during(rockpool.foldersOnlyOn(view.id, all.me?.deviceId ?? ''));
+  };
+  const aloneAfter = async (days: number) => {
+    await pool.only();
+    pool.world.time.jump(days * DAY_MS);
+    await pool.only(a);
+    await pool.pass(5_000);
+  };
+  await aloneAfter(1);
+  await pool.only(a, b);
+  await pool.pass(5_000);
+  await aloneAfter(80);
+  t.strictSame(await onlyOnA(), { ok: true, value: [] });
+  await aloneAfter(20);
+  t.strictSame(await onlyOnA(), { ok: true, value: ['Club'] });
+});
+
 t.test("[FOLD-17] only its computer's report makes a folder safe to lose", async (t) => {
   const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
   await turnOnBackup(pool, a);

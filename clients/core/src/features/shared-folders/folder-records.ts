@@ -103,12 +103,14 @@ export class FolderRecords {
     return this.folders().get(folder)?.computers ?? [];
   }
 
-  /** The names of the folders that only this device (hex) keeps, unless it has reported that the backup has all of them. */
+  /** The names of the folders that only this device (hex) and silent ones keep, unless it has reported that the backup has all of them. */
   async onlyOn(device: string): Promise<readonly string[]> {
     await this.#room.allEntries();
     const newest = this.#room.members.newestId(device);
     return [...this.folders()].flatMap(([id, { definition, computers }]) => {
-      const [only, other] = computers;
+      const [only, other] = computers.filter(
+        (it) => it.device === newest || this.#room.entries.holders.counted(it.device),
+      );
       const isSafe = this.isBackedUp(id) && only?.isAllBackedUp;
       return only?.device === newest && other === undefined && !isSafe ? definition.name : [];
     });
