@@ -313,3 +313,16 @@ t.test(
     await stopAll(a, b, back);
   },
 );
+
+t.test('a removal that shortens several logs reads the state of the pool once', async (t) => {
+  const { world, a, b, c } = await withLostPhone();
+  await say(c, 'one more');
+  await settle(a);
+  const reads = t.capture(b.room.logs.reader, 'readState', b.room.logs.reader.readState);
+  await world.time.settled(
+    changePool(a.engine, a.room.ref, { v: 2, kind: 'pool.end', user: c.room.self.user, logs: [] }),
+  );
+  await settle(b);
+  t.same([shown(b), reads().length], [['in time ?', 'one more ?'], 1]);
+  await stopAll(a, b, c);
+});

@@ -391,7 +391,7 @@ export class PoolLogs {
       await Promise.all([this.#first.settled(), this.#second.settled()]);
       const changed = await this.unconfirmed.update();
       await this.#hideBeyondEnds();
-      for (const position of changed) await this.#showAgain(position);
+      if (changed.length > 0) await this.#showAgain(new Map(changed));
       this.#host.onEndsChanged(changed.length > 0);
     };
     this.#applyingEnds = this.#applyingEnds.then(apply).catch(this.#host.onEndsFailed);
@@ -403,24 +403,24 @@ export class PoolLogs {
   }
 
   /**
-   * The records of a log from this position on have become unconfirmed, confirmed or disowned. Readers keep only the newest of a
+   * The records of these logs from these seqs on have become unconfirmed, confirmed or disowned. Readers keep only the newest of a
    * person's pictures, pins or reactions, so the records that these had replaced are read again too.
    */
-  async #showAgain([logKey, from]: Position): Promise<void> {
-    const { reader } = this;
+  async #showAgain(changed: ReadonlyMap<string, number>): Promise<void> {
     const author = (key: string) => this.#host.userOf(logIdOf(key)[0]);
-    if (this.isSecond(logKey)) this.#cut(logKey, from);
+    const authors = new Set([...changed.keys()].map(author));
+    for (const [logKey, from] of changed) if (this.isSecond(logKey)) this.#cut(logKey, from);
     for (const { key, length } of [...this.#second.logs()]) {
-      if (author(key) !== author(logKey)) continue;
+      if (!authors.has(author(key))) continue;
       const isDue = (record: HeldRecord) =>
-        isExpiringNote(record) || (key === logKey && record.header.seq >= from);
+        isExpiringNote(record) || record.header.seq >= (changed.get(key) ?? Infinity);
       for (let at = 0; at < length; at += RECORDS_PER_READ) {
         await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
-          reader.show(page.filter(isDue));
+          this.reader.show(page.filter(isDue));
         });
       }
     }
-    reader.show(await reader.readState());
+    this.reader.show(await this.reader.readState());
   }
 
   /** Takes a retraction back. The body of its message then counts as missing, and other devices are asked for it. */

@@ -255,8 +255,8 @@ export const MUTANTS: readonly Mutant[] = [
     mistake:
       'a picture, pin or reaction does not return when the one that replaced it stops counting',
     edits: [
-      ['records/logs/pool-logs.ts', 'isExpiringNote(record) || (key', '(key'],
-      ['records/logs/pool-logs.ts', 'reader.show(await reader.readState());', ''],
+      ['records/logs/pool-logs.ts', 'isExpiringNote(record) || record', 'record'],
+      ['records/logs/pool-logs.ts', 'this.reader.show(await this.reader.readState());', ''],
     ],
     seed: 1,
     steps:
