@@ -68,7 +68,7 @@ journey(
       await Promise.all([ada.reads('from the phone'), laptop.reads('from the phone')]);
       await phone.reads('low water at six');
     });
-    await test.step('the paper key removes the lost device that had the only passkey', async () => {
+    await test.step('the paper key removes the lost device, and the only passkey with it', async () => {
       await ada.leave();
       await laptop.openSetting('Account');
       await laptop
@@ -76,12 +76,14 @@ journey(
         .getByRole('button', { name: /^Remove / })
         .last()
         .click();
-      await laptop.page.getByText('close the passkey prompt and use your paper key').waitFor();
-      await laptop.press('Remove with your passkey');
-      await laptop.press('Use my paper key instead');
+      await expect(laptop.page.getByRole('checkbox', { name: /^Also replace/ })).toBeChecked();
+      await keepShot(laptop, 'add-device-removal');
+      await laptop.press('Remove with your paper key');
       await laptop.page.getByRole('textbox', { name: 'Paper key' }).fill(paperKey);
       await laptop.press('Confirm the change');
       await expect(laptop.list('Your devices').locator('> li')).toHaveCount(2);
+      const passkeys = laptop.page.locator('[aria-labelledby=passkeys-title] li');
+      await expect(passkeys).toHaveText([/added .* with the paper key/]);
     });
   },
 );

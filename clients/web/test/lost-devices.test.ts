@@ -59,8 +59,12 @@ t.test('a device is silent 90 days after it was last heard of', async (t) => {
 t.test('whoever returns after months is asked only about devices that stay silent', async (t) => {
   const visit = browser();
   const heard = (phoneDay: number) => ({
-    ...account(device('this', 0), device('phone', 0, { lastSeenMs: day(phoneDay) })),
-    expiredDevices: [device('lost', 0, { isExpired: true })],
+    ...account(
+      device('this', 0),
+      device('phone', 0, { lastSeenMs: day(phoneDay) }),
+      device('lost', 0),
+    ),
+    expiredDevices: [device('this before', 0, { isExpired: true })],
   });
   t.equal(visit(heard(1), 330), undefined);
   t.equal(visit(heard(331), 336), undefined);

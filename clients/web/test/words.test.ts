@@ -76,6 +76,8 @@ t.test('days are calendar days, not periods of 24 hours', async (t) => {
   t.equal(dayInWords(new Date(2026, 6, 15, 0, 5).getTime(), nowMs), 'Today');
   t.equal(dayInWords(new Date(2026, 6, 14, 23, 55).getTime(), nowMs), 'Yesterday');
   t.match(dayInWords(new Date(2026, 6, 13, 23, 55).getTime(), nowMs), /13/);
+  t.notMatch(dayInWords(new Date(2026, 2, 13).getTime(), nowMs), /2026/);
+  t.match(dayInWords(new Date(2025, 6, 13).getTime(), nowMs), /2025/);
 });
 
 t.test('a count of one uses the singular', async (t) => {

@@ -68,9 +68,16 @@ type DateStyle = keyof typeof DATE_STYLES;
 const dateFormat = formatter(
   (locale, style: DateStyle) => new Intl.DateTimeFormat(locale, DATE_STYLES[style]),
 );
+const dateAndYearFormat = formatter(
+  (locale, style: DateStyle) =>
+    new Intl.DateTimeFormat(locale, { ...DATE_STYLES[style], year: 'numeric' }),
+);
+/** A day without its year is taken for the nearest one. */
+const WITHOUT_YEAR_MS = 182 * 24 * 3600 * 1000;
 
-export function dateInWords(timeMs: number, style: DateStyle): string {
-  return dateFormat(style).format(timeMs);
+export function dateInWords(timeMs: number, style: DateStyle, nowMs = Date.now()): string {
+  const needsYear = 'day' in DATE_STYLES[style] && Math.abs(nowMs - timeMs) > WITHOUT_YEAR_MS;
+  return (needsYear ? dateAndYearFormat : dateFormat)(style).format(timeMs);
 }
 
 function daysBetween(timeMs: number, nowMs: number): number {
@@ -86,20 +93,20 @@ export function timeInWords(timeMs: number): string {
 export function shortTimeInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
   if (days === 0) return timeInWords(timeMs);
-  return dateInWords(timeMs, days < 7 ? 'weekday' : 'shortDay');
+  return dateInWords(timeMs, days < 7 ? 'weekday' : 'shortDay', nowMs);
 }
 
 export function dayInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
   if (days === 0) return t('today');
   if (days === 1) return t('yesterday');
-  return dateInWords(timeMs, 'weekdayAndDay');
+  return dateInWords(timeMs, 'weekdayAndDay', nowMs);
 }
 
 /** `last seen today, 14:05`; only the date for earlier days than yesterday. */
 export function lastSeenInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
-  if (days > 1) return t('lastSeenOn', { date: dateInWords(timeMs, 'shortDay') });
+  if (days > 1) return t('lastSeenOn', { date: dateInWords(timeMs, 'shortDay', nowMs) });
   return t(days === 1 ? 'lastSeenYesterday' : 'lastSeenToday', { time: timeInWords(timeMs) });
 }
 

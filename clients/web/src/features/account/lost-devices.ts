@@ -2,7 +2,6 @@
 
 import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import type { PageStorage } from '../../platform/adapters/borrowed-computer.ts';
-import { listedDevices } from './listed-devices.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const SILENT_AFTER_MS = 90 * DAY_MS;
@@ -67,8 +66,9 @@ export function lostQuestion(
   );
 }
 
+/** An expired device gets nothing new, and is often this one before it signed in again. */
 function silentDevices(me: Me, remembered: Remembered, nowMs: number) {
-  return listedDevices(me).flatMap((device) => {
+  return me.devices.flatMap((device) => {
     const sinceMs = silentSinceMs(me, device, nowMs);
     if (sinceMs === undefined) return [];
     const storedMs = Number(remembered.getItem(askAfterKey(device)));
@@ -77,7 +77,7 @@ function silentDevices(me: Me, remembered: Remembered, nowMs: number) {
   });
 }
 
-/** The newest phone before this one. An expired one is left out, because it is often this phone before it signed in again. */
+/** The newest phone before this one. */
 function formerPhone({ devices: [self, ...others] }: Me, nowMs: number): OwnDeviceView | undefined {
   if (self?.kind !== 'phone' || nowMs - self.addedMs > NEW_PHONE_MS) return undefined;
   return others.find((it) => it.kind === 'phone' && !it.isTemporary && it.addedMs < self.addedMs);

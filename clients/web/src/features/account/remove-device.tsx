@@ -19,10 +19,10 @@ export function RemoveDevice(props: {
   readonly onEnd: () => void;
 }) {
   const { device, onEnd } = props;
-  const { rockpool, lock } = useServices();
+  const { rockpool, lock, askAgent } = useServices();
   const { me, pools, ownPool } = useView();
   const readable = ownPool === undefined || device.isTemporary ? pools : [...pools, ownPool];
-  const { busy, change, outcome } = useAccountChange();
+  const { busy, run, change, changeByPaper, outcome } = useAccountChange();
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
   const isOnlyPasskey = me?.passkeys.length === 1 && !me.isPaperKeyEnough;
   // If this device signed in with the same passkey, that passkey exists outside the lost device too.
@@ -33,17 +33,24 @@ export function RemoveDevice(props: {
   const isPaperKeyKnown = device.isByPaperKey && (me?.paperKeyMs ?? Infinity) < device.addedMs;
   const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;
   const [isChosen, setIsChosen] = useState(isShared !== true);
-  const removesPasskey = isChosen && !isOnlyPasskey && !isLocking;
+  // The last passkey can go only once another is there, and a window of the desktop app cannot make one.
+  const mayReplace = me?.paperKeyMs !== undefined && askAgent === undefined;
+  const mayChoose = passkey !== undefined && !isLocking && (!isOnlyPasskey || mayReplace);
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
   const isComputer = device.kind !== 'browser' && device.kind !== 'phone';
-  const lost = removesPasskey ? passkey : undefined;
+  const lost = isChosen && mayChoose ? passkey : undefined;
   const needsPaper = me?.passkeys.every((it) => it === lost);
+  const alsoPasskey = passkey?.isByPaperKey ? 'removal.alsoPaperPasskey' : 'removal.alsoPasskey';
   const remove = () =>
     change(
       (paperKey) => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds, paperKey),
       onRemoved,
     );
+  const replaceAndRemove = async () => {
+    const made = await run(() => rockpool.createPasskey());
+    if (made.ok) changeByPaper((paperKey) => rockpool.addPasskey(made.value, paperKey), remove);
+  };
   const onRemoved = () => {
     if (lost && me && !mayLockOtherBrowser(me, [device.deviceId, ...alsoIds]))
       forgetPasskeys([lost]);
@@ -67,7 +74,7 @@ export function RemoveDevice(props: {
         </p>
       )}
       <AddedDevices device={device} chosenIds={alsoIds} onChange={setAlsoIds} />
-      {passkey !== undefined && !isOnlyPasskey && !isLocking && (
+      {mayChoose && (
         <div className="dialog-choice">
           <label>
             <input
@@ -75,11 +82,11 @@ export function RemoveDevice(props: {
               checked={isChosen}
               onChange={({ target }) => setIsChosen(target.checked)}
             />
-            {passkey.isByPaperKey ? t('removal.alsoPaperPasskey') : t('removal.alsoPasskey')}
+            {t(isOnlyPasskey ? 'removal.alsoReplace' : alsoPasskey)}
           </label>
         </div>
       )}
-      {passkey !== undefined && isOnlyPasskey && (
+      {passkey !== undefined && isOnlyPasskey && !mayChoose && (
         <p>{t(me.paperKeyMs === undefined ? 'removal.onlyWay' : 'removal.onlyPasskeyAndPaper')}</p>
       )}
       {isLocking && !isOnlyPasskey && <p>{t('removal.lockingPasskey')}</p>}
@@ -87,7 +94,11 @@ export function RemoveDevice(props: {
       {outcome}
       <div className="dialog-actions">
         <Button onClick={onEnd}>{t('cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={remove}>
+        <Button
+          look="danger"
+          busy={busy}
+          onClick={lost && isOnlyPasskey ? replaceAndRemove : remove}
+        >
           {t(needsPaper ? 'removal.byPaper' : 'removal.action')}
         </Button>
       </div>

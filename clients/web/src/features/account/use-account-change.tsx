@@ -41,6 +41,10 @@ export function useAccountChange() {
     action.forgetError();
     setAsking(true);
   };
+  const changeByPaper = (call: Change['call'], onDone?: Change['onDone']) => {
+    setLast({ call, onDone });
+    ask();
+  };
   const offersPaper =
     last && me?.paperKeyMs !== undefined && error && NO_PASSKEY.includes(error.code);
   const outcome = (
@@ -54,7 +58,7 @@ export function useAccountChange() {
       {isAsking && last && <ConfirmWithPaperKey {...last} onClose={() => setAsking(false)} />}
     </>
   );
-  return { busy, run, change, outcome };
+  return { busy, run, change, changeByPaper, outcome };
 }
 
 export type AccountChanges = ReturnType<typeof useAccountChange>;

@@ -31,7 +31,10 @@ function knownPeople(pools: readonly PoolView[]): readonly Known[] {
   const known = new Map<Id, Known>();
   for (const pool of pools.filter(maySend).sort((a, b) => rank(a) - rank(b))) {
     for (const member of whisperPartners({ ...pool, isPair: false }))
-      if (!known.has(member.userId) && pool.ignored[member.userId]?.how !== 'blocked')
+      if (
+        !(known.has(member.userId) || member.isDeleted) &&
+        pool.ignored[member.userId]?.how !== 'blocked'
+      )
         known.set(member.userId, { ...member, pool });
   }
   return withDistinctNames([...known.values()].sort((a, b) => a.name.localeCompare(b.name)));

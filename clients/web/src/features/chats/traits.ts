@@ -5,6 +5,7 @@ import { isPresent } from '../../ui/presence.ts';
 
 const PAIR: NonNullable<PoolTraits['pair']> = {
   summary: ({ chat, members }) => {
+    if (members.some((it) => it.isDeleted)) return t('chat.deleted');
     if (chat?.state === 'ended') return t('chat.ended');
     return members.some((it) => !it.isMe && isPresent(it)) ? t('chat.online') : t('chat');
   },

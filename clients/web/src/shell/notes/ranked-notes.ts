@@ -51,9 +51,9 @@ export const NOTE_PANES = {
   restoreOffer: 'list',
   lostDevice: 'list',
   notificationsInList: 'list',
+  secondWay: 'list',
   install: 'list',
   introduction: 'list',
-  secondWay: 'list',
 } as const;
 
 export type NoteTopic = keyof typeof NOTE_PANES;
