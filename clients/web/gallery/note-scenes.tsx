@@ -81,16 +81,7 @@ function calmScenes(others: Scenes) {
   };
 }
 
-export function noteScenes(others: Scenes): Scenes {
-  const like = calmScenes(others);
-  const plain = like('conversation');
-  const unsent = others['mailbox-offer']?.pools[0]?.entries ?? [];
-  const onlyHere = like('mailbox', {
-    pool: { entries: unsent, mailbox: { isOn: true, left: {}, files: {} } },
-  });
-  const files = others['conversation']?.pools[0]?.files ?? [];
-  const filesMove = like('conversation', { pool: { files } });
-  const members = plain.pools[0]?.members ?? [];
+function changedMembers(members: PoolView['members']) {
   const namesakes = members.map((it) =>
     it.isMe || it.userId === ada.userId
       ? { ...it, name: 'Peter', distinctName: `Peter ${it.userId.toUpperCase()}` }
@@ -101,6 +92,19 @@ export function noteScenes(others: Scenes): Scenes {
       ? { ...it, isDeleted: true as const, isRemovable: true, online: false, devices: [] }
       : it,
   );
+  return { namesakes, withDeleted };
+}
+
+export function noteScenes(others: Scenes): Scenes {
+  const like = calmScenes(others);
+  const plain = like('conversation');
+  const unsent = others['mailbox-offer']?.pools[0]?.entries ?? [];
+  const onlyHere = like('mailbox', {
+    pool: { entries: unsent, mailbox: { isOn: true, left: {}, files: {} } },
+  });
+  const files = others['conversation']?.pools[0]?.files ?? [];
+  const filesMove = like('conversation', { pool: { files } });
+  const { namesakes, withDeleted } = changedMembers(plain.pools[0]?.members ?? []);
   const scenes = {
     notice: like('device-added'),
     refused: like('shut-out'),

@@ -8,11 +8,10 @@ import { brotliCompressSync } from 'node:zlib';
 import type * as Testing from '@rockpool/client-core/testing';
 import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
 import { folderIdOf } from '@rockpool/protocol/live';
-import type * as Chains from '@rockpool/protocol/testing';
 import type * as Steps from '../../../clients/core/testing/conversation.ts';
 import type * as Losses from '../../../clients/core/testing/losses/club.ts';
-import type * as Restored from '../../../server/test/directory/restored-cluster.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
+import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
@@ -482,39 +481,7 @@ await page.failureOf(page.rockpool.createPaperAccount(paper, 'Gil'));
 await page.stop();
 later.unfinished = await gil.keep();
 
-// A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
-// code and has a link that was brought back.
-const { RestoredCluster, NOW }: typeof Restored = await load(
-  'server/test/directory/restored-cluster',
-);
-const { createTestPerson, createTestPool }: typeof Chains = await load('protocol/testing/index');
-const restored = new RestoredCluster();
-const [anna, pending] = [createTestPerson({ nowMs: NOW }), createTestPerson({ nowMs: NOW })];
-const pool = createTestPool(anna, { nowMs: NOW });
-restored.loadUser(anna);
-restored.loadPool(pool, [anna]);
-for (const { envelope } of pending.links)
-  restored.apply(pending.ref[0], {
-    kind: 'putUserGenesis',
-    envelope,
-    admittedBy: { by: 'pool', pool: pool.ref },
-  });
-restored.apply(pending.ref[0], {
-  kind: 'tryMeeting',
-  user: pending.ref,
-  device: pending.device.id,
-});
-restored.startGracePeriod();
-for (const branch of [anna.fork(), anna, pending]) {
-  branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);
-  assert.deepEqual(restored.offerUserLinks(branch, 0), ['ok']);
-}
-// A node has stopped between a piece of evidence and the lost link that needs it.
-const piece = { ref: pool.ref, envelope: pool.invite(anna).envelope, evidence: anna.links };
-restored.apply(pool.ref[0], { kind: 'addEvidence', ...piece });
-restored.endGracePeriod();
-await restored.settle(anna.ref);
-assert.equal(await restored.settle(anna.ref, anna.head[1]), 'ok');
+const restored = await restoredDirectory();
 
 const localStorage = {};
 rare.fakeLocalStorage(localStorage);
@@ -589,7 +556,7 @@ const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
   devices,
   later,
-  directory: { timeMs: restored.timeMs, rows: restored.dump() },
+  directory: restored,
   standby: { timeMs: time.nowMs(), rows: standbyRows },
   restoredRows: { [toHex(RESTORED_PUSH_KEYS_KEY)]: toHex(pushKeys) },
   files: Object.fromEntries(paths.map((path) => [path, fs.readFileSync(path, 'hex')])),
