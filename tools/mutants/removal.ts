@@ -60,7 +60,11 @@ export const REMOVAL_MUTANTS = [
     ['a ruler gets what is hidden from them', 'await sentTo(peer.device, held)', 'held'],
     ['anybody is asked', 'hasSay(device, logKey) && !logs', '!logs'],
     ['what was disowned is asked about again', ' && !logs.ends.isDisowned(logKey)', ''],
-    ["a lost device's records are kept unasked", ' || this.#host.isShutOut(deviceOf(logKey))', ''],
+    [
+      "a lost device's records are kept unasked",
+      ' || this.#host.isShutOut(deviceOf(logKey)))',
+      ')',
+    ],
     ['any kind is kept unasked', " && afterRemoval !== 'asked'", ''],
     ['what follows a deletion is kept unasked', 'header.seq === keepable.count && ', ''],
     ['what leads to no proven record is kept unasked', 'if (isProof(wire)) proven', 'proven'],
