@@ -1,6 +1,6 @@
 // People who lock their phones right after sending. docs/internals/testing.md says what must hold.
 
-import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, DEVICE_EXTENSION_MAX_MS, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';
 import { type ActionResult, deliveryMark, type Entry, type PoolView } from '../../src/index.ts';
 import { isTextOrFile } from '../../src/pool/notes/marked-entry.ts';
@@ -57,6 +57,8 @@ export class Season {
     await this.#found();
     for (let round = 0; round < rounds; round++) {
       this.#world.time.jump(this.#dice.pick([0, 0, 0, 1, 1, 3, 10, 45]) * DAY_MS);
+      // Only such an absence ends a sign-in that was extended.
+      if (round === Math.floor(rounds / 2)) this.#world.time.jump(DEVICE_EXTENSION_MAX_MS);
       await this.#round(this.#dice.pick(this.#people));
     }
   }
