@@ -13,11 +13,12 @@ import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
-/** Fails while an agent has the directory. */
+/** Fails while an agent has the directory. The stored chain goes, because its expiry would count instead of the row's. */
 async function changeAccount(data: string, change: object): Promise<void> {
   const store = await openDeviceStore(await openDataDirectory(data), () => {});
   const rows = store.rows(ROW_KIND.engine);
   await rows.write([['account', encodeCbor({ v: 1, ...(await loadAccount(rows)), ...change })]]);
+  await rows.write((await rows.list('chain/user/')).map(([key]) => [key, undefined]));
   await store.close();
 }
 
