@@ -11,7 +11,6 @@ import { changeMember } from '../pools/membership.ts';
 import { DAY_MS } from './calendar.ts';
 import { CLUB, type Club, enter, rowOf, send, showMembers, toList } from './club.ts';
 import { PRIVATE, said, WELCOME } from './first-weeks.ts';
-import { UNREADABLE } from './phone.ts';
 import { expect, linger, softly } from './visits.ts';
 
 const QUIET_DAYS = 122;
@@ -99,25 +98,23 @@ export async function loseAndLeave(club: Club): Promise<void> {
 
 export async function restForMonths(club: Club): Promise<void> {
   const { ada, ben, cam, dee, test } = club;
+  // A phone that was used on two days stays signed in.
+  await club.passDays(1);
+  for (const phone of [ada, ben, cam, dee]) await phone.use(`${phone.name} looks once more`, enter);
   // The servers' timers do not notice a shift, and a start makes them clear what has expired.
   await test.cluster.stop();
   await club.passDays(QUIET_DAYS);
   await test.cluster.startAgain();
   const text = 'The season starts on Sunday';
-  await cam.use('Cam signs in again, and writes', async (it) => {
-    await signIn(it);
-    await write(it, text);
-  });
-  await softly('Dee is woken', () => dee.isPushed(UNREADABLE));
-  const news = { push: UNREADABLE, words: 'Rockpool | New message' };
-  await ada.answer(news, 'Ada signs in again, and reads it', async (it) => {
-    await signIn(it);
+  await cam.use('Cam writes without a prompt', (it) => write(it, text));
+  await softly('Dee is woken', () => dee.isPushed(text));
+  const news = said('Cam', text);
+  await ada.answer(news, 'Ada reads it', async (it) => {
     await enter(it);
     await it.goToEnd();
     await it.reads(text);
   });
   await ben.answer(news, "Ben reads it, and finds the first week's photos", async (it) => {
-    await signIn(it);
     await enter(it);
     await it.goToEnd();
     await it.reads(text);

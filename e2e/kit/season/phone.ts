@@ -27,7 +27,7 @@ export interface News {
 
 type Act = (person: Person) => Promise<unknown>;
 
-export const UNREADABLE = 'unreadable';
+const UNREADABLE = 'unreadable';
 
 export class Phone {
   person!: Person;
