@@ -23,7 +23,8 @@ export class FakeNotify {
   readonly gone = new Set<string>();
   /** The only node that has learnt of those. Without it, all have. */
   goneKnownBy: string | undefined;
-  state: 'on' | 'off' | 'failing' = 'on';
+  /** While it is `mute`, a node acts on requests, but its answers are lost. */
+  state: 'on' | 'off' | 'failing' | 'mute' = 'on';
   /** Pushes take this long to reach a node. */
   roundTripMs = 0;
   /** Name of the key in use. */
@@ -47,7 +48,10 @@ export class FakeNotify {
 
   async answer(body: Bytes | undefined, path = ''): Promise<Bytes | undefined> {
     if (this.state === 'failing') return undefined;
-    if (body !== undefined) return encodeCbor({ v: 1, ...(await this.#forward(body, path)) });
+    if (body !== undefined) {
+      const answer = await this.#forward(body, path);
+      return this.state === 'mute' ? undefined : encodeCbor({ v: 1, ...answer });
+    }
     if (this.state === 'off') return encodeCbor({ v: 1 });
     const keys = (await this.keys.load(this.keyName)) ?? (await this.keys.create(this.keyName));
     return encodeCbor({ v: 1, vapid: keys.sign, seal: keys.ecdh, holder: '1' });

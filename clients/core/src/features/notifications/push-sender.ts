@@ -61,6 +61,8 @@ interface Due {
   held?: Plan | undefined;
   /** The target for which the held push was made. Only a request for the same pool replaces or cancels it. */
   heldFor?: Target;
+  /** A request without an answer may have reached the node, which then holds another push than `held`. */
+  isUnanswered?: boolean;
   pushedMs: number;
   /** A message as it was before an edit or deletion, for which its push may be too far on its way. */
   revised?: Message | undefined;
@@ -350,7 +352,7 @@ export class PushSender {
       }
       if (due.held && due.held.atMs <= nowMs) onPushed(due, due.held);
       const plan = this.#plan(target, due, nowMs);
-      if (plan?.print !== due.held?.print) steps.push({ target, due, plan });
+      if (due.isUnanswered || plan?.print !== due.held?.print) steps.push({ target, due, plan });
       else if (!plan && !due.ringing && nowMs >= due.pushedMs + PUSH_PAUSE_MS)
         this.#due.delete(key);
     }
@@ -358,7 +360,7 @@ export class PushSender {
   }
 
   #plan(target: Target, due: Due, nowMs: number): Plan | undefined {
-    const { deviceId, member, seemsOnline, isExpired } = target;
+    const { member, seemsOnline, isExpired } = target;
     const { room } = this.#pool;
     // [RING-4] Only another push can change what a closed browser shows.
     const state = due.ringing && callFor(room.entry(due.ringing), member.userId)?.state;
@@ -368,14 +370,11 @@ export class PushSender {
         due.messages = [{ entryId: due.ringing, sinceMs: nowMs, count: 0 }];
       due.ringing = undefined;
     }
-    // A page that is away may be stopped between confirming a message and showing it.
-    const isShown = (entryId: Id) =>
-      !room.away.has(deviceId) && room.entries.holders.has(deviceId, ...recordPlace(entryId));
     const messageOf = ({ entryId, revises }: Untold) => {
       const entry = room.entry(entryId);
       return isTextOrFile(entry) ? entry : revises;
     };
-    due.messages = due.messages.filter((it) => messageOf(it) && !isShown(it.entryId));
+    due.messages = due.messages.filter((it) => messageOf(it) && !this.#isShown(target, it));
     const { messages } = due;
     const [first, last] = [messages[0], messages.at(-1)];
     const entry = last && messageOf(last);
@@ -398,6 +397,12 @@ export class PushSender {
     return { entry, isDeleted, count, call, messages, atMs, print };
   }
 
+  /** A page that is away may be stopped between confirming a message and showing it. */
+  #isShown({ deviceId }: Target, { entryId }: Untold): boolean {
+    const { away, entries } = this.#pool.room;
+    return !away.has(deviceId) && entries.holders.has(deviceId, ...recordPlace(entryId));
+  }
+
   /** Whether a node has taken all of it. */
   async #handOver(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
     const carried = new CarriedRecords(this.#pool.room);
@@ -408,15 +413,22 @@ export class PushSender {
     return (await Promise.all(requests)).every(Boolean);
   }
 
-  async #request(pool: Ref, steps: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
-    const made = await Promise.all(steps.map((step) => this.#pushFor(step, carried)));
-    const sent = steps.filter((_, at) => made[at] !== undefined);
-    const pushes = made.filter((push) => push !== undefined);
+  async #request(pool: Ref, planned: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
+    const made = await Promise.all(planned.map((step) => this.#pushFor(step, carried)));
+    // A busy device takes seconds to make a push, and its recipient may have confirmed the messages meanwhile.
+    const steps = planned.map((step) =>
+      step.plan?.messages.every((it) => this.#isShown(step.target, it))
+        ? { ...step, plan: undefined }
+        : step,
+    );
+    const sent = steps.filter(({ plan }, at) => plan && made[at]);
+    const pushes = steps.flatMap(({ plan }, at) => (plan && made[at]) ?? []);
     const cancels = steps.flatMap(({ plan, target }) => (plan ? [] : [target.writer.device]));
     const content = { pushes, ...(cancels.length > 0 && { cancels }) };
     const isEmpty = pushes.length + cancels.length === 0;
     const nowMs = this.#nowMs();
     const gone = isEmpty ? [] : await this.#client.post(pool, content, keys);
+    for (const { due } of steps) due.isUnanswered = gone === undefined;
     if (gone === undefined) return false;
     for (const { due, plan, target } of steps) {
       due.held = plan && { ...plan, atMs: Math.max(plan.atMs, nowMs) };
