@@ -202,14 +202,19 @@ t.test('[REC-16] nobody is asked about nothing', async (t) => {
   t.same(await asked(writeLate, false), [[0, 1, undefined]], 'a message that is hidden from them');
 });
 
-t.test('[REC-16] what was disowned is not asked about again', async (t) => {
-  const { world, owner, witness } = await withWitness(writeLate);
+t.test('[REC-16] what was disowned is not asked about again, nor kept', async (t) => {
+  const { world, owner, witness, logKeys } = await withWitness(writeLate);
   const { review } = owner.room;
   await world.time.settled(review.readFrom(...witness));
   t.ok(await world.time.settled(review.decide(review.questions()[0]?.id ?? '', false)));
   await world.time.pass(5_000);
   await world.time.settled(review.readFrom(...witness));
   t.same(review.questions(), []);
+  const ends = () => logKeys.map((key) => owner.room.logs.ends.removalEndOf(key)?.count);
+  const before = ends();
+  await world.time.settled(review.keepProven(...witness, () => true));
+  await world.time.pass(5_000);
+  t.same(ends(), before);
   await owner.stop();
 });
 
