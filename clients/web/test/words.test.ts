@@ -98,10 +98,7 @@ t.test('a file shows the state of its transfer', async (t) => {
   t.equal(transferWords(queued), 'Waiting for other downloads');
   t.equal(transferWords(file({ state: 'failed' })), 'The download has failed');
   t.match(transferWords(file({ state: 'failed', failure: 'STORE_FULL' })), /device is full/);
-  t.equal(
-    transferWords(file({ state: 'waiting' }), true),
-    'Arrives from the mailbox once Calm Otter’s device has uploaded it',
-  );
+  t.equal(transferWords(file({ state: 'waiting' }), true), 'Arrives from the mailbox');
   t.equal(transferWords(file({ state: 'complete' })), '');
   t.match(copyWords(file({ state: 'complete' })), /checked block by block/);
 });

@@ -228,3 +228,14 @@ t.test('[CALL-5] in a pool, the last caller stays for five minutes', async (t) =
   await world.time.pass(2_000);
   t.same([ada.seen.state, b.pool.callers], [ALONE, undefined]);
 });
+
+t.test('both sides of a call count its length from the second join', async (t) => {
+  const { world, a, b } = await threeInAPool();
+  const ada = await enter(a);
+  await world.time.pass(20_000);
+  t.equal(ada.seen.state.lastedMs, undefined);
+  const ben = await enter(b);
+  await world.time.pass(9_000);
+  for (const { seen } of [ada, ben])
+    t.ok(Math.abs((seen.state.lastedMs ?? 0) - 10_000) <= 1_100, `${seen.state.lastedMs}`);
+});

@@ -44,6 +44,8 @@ export interface CallEvents {
   /** Called after each change, and every second. `full`: others have joined at the same moment, and there is no room. */
   onState(state: {
     readonly others: readonly OtherCaller[];
+    /** How long ago the second device joined, by the servers' clock, so that all show one length. Omitted while this one is alone. */
+    readonly lastedMs?: number;
     readonly end?: 'left' | 'full';
     /**
      * Why the engine has left by itself. `over`: the partner of a private chat has hung up, declined or not answered.

@@ -296,7 +296,12 @@ class PoolCall implements Topic {
       isOffering: self > device,
       isSilent: this.#silences.has(device),
     }));
-    this.#notify(own, () => own.events.onState({ others }));
+    const joins = [own.announced, ...this.#partners().map(([, it]) => it)].map((it) => it.since);
+    const [, secondMs] = joins.sort((a, b) => a - b);
+    const lasted = secondMs !== undefined && {
+      lastedMs: Math.max(0, this.#host.serverMs() - secondMs),
+    };
+    this.#notify(own, () => own.events.onState({ others, ...lasted }));
   }
 
   #callerOf(deviceId: string, { microphone, camera, screen }: AnnouncedCaller): Caller {

@@ -22,7 +22,7 @@ export interface CallingState {
   readonly partners: readonly Partner[];
   /** The person sees their own picture, and has not joined yet. */
   readonly isPreview: boolean;
-  /** When the first other device was connected. */
+  /** When the call began. It is set once another device is connected. */
   readonly connectedMs?: number;
   /** The call fills the window. */
   readonly isLarge: boolean;
@@ -84,6 +84,7 @@ export class Calling {
   #speaker: Speaker | undefined;
   #call: Call | undefined;
   #attempt = 0;
+  #beganMs = 0;
   #wasRefused = false;
   #watch: ReturnType<typeof setTimeout> | undefined;
 
@@ -135,8 +136,9 @@ export class Calling {
     const attempt = ++this.#attempt;
     const isCurrent = () => attempt === this.#attempt && !this.#ended.signal.aborted;
     const events: CallEvents = {
-      onState: ({ others, end, reason }) => {
+      onState: ({ others, lastedMs = 0, end, reason }) => {
         if (!isCurrent()) return;
+        this.#beganMs = Date.now() - lastedMs;
         // The line of the call in the conversation says what has become of it.
         if (reason === 'over') this.leave();
         else if (end) this.#end(ENDS[reason ?? end]);
@@ -190,7 +192,7 @@ export class Calling {
     const isFirst =
       this.state.get().connectedMs === undefined &&
       partners.some(({ phase }) => phase === 'connected');
-    this.state.change({ partners, ...(isFirst && { connectedMs: Date.now() }) });
+    this.state.change({ partners, ...(isFirst && { connectedMs: this.#beganMs }) });
   }
 
   #createLink({ link, isOffering }: OtherCaller): CallLink {

@@ -11,7 +11,7 @@ export function transferWords(entry: FileEntry, isInMailbox = false): string {
     case 'waiting':
       if (transfer.queued) return t('queued');
       if (transfer.onRequest) return requestWords(entry);
-      return isInMailbox ? t('fromMailbox', { name: entry.author.name }) : t('waiting');
+      return t(isInMailbox ? 'comesFromMailbox' : 'waiting');
     case 'receiving': {
       const parts = [
         t('partOf', { part: bytesInWords(transfer.bytesHeld), size: bytesInWords(entry.size) }),

@@ -12,6 +12,7 @@ import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { bytesInWords } from '../../ui/words.ts';
+import { ImportOffer } from '../moving-in/shared-export.tsx';
 import './share-dialog.css';
 
 const t = texts('sharing', english);
@@ -46,6 +47,7 @@ export function ShareDialog(props: {
       ) : (
         <>
           <Preview shared={shared} />
+          <ImportOffer files={shared.files} />
           <ul aria-label={t('pools')}>
             {props.pools.map((pool) => (
               <li key={pool.id}>

@@ -5,12 +5,12 @@ import english from '../../../messages/en/moving-in.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inSharedPool, ofFile } from '../../shell/dialogs.tsx';
-import type { Feature, MessageBodyProps, PoolProps } from '../../shell/feature.ts';
-import { maySend } from '../../shell/rights.ts';
+import type { Feature, MessageBodyProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse } from '../../ui/on-use.tsx';
-import { isHistory, titleOf } from './history-entry.ts';
+import { isAttachments, isHistory, titleOf } from './history-entry.ts';
+import { mayImport } from './shared-export.tsx';
 import './history-card.css';
 
 const t = texts('moving-in', english);
@@ -22,7 +22,7 @@ export const movingIn: Feature = {
   dialogs: {
     'import-chat': inSharedPool(
       ({ pool, onClose }) =>
-        mayImport({ pool }) && (
+        mayImport(pool) && (
           <Dialog title={t('import')} onClose={onClose}>
             <ImportForm pool={pool} onClose={onClose} />
           </Dialog>
@@ -38,8 +38,8 @@ export const movingIn: Feature = {
     ),
   },
   detailButtons: [
-    (props) =>
-      mayImport(props) && (
+    ({ pool }) =>
+      mayImport(pool) && (
         <Button look="quiet" onClick={() => openDialog('import-chat')}>
           {t('import')}
         </Button>
@@ -48,13 +48,14 @@ export const movingIn: Feature = {
   messageBodies: [{ takes: isHistory, Body: HistoryCard }],
   messageLabels: [
     { name: 'imported', Icon: Import, text: (it) => (isHistory(it) ? t('imported') : undefined) },
+    {
+      name: 'attachments',
+      Icon: Import,
+      text: (it) => (isAttachments(it) ? t('attachments') : undefined),
+    },
   ],
   messageTraits: [(entry) => (isHistory(entry) ? { words: titleOf(entry) } : undefined)],
 };
-
-function mayImport({ pool }: PoolProps): boolean {
-  return pool.role === 'owner' && maySend(pool);
-}
 
 function HistoryCard({ entry, mark, tabIndex }: MessageBodyProps) {
   return (

@@ -18,18 +18,21 @@ import {
 } from 'react';
 import { logged } from '../../platform/log.ts';
 import { type AppServices, useServices } from '../../platform/services.ts';
-import { splitAtLinks } from '../../shell/message/text-links.ts';
+import { MessageText } from '../../shell/message/message-text.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { ownError } from '../../ui/own-error.ts';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import { Attachment, type Folders, useFolders } from './attachment.tsx';
+import { asMarkdown, clockTimeMs } from './imported-words.ts';
 import { handedOver } from './search-link.tsx';
 import { t } from './texts.ts';
 import './history-view.css';
 
 const PAGE_MESSAGES = 100;
+/** The people of an imported chat are not the pool's members. */
+const NOBODY = [] as const;
 
 interface Props {
   readonly poolId: Id;
@@ -199,18 +202,6 @@ function pauseOthers({ currentTarget, target }: SyntheticEvent): void {
     if (player !== target) player.pause();
 }
 
-function withLinks(words: string) {
-  return splitAtLinks(words).map(({ start, text, href }) =>
-    href === undefined ? (
-      text
-    ) : (
-      <a key={start} href={href} target="_blank" rel="noopener noreferrer">
-        {text}
-      </a>
-    ),
-  );
-}
-
 function hueOf(name: string): number {
   return [...name].reduce((hue, letter) => (hue * 31 + (letter.codePointAt(0) ?? 0)) % 360, 0);
 }
@@ -232,11 +223,15 @@ function Row(props: {
       )}
       {file !== undefined && <Attachment name={file} folder={folder} folders={props.folders} />}
       {lacksFile !== undefined && <p className="soft small">{t('lacks', { name: lacksFile })}</p>}
-      {text !== '' && <p dir="auto">{withLinks(text)}</p>}
+      {text !== '' && (
+        <div className="entry-text" dir="auto">
+          <MessageText text={asMarkdown(text)} members={NOBODY} mentions={undefined} />
+        </div>
+      )}
       {author !== undefined && (
         <time className="soft small" dateTime={time}>
           {isEdited && `${t('edited')} · `}
-          {timeInWords(Date.parse(time))}
+          {timeInWords(clockTimeMs(time))}
         </time>
       )}
       {props.onShow && (

@@ -27,6 +27,7 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords, dateInWords } from '../../ui/words.ts';
 import { zipFile } from '../files/save-zip.ts';
 import { streamReader } from '../files/stream-reader.ts';
+import { sharedExport } from './shared-export.tsx';
 import { t } from './texts.ts';
 
 /** Those who wrote least keep their names, because a field for each of thousands would stall the page. */
@@ -65,6 +66,11 @@ export function ImportForm(props: Props) {
     });
     if (read.ok) setChat(read.value);
   };
+  useEffect(() => {
+    const { file } = sharedExport;
+    sharedExport.file = undefined;
+    if (file !== undefined && !props.pool.rules?.keptDays) void choose(file);
+  });
   if (chat !== undefined) return <Preview {...props} chat={chat} />;
   if (props.pool.rules?.keptDays) return <Failure error={REFUSALS.timeLimit} />;
   return (
