@@ -124,6 +124,8 @@ journey(
       await ben.open(start);
       await withoutComputer(ben);
     });
+    await test.step('he brings it back, posts a link to a file, and finds another', () =>
+      bringsBackAndPosts(ben));
     await test.step('he opens a large file whose computer is gone', () =>
       outlivesItsComputer(ben, desk));
     assert.deepEqual(ben.complaints, []);
@@ -197,6 +199,8 @@ async function withoutComputer(ben: Person): Promise<void> {
   await dialog.getByText(/^11 B/).waitFor();
   await holds('Crews.txt');
   await ben.press('Crews.txt');
+  await ben.list('Earlier versions').waitFor();
+  await check(ben, 'versions');
   await ben.press('Delete');
   await dialog.getByText('is deleted for everybody').waitFor();
   await ben.press('Delete');
@@ -205,7 +209,10 @@ async function withoutComputer(ben: Person): Promise<void> {
   await ben.press('Undo');
   await ben.press('Crews.txt');
   await dialog.getByText('Ada and Ben').waitFor();
-  await ben.press('Back');
+  await ben.list('Earlier versions').getByRole('button').click();
+  await dialog.getByText('Ada', { exact: true }).waitFor();
+  await ben.page.goBack();
+  await holds('Crews.txt');
 
   await ben.press('Delete this folder');
   await ben.press('Delete');
@@ -218,11 +225,38 @@ async function withoutComputer(ben: Person): Promise<void> {
   await holds('June');
 
   await ben.press('End this folder');
-  await dialog.getByText('all its files are lost for everybody').waitFor();
+  await dialog.getByText('disappear for everybody').waitFor();
   await check(ben, 'end');
-  await ben.press('Delete all its files');
+  await ben.press('End it for everybody');
   await dialog.waitFor({ state: 'detached' });
   await expect(ben.list('Shared folders').getByRole('button')).toHaveText(['Club']);
+}
+
+async function bringsBackAndPosts(ben: Person): Promise<void> {
+  const dialog = ben.page.getByRole('dialog');
+  await ben.button('Bring back Regatta').scrollIntoViewIfNeeded();
+  await keepShot(ben, 'guest-ended');
+  await ben.press('Bring back Regatta');
+  await ben.press('June');
+  await ben.press('Crews (2).txt');
+  await ben.press('Post a link');
+  await dialog.waitFor({ state: 'detached' });
+  await ben.button('Crews (2).txt').waitFor();
+  await check(ben, 'posted');
+  await ben.press('Crews (2).txt');
+  await dialog.getByText('Cleo').waitFor();
+  await ben.page.goBack();
+  await dialog.waitFor({ state: 'detached' });
+
+  await ben.press('Search this pool');
+  await dialog.getByRole('searchbox').fill('start');
+  await dialog.getByRole('link', { name: 'Start.heic' }).waitFor();
+  await check(ben, 'found');
+  await dialog.getByRole('link', { name: 'Start.heic' }).click();
+  await ben.button('Save').waitFor();
+  await ben.page.goBack();
+  await dialog.waitFor({ state: 'detached' });
+  await ben.press('Members and files');
 }
 
 async function turnOn(desk: AgentDevice, box: 'mailbox' | 'backup'): Promise<void> {

@@ -175,6 +175,7 @@ export type {
   GuestFolderView,
   GuestPage,
   GuestRow,
+  GuestVersion,
 } from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
 export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';

@@ -121,10 +121,15 @@ t.test('[FOLD-23] a folder that exists goes only after its sharer agrees', async
   const saved = bytes();
   t.ok(saved > 0);
 
-  await b.ask({ action: 'set', folder: 'Club', isBackedUp: false });
   await pool.pass(5_000);
-  t.equal(bytes(), saved, 'a mistake can be undone for a week');
-  await wait(8);
+  await t.rejects(b.ask({ action: 'set', folder: 'Club', isBackedUp: false }), /UNUSABLE/);
+  await a.ask({ action: 'set', folder: 'Club', isBackedUp: false });
+  await pool.pass(5_000);
+  await wait(29);
+  await pool.only(a);
+  await pool.pass(10_000);
+  t.equal(bytes(), saved, 'a mistake can be undone for 30 days');
+  await wait(2);
   await pool.only(a);
   await pool.until('the room is free', () => bytes() === 0);
 });

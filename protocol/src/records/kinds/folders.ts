@@ -8,10 +8,10 @@ import { BOOKKEEPING, CHANGE } from './meaning.ts';
 const FOLDER_NAME_BYTES_MAX = 100;
 export const FOLDER_WRITERS_MAX = 32;
 
-/** Without `writers`, which are users, all members may write. */
+/** Without `writers`, which are users, all members may write. Folders from 0.5.0 and earlier have no `starter`. */
 export const definitionShape = map(
   { name: text(FOLDER_NAME_BYTES_MAX, 'required'), nonce: bytes(16) },
-  { writers: array(id, FOLDER_WRITERS_MAX, 1) },
+  { writers: array(id, FOLDER_WRITERS_MAX, 1), starter: id },
 );
 
 export const FOLDERS_KINDS = {

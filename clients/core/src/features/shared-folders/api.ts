@@ -12,6 +12,8 @@ export interface GuestFolderView {
   /** A computer that has it is online. */
   readonly isOnline: boolean;
   readonly mayWrite: boolean;
+  /** This person may take it out of the backup. */
+  readonly mayEnd?: true;
   /** Only the backup has it. */
   readonly hasNoComputer?: true;
   /** The pool's backup keeps it. */
@@ -26,10 +28,19 @@ export interface GuestFolderView {
   readonly revision: string;
 }
 
+export interface EndedFolder {
+  readonly id: Id;
+  readonly name: string;
+  /** Until then, `setFolderBackup` brings it back with its files. */
+  readonly untilMs: number;
+}
+
 export interface GuestListing {
   /** The directory. With `words`, the whole folder is searched instead. */
   readonly path?: string;
   readonly words?: string;
+  /** Only the file that a link names is listed. */
+  readonly link?: string;
   /** How many rows are wanted, from the first. */
   readonly count: number;
 }
@@ -41,6 +52,10 @@ export interface GuestRow {
   readonly size: number;
   readonly files: number;
   readonly modifiedMs: number;
+  /** Names a file in an address without revealing its name. It changes with the content, and old ones go on working. */
+  readonly link?: string;
+  /** For a conflict copy: the path of the file that has kept the name. */
+  readonly conflictWith?: string;
   /** It is a change of this device that neither the backup nor a computer has taken yet. */
   readonly isWaiting?: true;
   /** It is a file that only computers have, and none is on. */
@@ -50,6 +65,8 @@ export interface GuestRow {
 export interface GuestPage {
   readonly rows: readonly GuestRow[];
   readonly total: number;
+  /** Whether `path` is a directory of the folder. */
+  readonly isDirectory: boolean;
   /** Of the whole folder. */
   readonly files: number;
   readonly bytes: number;
@@ -61,6 +78,13 @@ export interface GuestPage {
   readonly isFetching: boolean;
   /** The files whose content the backup lacks, apart from those that wait here. Omitted until all of the backup is read. */
   readonly notBackedUp?: number;
+}
+
+/** What a file was before it was replaced. */
+export interface GuestVersion {
+  readonly hash: string;
+  readonly size: number;
+  readonly modifiedMs: number;
 }
 
 /** A file, or a directory that went as a whole. */
@@ -75,6 +99,8 @@ declare module '../../view/pool.ts' {
     readonly sharedFolders?: readonly string[];
     /** The same folders. */
     readonly guestFolders?: readonly GuestFolderView[];
+    /** Only those that this person can bring back; omitted if there is none. */
+    readonly endedFolders?: readonly EndedFolder[];
   }
 }
 
@@ -98,6 +124,10 @@ const ERRORS = {
   FOLDER_READ_ONLY: {
     message: 'You can only read this folder here.',
     remedy: 'Ask the person who shared it.',
+  },
+  FOLDER_NOT_YOURS: {
+    message: 'Only the person who started this folder or an owner can do that.',
+    remedy: 'Ask one of them.',
   },
   FOLDER_NAME_INVALID: {
     message: 'Some computers cannot store a file with this name.',
@@ -133,9 +163,9 @@ export const sharedFolders = {
     foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => Acted<readonly string[]>>({
       isLocal: true,
     }),
-    /** Makes a folder that the pool's backup keeps, and in which all members write. */
-    startFolder: inPool<(poolId: Id, name: string) => Acted<Id>>(),
-    /** Off, a folder without a computer ends. */
+    /** Makes a folder that the pool's backup keeps, and in which all members write, or only this person and today's owners. */
+    startFolder: inPool<(poolId: Id, name: string, isReadOnly?: boolean) => Acted<Id>>(),
+    /** Off, a folder without a computer ends. On, it comes back. */
     setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
     /** Answers at once with what this device knows, and follows the folder from then on. */
     listFolder: inPool<(poolId: Id, folder: Id, listing: GuestListing) => Acted<GuestPage>>({
@@ -173,6 +203,12 @@ export const sharedFolders = {
     listDeletedInFolder: inPool<
       (poolId: Id, folder: Id, path?: string) => Acted<readonly GuestDeletion[]>
     >({ isLocal: true }),
+    /** The earlier versions of a file that the backup has, the newest first. */
+    listFolderVersions: inPool<
+      (poolId: Id, folder: Id, path: string) => Acted<readonly GuestVersion[]>
+    >({ isLocal: true }),
+    /** The version that it replaces becomes an earlier one. */
+    restoreFolderVersion: inPool<(poolId: Id, folder: Id, path: string, hash: string) => Acted>(),
     /** Resolves with the number of files that stay deleted, because nobody has their content. */
     restoreInFolder:
       inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),

@@ -2,12 +2,17 @@
 
 import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
+import { succeeded } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { type EndedFolder, failed } from './api.ts';
 import { bytesOf } from './file-parts.ts';
+import { IN_BACKUP } from './limits.ts';
 
 /** The directory in which a computer keeps a folder. It gets another number whenever it begins anew. */
 export interface FolderCopy {
@@ -57,12 +62,22 @@ export class FolderRecords {
   /** By folder and user, because only the definition says whose word counts, and it may come later. */
   readonly #kept: NewestRecords<Kept>;
   readonly #backedUp: NewestRecords<BackedUp>;
+  /** The folders that have ever been in the backup. */
+  readonly #onceBackedUp: NewestRecords<true>;
+  #view: Partial<PoolView> = {};
 
   constructor(room: Room, changed: () => void) {
     this.#room = room;
     this.#told = room.newestRecords({ read: (record) => this.#readTold(record), changed });
     this.#kept = room.newestRecords({ read: (record) => this.#readKept(record), changed });
     this.#backedUp = room.newestRecords({ read: (record) => this.#readBackedUp(record), changed });
+    this.#onceBackedUp = room.newestRecords({
+      read: (record) => {
+        const [, word] = this.#readBackedUp(record) ?? [];
+        return word?.isOn ? [word.id, true] : undefined;
+      },
+      changed,
+    });
   }
 
   /** [CHAT-7] False in a pool that is or was this person's private chat, because later members would get the records. */
@@ -136,7 +151,7 @@ export class FolderRecords {
     await this.#room.writeSecond('folderKept', { v: 1, folder: bytesOf(id), on: isOn ? 1 : 0 });
   }
 
-  /** [FOLD-23] The newest word of a writer on whether the backup keeps the folder. Undefined if nobody has chosen. */
+  /** [FOLD-23] The newest word that counts on whether the backup keeps the folder. Undefined if nobody has chosen. */
   backupOf(id: string): boolean | undefined {
     return this.#backedUp.of(id)?.isOn;
   }
@@ -146,7 +161,7 @@ export class FolderRecords {
     return this.backupOf(id) === true && boxesOf(this.#room).backup.parts.setting.isOn;
   }
 
-  /** When a writer took the folder out of the backup. Undefined unless that is the newest word. */
+  /** When somebody took the folder out of the backup. Undefined unless that is the newest word. */
   backupEndedMs(id: string): number | undefined {
     const word = this.#backedUp.of(id);
     return word?.isOn === false ? word.timeMs : undefined;
@@ -158,11 +173,58 @@ export class FolderRecords {
     return first && this.#room.authors.userOf(first.device);
   }
 
-  /** Whether this person may put the folder into the backup: its sharer, or whoever has taken it out. */
+  /** Whether this person may put the folder into the backup: its sharer, or whoever has taken it out. An owner overrules all but the sharer. */
   mayBackUp(id: string): boolean {
-    const word = this.#backedUp.of(id);
-    const deciders = [this.sharerOf(id) ?? this.#room.userId, word?.user];
-    return word?.isOn === true || deciders.includes(this.#room.userId);
+    const [{ userId, isOwner }, word] = [this.#room, this.#backedUp.of(id)];
+    const sharer = this.sharerOf(id);
+    if (word?.isOn) return true;
+    if (word === undefined) return (sharer ?? userId) === userId;
+    if (sharer === undefined) return this.mayEnd(id, word.definition);
+    return [sharer, word.user].includes(userId) || (isOwner && word.user !== sharer);
+  }
+
+  /** [FOLD-23] Whether this person may take the folder out of the backup, which ends it unless a computer has it. */
+  mayEnd(id: string, { starter }: FolderDefinition): boolean {
+    const { userId, isOwner } = this.#room;
+    return isOwner || (starter ? toHex(starter) : this.sharerOf(id)) === userId;
+  }
+
+  /** The ended folders whose files are still in the backup, and that this person can bring back. */
+  ended(): readonly EndedFolder[] {
+    const nowMs = this.#room.host.session.nowMs();
+    return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
+      const untilMs = timeMs + IN_BACKUP.endedMs;
+      if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];
+      const isKept = boxesOf(this.#room).backup.parts.setting.isOn && !this.folders().has(id);
+      const isTheirs = this.mayWrite && this.mayEnd(id, definition);
+      return isKept && isTheirs ? { id, name: definition.name, untilMs } : [];
+    });
+  }
+
+  view(): Partial<PoolView> {
+    const endedFolders = this.ended();
+    const view = endedFolders.length > 0 ? { endedFolders } : {};
+    if (JSON.stringify(view) !== JSON.stringify(this.#view)) this.#view = view;
+    return this.#view;
+  }
+
+  /** Does what a person asks for, if they may. A repeated request writes nothing. */
+  async changeBackup(id: string, isOn: boolean, joined?: FolderDefinition): Acted {
+    await this.#room.allEntries();
+    const listed = joined ?? this.folders().get(id)?.definition;
+    const definition = listed ?? this.#backedUp.of(id)?.definition;
+    if (definition === undefined) return failed('FOLDER_UNKNOWN');
+    const { userId, isOwner } = this.#room;
+    if (!this.mayWrite || !(isOwner || isWriter(definition, userId)))
+      return failed('FOLDER_READ_ONLY');
+    if (isOn && !boxesOf(this.#room).backup.parts.setting.isOn)
+      return failed('FOLDER_NEEDS_BACKUP');
+    if (!(isOn ? this.mayBackUp(id) : this.mayEnd(id, definition)))
+      return failed('FOLDER_NOT_YOURS');
+    if (this.backupOf(id) === isOn) return succeeded();
+    if (!listed && !this.ended().some((it) => it.id === id)) return failed('FOLDER_UNKNOWN');
+    await this.setBackup(definition, isOn);
+    return succeeded();
   }
 
   async setBackup(definition: FolderDefinition, isOn: boolean): Promise<void> {
@@ -172,9 +234,11 @@ export class FolderRecords {
   #readBackedUp(record: HeldRecord): readonly [string, BackedUp] | undefined {
     const body = record.header.kind === 'folderBackup' ? secondBodyOf(record) : undefined;
     const user = body && this.#room.authors.authorOf(record);
-    if (body?.kind !== 'folderBackup' || !user || !isWriter(body.definition, user))
-      return undefined;
+    if (body?.kind !== 'folderBackup' || !user) return undefined;
     const { definition, on } = body;
+    const { starter } = definition;
+    const isTheirs = starter && on === 0 ? toHex(starter) === user : isWriter(definition, user);
+    if (!isTheirs && !this.#room.authors.isByOwner(record)) return undefined;
     const id = toHex(folderIdOf(this.#room.ref[1], definition));
     return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }

@@ -11,6 +11,7 @@ export {
   namesOfConflict,
   settingAside,
 } from './folder-index/conflict-names.ts';
+export { linkedIn, linkOf } from './folder-index/file-links.ts';
 export {
   DELETED,
   FOLDER,

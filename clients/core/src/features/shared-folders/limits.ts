@@ -55,7 +55,7 @@ export const IN_BACKUP = {
   resumedBytes: 4 * 2 ** 20,
   keptMs: 30 * DAY_MS,
   shortKeptMs: 3 * DAY_MS,
-  endedMs: 7 * DAY_MS,
+  endedMs: 30 * DAY_MS,
   youngMs: DAY_MS,
   /** Changes are left to the device whose turn it is, until the backup has got nothing for this long. */
   othersTurnMs: 600_000,

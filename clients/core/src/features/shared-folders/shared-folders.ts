@@ -88,10 +88,11 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
   return {
     readers: [parcels, backup],
     onPublished: changing.request,
+    view: () => records.view(),
     actions: {
       foldersOnlyOn: async (device) => succeeded(await records.onlyOn(device)),
       startFolder: refuse,
-      setFolderBackup: refuse,
+      setFolderBackup: (id, isOn) => records.changeBackup(id, isOn),
       listFolder: refuse,
       openFolderFile: refuse,
       addToFolder: refuse,
@@ -100,6 +101,8 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
       makeSubfolder: refuse,
       listDeletedInFolder: refuse,
       restoreInFolder: refuse,
+      listFolderVersions: refuse,
+      restoreFolderVersion: refuse,
     },
   };
 }

@@ -126,7 +126,11 @@ export interface FolderLists {
     readonly from?: string;
   };
   /** The content of the directory `path`, or with `words` the files anywhere in the folder. `isElsewhere`: it is not on this disk. */
-  readonly folderFiles: FolderFile & { readonly kind: string; readonly isElsewhere?: true };
+  readonly folderFiles: FolderFile & {
+    readonly kind: string;
+    readonly isElsewhere?: true;
+    readonly link?: string;
+  };
   /** A deleted directory is one row, which has the number of its `files`. `isGone`: no connected device has the content. */
   readonly folderDeleted: FolderAuthorship & {
     readonly path: string;
@@ -158,8 +162,10 @@ export interface FolderListing {
   /** How many rows are wanted, from the first. */
   readonly count: number;
   readonly path?: string;
-  /** Only rows whose path contains these letters are listed. */
+  /** Only rows whose path contains these words are listed. */
   readonly words?: string;
+  /** For `folderFiles`: only the file that this link names is listed. */
+  readonly link?: string;
 }
 
 export interface FolderPage<Row> {

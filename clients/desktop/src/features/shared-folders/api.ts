@@ -84,6 +84,10 @@ export interface Folders {
     settings: { readonly binBytes?: number | undefined; readonly backup?: boolean | undefined },
   ): Promise<FolderStatus>;
   leave(folder: Choice): Promise<void>;
+  /** Ends a folder that only the backup has. Only the person who started it or an owner may. */
+  end(folder: Choice): Promise<void>;
+  /** Undoes `end`, for 30 days. */
+  bringBack(folder: Choice): Promise<void>;
 }
 
 declare module '../../library/api.ts' {

@@ -46,10 +46,12 @@ export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHe
   if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !parts.mayWrite()) return undefined;
   const { records, backup, room } = mail;
   if (!records.mayBackUp(settings.id)) return 'notTheirs';
+  const mayEnd = records.mayEnd(settings.id, settings.definition);
+  if (records.backupOf(settings.id) && !mayEnd) return undefined;
   // The answer may be among the records that are still to come.
   const isOpen =
     backup.isRead && !folder.isBeingShared && records.backupOf(settings.id) === undefined;
-  return isOpen && records.sharerOf(settings.id) === room.userId ? 'asked' : 'theirs';
+  return isOpen && mayEnd && records.sharerOf(settings.id) === room.userId ? 'asked' : 'theirs';
 }
 
 /** `content` is a directory that is yet to be shared, or the bytes of a folder. Undefined if the servers do not tell their room. */

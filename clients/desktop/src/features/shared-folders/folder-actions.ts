@@ -35,12 +35,17 @@ import {
 import { BIN_BYTES } from './limits.ts';
 import { reasonOf } from './problem.ts';
 import { countExistingFiles, pathInFolder } from './requests.ts';
-import type { SharedFolders } from './shared-folders.ts';
+import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
 interface Context {
   readonly rockpool: Rockpool;
   readonly folders: SharedFolders;
 }
+
+const BACKUP_REFUSALS: Readonly<Record<string, string>> = {
+  FOLDER_NEEDS_BACKUP: 'this pool has no backup',
+  FOLDER_NOT_YOURS: 'only the person who started it or an owner can do that',
+};
 
 export async function rowsFor(
   context: Context,
@@ -51,14 +56,9 @@ export async function rowsFor(
   const { action, folder: choice } = request;
   const rowOf = (folder: Folder) => joinedRow(rockpool.view(), folders, folder);
   const joined = [...folders.joined.values()];
-  if (action === 'list') {
-    const offered = folders.offered().filter(({ id }) => !folders.joined.has(id));
-    const offers = offered.map((it) => ({
-      ...offeredRow(rockpool.view(), it),
-      ...(isInBackup(folders, it) && { isBackedUp: true as const }),
-    }));
-    return [...joined.map(rowOf), ...offers];
-  }
+  if (action === 'list') return [...joined.map(rowOf), ...offers(context)];
+  if (action === 'end') return end(context, choice ?? '');
+  if (action === 'bringBack') return bringBack(context, choice ?? '');
   if (action === 'share') {
     const folder = await join(context, request);
     const { pool, root } = folder.settings;
@@ -118,7 +118,7 @@ async function act(
     await folder.change({ binBytes, binLoss: undefined });
   if (action === 'set' && request.isKept !== undefined) await setKept(task, request.isKept);
   if (action === 'set' && request.isBackedUp !== undefined)
-    await setBackedUp(task, request.isBackedUp);
+    await setBackedUp(folders, { ...settings, name: settings.root }, request.isBackedUp);
   if (action === 'scan') await scan(task);
   if (action === 'wait') await waitForSecondCopy(task);
   if (action === 'get') await want(task, path);
@@ -139,16 +139,56 @@ async function setKept(task: Omit<FolderTask, 'gone'>, isKept: boolean) {
   await mailOfWriter(task).records.setKept(task.folder.settings.id, isKept);
 }
 
-async function setBackedUp(task: Omit<FolderTask, 'gone'>, isOn: boolean) {
-  const [{ records, backup }, { id, root, definition }] = [
-    mailOfWriter(task),
-    task.folder.settings,
-  ];
-  const refusal = (why: string) => new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${why}`);
-  if (isOn && !backup.isOn) throw refusal('this pool has no backup');
-  if (isOn && !records.mayBackUp(id))
-    throw refusal('the person who shared it must agree to its backup');
-  if (records.backupOf(id) !== isOn) await records.setBackup(definition, isOn);
+type Named = Pick<OfferedFolder, 'id' | 'pool'> & { readonly name: string };
+
+async function setBackedUp(
+  folders: SharedFolders,
+  { id, pool, name }: Named,
+  isOn: boolean,
+): Promise<void> {
+  const joined = folders.joined.get(id)?.settings.definition;
+  const set = await folders.mailOf(pool)?.records.changeBackup(id, isOn, joined);
+  if (set?.ok) return;
+  if (set?.error.code === 'FOLDER_READ_ONLY') throw new AgentError('SHARED_FOLDER_READ_ONLY');
+  const why = BACKUP_REFUSALS[set?.error.code ?? ''] ?? 'this pool keeps no copy of it';
+  const isUnagreed = isOn && joined && set?.error.code === 'FOLDER_NOT_YOURS';
+  throw new AgentError(
+    'SHARED_FOLDER_UNUSABLE',
+    `${name}: ${isUnagreed ? 'the person who shared it must agree to its backup' : why}`,
+  );
+}
+
+/** [FOLD-23] A folder that a computer has would go on without the backup, so this is only for those that have none. */
+async function end({ folders }: Context, choice: string): Promise<readonly FolderRow[]> {
+  const joined = [...folders.joined.values()].map(({ settings }) => settings);
+  const all = new Map([...joined, ...folders.offered()].map((it) => [it.id, it]));
+  const chosen = choose(
+    [...all.values()].map((it) => ({ ...it, ...it.definition })),
+    choice,
+  );
+  const { id, pool, name } = chosen;
+  if (folders.joined.has(id) || folders.mailOf(pool)?.records.computersOf(id).length)
+    throw new AgentError('SHARED_FOLDER_UNUSABLE', `${name}: its computers must leave it first`);
+  await setBackedUp(folders, chosen, false);
+  return [];
+}
+
+async function bringBack(context: Context, choice: string): Promise<readonly FolderRow[]> {
+  const { pools, ownPool } = context.rockpool.view();
+  const ended = [...pools, ...(ownPool ? [ownPool] : [])].flatMap(({ id: pool }) =>
+    (context.folders.mailOf(pool)?.records.ended() ?? []).map((it) => ({ ...it, pool })),
+  );
+  const chosen = choose(ended, choice);
+  await setBackedUp(context.folders, chosen, true);
+  return offers(context).filter(({ id }) => id === chosen.id);
+}
+
+function offers({ rockpool, folders }: Context) {
+  const offered = folders.offered().filter(({ id }) => !folders.joined.has(id));
+  return offered.map((it) => ({
+    ...offeredRow(rockpool.view(), it),
+    ...(isInBackup(folders, it) && { isBackedUp: true as const }),
+  }));
 }
 
 /** Makes the path relative to the folder, in case the person has typed the full path on the disk. */
@@ -213,6 +253,7 @@ function newFolder(view: ClientView, { pool = '', path = '', name, writers }: Fo
   const definition = {
     name: (name ?? basename(path)).normalize('NFC'),
     nonce: randomBytes(16),
+    starter: Buffer.from(view.me?.userId ?? '', 'hex'),
     ...(users && { writers: [...new Set(users)].map(({ id }) => Buffer.from(id, 'hex')) }),
   };
   if (!readAnnouncedFolders(encodeCbor([definition])).ok)

@@ -25,6 +25,8 @@ const FOLDER_ACTIONS = [
   'resume',
   'set',
   'leave',
+  'end',
+  'bringBack',
   'changes',
   'wait',
   'pause',

@@ -65,7 +65,7 @@ const OPTIONS = {
     help: "the pool's backup keeps the folder, encrypted (default for share, if the pool has one)",
   },
   'no-backup': {
-    help: 'only computers keep the folder; with set, the backup erases it after 7 days',
+    help: 'only computers keep the folder; with set, the backup erases it after 30 days',
   },
   'no-wait': { help: 'do not wait until the files are here' },
   at: { value: 'VERSION', help: 'a number that versions prints (default: the newest)' },
@@ -96,6 +96,11 @@ const SHOWN: Partial<
     versionTable,
     "This device's bin has no such files. `rockpool folders changes` and `restore` also ask the other devices.",
   ],
+  end: [
+    folderLines,
+    'The folder has ended. `rockpool folders bring-back` undoes that for 30 days.',
+  ],
+  bringBack: [folderTable, NO_FOLDERS],
   changes: [changeTable, 'Nothing has changed in that time.'],
   restore: [folderLines, 'Nothing has changed since then.'],
   giveUp: [folderLines, 'Nothing waits for content that no connected device has.'],
@@ -122,6 +127,7 @@ export const foldersCommand = command({
     'restore FOLDER PATH [--at | --as-of [--dry-run]]',
     'give-up FOLDER [PATH]',
     'pause|scan|leave FOLDER',
+    'end|bring-back FOLDER',
     'resume FOLDER [--fetch|--send|--delete]',
     'move FOLDER DIR',
     'set FOLDER [--bin] [--always-on] [--backup|--no-backup]',
@@ -131,6 +137,8 @@ export const foldersCommand = command({
     share: 'offers a directory; each of the other devices decides whether it joins',
     join: 'keeps a folder in a directory; files that are there already become part of it',
     status: 'shows what each device lacks, and what is left out and why',
+    end: 'ends a folder that only the backup has; for the person who started it, and for owners',
+    'bring-back': 'undoes that, for 30 days',
     wait: 'waits until another device or the backup has all that is shared here',
     get: 'fetches a path from now on, and waits until it is up to date',
     free: 'deletes the copies of a path on this device only, and fetches it no more',
@@ -271,7 +279,11 @@ function requestOf(
   options: Options,
 ): FolderRequest {
   const isDecided = options.fetch || options.delete || options.send;
-  const renamed = { 'give-up': 'giveUp', resume: isDecided ? word : 'unpause' }[word];
+  const renamed = {
+    'give-up': 'giveUp',
+    'bring-back': 'bringBack',
+    resume: isDecided ? word : 'unpause',
+  }[word];
   const action = (renamed ?? word) as FolderRequest['action'];
   const base = {
     action,

@@ -65,6 +65,8 @@ function foldersOn(connections: Connections): Folders {
     set: async (folder, { binBytes, backup: isBackedUp }) =>
       statusOf(await ask('set', folder, { binBytes, isBackedUp })),
     leave: async (folder) => void (await ask('leave', folder)),
+    end: async (folder) => void (await ask('end', folder)),
+    bringBack: async (folder) => void (await ask('bringBack', folder)),
   };
 }
 

@@ -19,9 +19,11 @@ import { poolName } from '../../ui/pool-name.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { ImportSearchLinks } from '../moving-in/search-link.tsx';
+import { FoundFiles, useFoundFiles } from '../shared-folders/found-files.tsx';
 import { MessageLink } from './message-link.tsx';
 import {
   authorOptions,
+  fileWordsOf,
   hasFilters,
   hasReversedDays,
   knownAuthors,
@@ -73,6 +75,8 @@ export function SearchDialog(props: {
   const result = isAsked ? answer?.result : undefined;
   const hits = shownHits(result, pools);
   const here = pools.find(({ id }) => id === from && [id, ''].includes(form.poolId));
+  const files = useFoundFiles(searchedPools(pools, form), fileWordsOf(form));
+  const count = hits.length + files.length;
   const progress = answer?.result?.progress ?? 1;
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
@@ -80,9 +84,10 @@ export function SearchDialog(props: {
         <Fields pools={pools} result={result} form={form} onChange={change} />
         {answer?.error !== undefined && <Failure error={answer.error} />}
         <p role="status" className="soft small">
-          {progress < 1 || isSlow ? t('searching') : outcomeInWords(form, result, hits.length)}
+          {progress < 1 || isSlow ? t('searching') : outcomeInWords(form, result, count)}
         </p>
         {progress < 1 && <ProgressBar label={t('progress')} value={progress} max={1} />}
+        <FoundFiles files={files} />
         {hits.length > 0 && (
           <ul aria-label={t('hits')} aria-busy={isSlow}>
             {hits.map(({ pool, entry }) => (
@@ -112,10 +117,13 @@ export function SearchDialog(props: {
   );
 }
 
+function searchedPools(pools: readonly PoolView[], { poolId }: SearchForm) {
+  return pools.filter(({ id }) => [id, ''].includes(poolId));
+}
+
 function Fields(props: Parameters<typeof SearchFilters>[0]) {
   const { pools, form, onChange } = props;
   const [showsFilters, setShowsFilters] = useState(hasFilters(form));
-  const searched = pools.filter(({ id }) => [id, ''].includes(form.poolId));
   return (
     <>
       <TextField
@@ -155,7 +163,7 @@ function Fields(props: Parameters<typeof SearchFilters>[0]) {
           />
         )}
       </div>
-      {showsFilters && <SearchFilters {...props} pools={searched} />}
+      {showsFilters && <SearchFilters {...props} pools={searchedPools(pools, form)} />}
     </>
   );
 }

@@ -27,6 +27,12 @@ export function hasReversedDays({ firstDay, lastDay }: SearchForm): boolean {
   return (startOfDay(firstDay) ?? -Infinity) > (startOfDay(lastDay) ?? Infinity);
 }
 
+/** The words to look for in the names of folders' files. Those have no author or day to filter by. */
+export function fileWordsOf(form: SearchForm): string {
+  const isFiltered = form.kind === 'text' || hasFilters({ ...form, kind: '' });
+  return isFiltered ? '' : (queryOf(form).words ?? '');
+}
+
 export function queryOf(form: SearchForm): SearchQuery {
   const { poolId, userId, kind } = form;
   // People put a phrase in quotation marks, which its message does not have.

@@ -5,6 +5,7 @@ import type { Feature, PoolProps } from '../../shell/feature.ts';
 import { useGuestNote } from './guest-note.tsx';
 import * as inBrowser from './in-browser.tsx';
 import * as inWindow from './in-window.tsx';
+import { PostedFile, postedFileOf } from './posted-file.tsx';
 
 const Section = isAgentWindow ? inWindow.Section : inBrowser.Section;
 // "My devices" has no choice of a backup beside it, so there is no point in saying that a folder needs one.
@@ -16,6 +17,13 @@ export const sharedFolders: Feature = {
   pageBars: isAgentWindow ? [inWindow.QuestionBars] : [],
   railFoot: isAgentWindow ? [inWindow.RailButton] : [],
   poolNotes: [useGuestNote],
+  messageBodies: [{ takes: (entry) => postedFileOf(entry) !== undefined, Body: PostedFile }],
+  messageTraits: [
+    (entry) => {
+      const posted = postedFileOf(entry);
+      return posted && { words: `📄 ${posted.name}` };
+    },
+  ],
   detailControls: [Section],
   ownDetailSections: [InOwnDetails],
 };

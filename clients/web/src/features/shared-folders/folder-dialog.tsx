@@ -1,10 +1,13 @@
 // The dialog of one folder: how to join it, or its overview and the screens to which that leads.
 
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
+import { usePlace } from '../../platform/place/use-place.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
+import { useAgent } from '../window/agent-work.ts';
 import { Conflicts, Problems } from './conflicts-and-problems.tsx';
+import { linkInDialog } from './file-link.ts';
 import { Rewind, Versions } from './going-back.tsx';
 import { Overview } from './overview.tsx';
 import { Lead } from './parts.tsx';
@@ -35,6 +38,14 @@ export function FolderDialog({
   // A folder that was shared a moment ago is not listed yet.
   const isGone = useSettled(summary === undefined, false);
   const folder = summary?.here && { ...summary, here: summary.here };
+  const [ask, link, isJoined] = [useAgent(), linkInDialog(usePlace().dialog), folder !== undefined];
+  useEffect(() => {
+    if (link === undefined || !isJoined) return;
+    void ask('folderFiles', { folder: id, count: 1, link }).then((found) => {
+      const [file] = found.ok ? found.value.rows : [];
+      if (file) show({ name: 'versions', path: file.path });
+    });
+  }, [ask, id, link, isJoined]);
   const isInner = folder !== undefined && screen.name !== 'overview';
   return (
     <Dialog

@@ -5,6 +5,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
+import { EndedFolders } from './ended-folders.tsx';
 import { Row } from './parts.tsx';
 import { t } from './texts.ts';
 import { facts } from './words.ts';
@@ -39,6 +40,7 @@ export function Section({ pool }: PoolProps) {
             ))}
           </ul>
         )}
+        <EndedFolders pool={pool} />
         {chat === undefined && (
           <Button icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
             {t('newFolder')}

@@ -7,6 +7,7 @@ import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse, dialogOnUse } from '../../ui/on-use.tsx';
+import { EndedFolders } from './ended-folders.tsx';
 import { t } from './texts.ts';
 import { useFolders, useFollowFolders } from './use-agent.tsx';
 import './shared-folders.css';
@@ -55,6 +56,7 @@ export function Section({ pool }: PoolProps) {
       <h3>{t('title')}</h3>
       <div className="synced-card">
         {folders.length > 0 && <FolderList folders={folders} onOpen={open} />}
+        <EndedFolders pool={pool} />
         {pool.chat === undefined && <ShareButton />}
       </div>
     </section>

@@ -49,10 +49,10 @@ export function matchesIn(index: FolderIndex, words: string): readonly Listed[] 
   );
 }
 
-/** Whether a path has the letters that the person has typed, in any case. */
+/** Whether a path has all words that the person has typed, in any case and order. */
 export function matcherOf(words: string): (path: string) => boolean {
-  const wanted = words.normalize('NFC').toLowerCase();
-  return (path) => wanted === '' || path.normalize('NFC').toLowerCase().includes(wanted);
+  const wanted = words.normalize('NFC').toLowerCase().match(/\S+/g) ?? [];
+  return (path) => wanted.every((word) => path.normalize('NFC').toLowerCase().includes(word));
 }
 
 /** Directories come first. A collator would need seconds for a large directory. */
@@ -70,7 +70,7 @@ export function totalOf(rows: readonly Listed[]): { files: number; bytes: number
   };
 }
 
-function listed({ path, kind, size, modifiedMs }: Version): Listed {
+export function listed({ path, kind, size, modifiedMs }: Version): Listed {
   const files = Number(kind === 'file');
   return { path, kind: kind === 'deleted' ? 'file' : kind, size, files, modifiedMs };
 }

@@ -20,12 +20,19 @@ import {
   type GuestListing,
   type GuestPage,
   type GuestRow,
+  type GuestVersion,
 } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-parts.ts';
-import { freeConflictPaths, settingAside } from '../folder-index/conflict-names.ts';
+import {
+  freeConflictPaths,
+  isConflictCopy,
+  namesOfConflict,
+  settingAside,
+} from '../folder-index/conflict-names.ts';
 import type { Deletion } from '../folder-index/deleted-files.ts';
+import { linkedIn, linkOf } from '../folder-index/file-links.ts';
 import { overruling, type Version } from '../folder-index/folder-index.ts';
 import {
   adding,
@@ -38,6 +45,7 @@ import {
 import {
   childrenIn,
   inListOrder,
+  listed,
   matchesIn,
   totalOf,
   versionsIn,
@@ -60,6 +68,7 @@ const REFUSALS = {
   invalid: 'FOLDER_NAME_INVALID',
   unknown: 'FOLDER_PATH_UNKNOWN',
   taken: 'FOLDER_NAME_TAKEN',
+  lost: 'FOLDER_NOT_KEPT',
 } as const;
 const POLL_MS = 100;
 
@@ -166,21 +175,25 @@ export class GuestFolder {
     if (await this.left.read()) this.#host.room.changed();
   }
 
-  list({ path = '', words = '', count }: GuestListing): GuestPage {
+  list({ path = '', words = '', link, count }: GuestListing): GuestPage {
     const [{ index }, saved] = [this.guest, this.backup.state()];
     const isCurrent = this.isCurrent && !this.isOutlived;
     const isPartial =
       this.guest.isPartial || (!isCurrent && (this.left.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');
-    const all = words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
+    const found = () =>
+      words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
+    const all = link === undefined ? found() : [linkedIn(index, link) ?? []].flat().map(listed);
+    const isDirectory = path === '' || index.target(path)?.kind === 'folder';
     const isFetching = this.left.isFetching || (!isCurrent && this.#isReadingBackup);
     const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];
     const isLacked = ({ size, data, batch }: Version) =>
       size > 0 && !there.has(data) && !waiting.has(batch);
     const isAlone = !isFetching && this.#host.topic.computersOf(this.guest.id).length === 0;
     const left = this.left.contents();
-    const marked = (row: GuestRow): GuestRow => {
-      const [version] = index.versions(row.path);
+    const marked = (plain: GuestRow): GuestRow => {
+      const [version] = index.versions(plain.path);
+      const row = version && plain.kind !== 'folder' ? { ...plain, ...factsOf(version) } : plain;
       if (version && waiting.has(version.batch)) return { ...row, isWaiting: true };
       const isAway =
         isAlone &&
@@ -191,7 +204,8 @@ export class GuestFolder {
       return isAway ? { ...row, isAway } : row;
     };
     const rows = inListOrder(all).slice(0, count).map(marked);
-    const page = { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
+    const state = { isDirectory, isCurrent, isPartial, isFetching };
+    const page = { rows, total: all.length, ...totalOf(top), ...state };
     if (saved?.reading !== 'done' || this.backup.hasUnnamed) return page;
     const lacked = [...versionsIn(index, '')].filter((it) => isLacked(it) && !isLitter(it.path));
     return { ...page, notBackedUp: lacked.length };
@@ -336,6 +350,35 @@ export class GuestFolder {
     return succeeded(lost);
   }
 
+  async listVersions(path: string): Acted<readonly GuestVersion[]> {
+    const earlier = await this.#earlier(path);
+    return succeeded(
+      earlier.map(({ data, size, modifiedMs }) => ({ hash: data, size, modifiedMs })),
+    );
+  }
+
+  async restoreVersion(path: string, hash: string): Acted {
+    const { index } = this.guest;
+    const version = (await this.#earlier(path)).find(({ data }) => data === hash);
+    return this.#change((writer) => {
+      const now = index.target(path);
+      if (now?.kind !== 'file') return 'unknown';
+      if (now.data === hash) return [];
+      return version ? [overruling(index, path, version, writer)] : 'lost';
+    });
+  }
+
+  /** [FOLD-21] The newest first, and each content once. */
+  async #earlier(path: string): Promise<readonly FolderChange[]> {
+    await this.#waitWhile(() => this.#isReadingBackup, CONNECTION_WAIT_MS);
+    const newest = this.guest.index.target(path);
+    if (newest?.kind !== 'file') return [];
+    const before = (await this.backup.stored.past())(newest).filter((it) => this.#isSaved(it.data));
+    return [...Map.groupBy(before.toReversed(), ({ data }) => data).values()].flatMap(
+      ([last]) => last ?? [],
+    );
+  }
+
   /** [FOLD-25] The computer with the newest content may never come back. */
   async #savedBefore(newest: FolderChange): Promise<FolderChange | undefined> {
     if (!this.backup.isOn || this.#isSaved(newest.data)) return undefined;
@@ -430,6 +473,12 @@ export class GuestFolder {
     for (let ms = 0; holds() && ms < msMax; ms += POLL_MS)
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
   }
+}
+
+function factsOf(version: Version): Pick<GuestRow, 'link' | 'conflictWith'> {
+  const { path } = version;
+  const conflict = isConflictCopy(path) && { conflictWith: namesOfConflict(path).original };
+  return { link: linkOf(version), ...conflict };
 }
 
 function rowOf({ path, deletedMs, versions }: Deletion): GuestDeletion {

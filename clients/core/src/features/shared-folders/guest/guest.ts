@@ -1,7 +1,7 @@
 // The shared folders of one pool on a device that cannot keep a directory, such as a browser.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
-import { folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
+import { FOLDER_WRITERS_MAX, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { logOf } from '../../../base/log.ts';
 import { succeeded } from '../../../base/result.ts';
 import { Soon } from '../../../base/soon.ts';
@@ -19,6 +19,7 @@ import { hostOf } from '../../program-topics/program-topics.ts';
 import { failed, type GuestFolderView, type sharedFolders } from '../api.ts';
 import { BackupParcels } from '../backup/backup-parcels.ts';
 import { isWriter } from '../batch-rules.ts';
+import { bytesOf } from '../file-parts.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
@@ -32,8 +33,8 @@ type Part = PoolPartOf<typeof sharedFolders>;
 export class Guest implements Part {
   readonly actions: Part['actions'] = {
     foldersOnlyOn: async (device) => succeeded(await this.#records.onlyOn(device)),
-    startFolder: (name) => this.#start(name),
-    setFolderBackup: (id, isOn) => this.#setBackup(id, isOn),
+    startFolder: (name, isReadOnly) => this.#starts.run(() => this.#start(name, isReadOnly)),
+    setFolderBackup: (id, isOn) => this.#records.changeBackup(id, isOn),
     listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
     openFolderFile: (id, path, isEarlier) => this.#with(id, (it) => it.openFile(path, isEarlier)),
     addToFolder: (id, directory, file, modifiedMs, ifTaken) =>
@@ -43,6 +44,9 @@ export class Guest implements Part {
     listDeletedInFolder: (id, path) => this.#with(id, (it) => it.listDeleted(path)),
     restoreInFolder: (id, path, deletedMs) =>
       this.#writing(id, (it) => it.restore(path, deletedMs)),
+    listFolderVersions: (id, path) => this.#with(id, (it) => it.listVersions(path)),
+    restoreFolderVersion: (id, path, hash) =>
+      this.#writing(id, (it) => it.restoreVersion(path, hash)),
     renameInFolder: (id, path, name) => this.#writing(id, (it) => it.rename(path, name)),
     deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
   };
@@ -57,6 +61,8 @@ export class Guest implements Part {
   readonly #opened = new Map<string, GuestFolder>();
   readonly #tidying: Soon;
   readonly #turns = new Turns();
+  /** A second tap must find the name taken. */
+  readonly #starts = new Turns();
   #erasing: Promise<unknown> = Promise.resolve();
   /** The folders that records named when this device last looked. */
   #recorded: readonly string[] = [];
@@ -123,7 +129,7 @@ export class Guest implements Part {
     const names = [...new Set(folders.map(({ name }) => name))];
     const view = folders.length > 0 ? { sharedFolders: names, guestFolders: folders } : {};
     if (JSON.stringify(view) !== JSON.stringify(this.#view)) this.#view = view;
-    return this.#view;
+    return { ...this.#view, ...this.#records.view() };
   }
 
   #definitions() {
@@ -163,6 +169,9 @@ export class Guest implements Part {
         mayWrite: mayWrite && (isBackedUp || takers.length > 0),
         ...(computers.length + online.length === 0 && { hasNoComputer: true }),
         ...(isBackedUp && { isBackedUp }),
+        ...(isBackedUp &&
+          this.#records.mayWrite &&
+          this.#records.mayEnd(id, definition) && { mayEnd: true }),
         ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
         waitsIn: waiting.every((it) => parcels.isLeft(it, pool)) ? 'mailbox' : elsewhere,
@@ -206,9 +215,16 @@ export class Guest implements Part {
     return run(folder);
   }
 
-  async #start(typed: string): Acted<Id> {
-    const [{ host, ref }, name] = [this.#room, typed.normalize('NFC').trim()];
-    const definition = { name, nonce: host.platform.random.bytes(NONCE_BYTES) };
+  async #start(typed: string, isReadOnly = false): Acted<Id> {
+    const [{ host, ref, userId }, name] = [this.#room, typed.normalize('NFC').trim()];
+    const owners = this.#room.view().members.filter(({ role }) => role === 'owner');
+    const writers = [...new Set([userId, ...owners.map((it) => it.userId)])];
+    const definition = {
+      name,
+      nonce: host.platform.random.bytes(NONCE_BYTES),
+      starter: bytesOf(userId),
+      ...(isReadOnly && { writers: writers.slice(0, FOLDER_WRITERS_MAX).map(bytesOf) }),
+    };
     if (!this.#records.mayWrite) return failed('FOLDER_READ_ONLY');
     if (!this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
     if (name !== portableFileName(name) || !readAnnouncedFolders(encodeCbor([definition])).ok)
@@ -218,15 +234,6 @@ export class Guest implements Part {
       return failed('FOLDER_NAME_TAKEN');
     await this.#records.setBackup(definition, true);
     return succeeded(toHex(folderIdOf(ref[1], definition)));
-  }
-
-  #setBackup(id: string, isOn: boolean): Acted {
-    return this.#writing(id, async ({ guest }) => {
-      if (isOn && !this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
-      if (isOn && !this.#records.mayBackUp(id)) return failed('FOLDER_READ_ONLY');
-      await this.#records.setBackup(guest.definition, isOn);
-      return succeeded();
-    });
   }
 
   /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
@@ -258,15 +265,19 @@ export class Guest implements Part {
   }
 
   /** An index cannot take a batch back, so the whole list is fetched again. */
-  async #beginAnew(id: string, folder: GuestFolder): Promise<void> {
-    folder.close();
+  async #beginAnew(id: string): Promise<void> {
+    await this.#forget(id);
+    await this.#with(id, async () => succeeded());
+    this.#room.changed();
+  }
+
+  async #forget(id: string): Promise<void> {
+    this.#opened.get(id)?.close();
     for (const map of [this.#folders, this.#opened, this.#topic.opened]) map.delete(id);
     const erasing = this.#erase(id);
     // The failure is reported below.
     this.#erasing = Promise.allSettled([erasing]);
     await erasing;
-    await this.#with(id, async () => succeeded());
-    this.#room.changed();
   }
 
   async #erase(id: string): Promise<void> {
@@ -284,9 +295,8 @@ export class Guest implements Part {
     await room.allEntries();
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
-    for (const id of gone) await this.#erase(id);
-    for (const [id, folder] of [...this.#opened])
-      if (folder.isOutlived) await this.#beginAnew(id, folder);
+    for (const id of gone) await this.#forget(id);
+    for (const [id, folder] of [...this.#opened]) if (folder.isOutlived) await this.#beginAnew(id);
     if (!this.#records.mayWrite || room.scope.isClosed) return;
     const own = parcels.all().filter((it) => parcels.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {

@@ -3,6 +3,8 @@
 import {
   childrenIn,
   inListOrder,
+  linkedIn,
+  linkOf,
   matchesIn,
   namesOfConflict,
   type Version,
@@ -27,7 +29,12 @@ function kindOf({ parts }: Folder, path: string) {
 
 export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing) => {
   const { ledger } = folder.parts;
-  const { path: directory = '', words } = listing;
+  const { path: directory = '', words, link } = listing;
+  if (link !== undefined)
+    return pageOf([linkedIn(ledger.index, link) ?? []].flat(), listing, ({ path }) => ({
+      ...fileAt(folder, path),
+      kind: kindOf(folder, path),
+    }));
   const paths = words
     ? [...ledger.allHeld().keys()].filter(matcher(listing))
     : ledger.childrenOf(directory);
@@ -43,7 +50,10 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
       modifiedMs,
       isElsewhere: true as const,
     }));
-  return pageOf(inListOrder([...here, ...elsewhere]), listing, (row) => row);
+  return pageOf(inListOrder([...here, ...elsewhere]), listing, (row) => {
+    const [version] = row.kind === 'folder' ? [] : ledger.index.versions(row.path);
+    return { ...row, ...(version && { link: linkOf(version) }) };
+  });
 };
 
 /** What is on this disk at and below a path, and what this device does not fetch. */

@@ -26,7 +26,7 @@ export async function awaitedPageOf<Item, Row>(
   return { rows: await inGroups(items.slice(0, count), rowOf), total: items.length };
 }
 
-/** Whether a path has the letters that the person has typed, in any case. */
+/** Whether a path has all words that the person has typed. */
 export function matcher({ words = '' }: FolderListing): (path: string) => boolean {
   return matcherOf(words);
 }

@@ -236,7 +236,7 @@ function runOn(context: RequestContext, input: OfFolder, asked: FolderRequest) {
 
 function list<Row>(pageOf: Lister<Row>) {
   return request(
-    map({ folder, count: uint(FOLDER_ROWS_MAX) }, { path, words: name }),
+    map({ folder, count: uint(FOLDER_ROWS_MAX) }, { path, words: name, link: name }),
     (input, context) => pageOf(taskOf(context, input), input),
   );
 }

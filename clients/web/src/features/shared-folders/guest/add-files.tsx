@@ -129,11 +129,16 @@ const named = (files: readonly File[]) => ({
 });
 
 /** Neither answer is a default, because a photo may only happen to have the name of another. */
-export function ReplaceQuestion({ taken, answer }: Question) {
+export function ReplaceQuestion({
+  taken,
+  answer,
+  isBackedUp,
+}: Question & { readonly isBackedUp: boolean }) {
   return (
     <Dialog title={t('taken.title')} onClose={() => answer(undefined)}>
       <Step>
         <Lead>{t('taken', named(taken))}</Lead>
+        <p className="soft small">{t(isBackedUp ? 'taken.kept' : 'taken.onComputer')}</p>
         <div className="dialog-actions">
           <Button onClick={() => answer('keepBoth')}>{common('keepBoth')}</Button>
           <Button onClick={() => answer('replace')}>{t('replace')}</Button>

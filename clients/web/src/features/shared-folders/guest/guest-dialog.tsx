@@ -1,15 +1,17 @@
-// One shared folder in a browser. Its address is `shared-folders/ID` or `shared-folders/new`, in the folder's pool.
+// One shared folder in a browser. Its address is `shared-folders/ID`, that with `/LINK` for a file, or `shared-folders/new`, in the folder's pool.
 
 import type { ActionResult, GuestPage, GuestRow } from '@rockpool/client-core';
 import { FolderPlus, FolderSync, FolderX, History, Pencil, Trash2 } from 'lucide-react';
-import { useEffect, useState } from 'react';
-import { openDialog } from '../../../platform/place/use-place.ts';
+import { type ReactNode, useEffect, useState } from 'react';
+import { goTo, openDialog, places, usePlace } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
 import type { DialogProps } from '../../../shell/feature.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
 import { Step } from '../../../ui/step.tsx';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
+import { folderDialog, linkInDialog } from '../file-link.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
 import { knownFolder } from '../guest-note.tsx';
 import { Lead, Note, useRowCount } from '../parts.tsx';
@@ -18,13 +20,13 @@ import { useUnadded } from '../unadded-files.ts';
 import { facts, nameOf, parentOf } from '../words.ts';
 import { AddFiles, type Adding, ReplaceQuestion, useAdding } from './add-files.tsx';
 import { RecentlyDeleted, Undo } from './deleted-files.tsx';
+import { EarlierVersions } from './earlier-versions.tsx';
 import { FolderState } from './folder-state.tsx';
 import { Delete, type Guest, OpenedFile, Rename, Subfolder } from './guest-screens.tsx';
 import { End, StartDialog } from './start-and-end.tsx';
 import { t } from './texts.ts';
 
 type Screen =
-  | { readonly name: 'file'; readonly row: GuestRow }
   | { readonly name: 'rename' | 'delete' | 'subfolder'; readonly path: string }
   | { readonly name: 'deleted' | 'end' | 'takeOut' };
 
@@ -33,13 +35,14 @@ export function GuestDialog({ pool, id, onClose }: DialogProps) {
   return <FolderDialog key={id} {...{ pool, id, onClose }} />;
 }
 
-function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | 'onClose'>) {
+function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id' | 'onClose'>) {
   const folder = pool?.guestFolders?.find((it) => it.id === id);
+  const link = linkInDialog(usePlace().dialog);
   const [place, setPlace] = useState<Place>({ path: '', words: '' });
   const [screen, setScreen] = useState<Screen>();
   const [deleted, setDeleted] = useState<string>();
   const adding = useAdding();
-  useEffect(() => knownFolder(id ?? '').set(true), [id]);
+  useEffect(() => knownFolder(id).set(true), [id]);
   if (pool === undefined || folder === undefined)
     return (
       <Dialog title={common('title')} onClose={onClose}>
@@ -49,6 +52,7 @@ function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | '
   const show = (next: Screen | undefined) => {
     setScreen(next);
     setDeleted(undefined);
+    if (link) places.returnTo({ ...places.current(), dialog: folderDialog(id) });
   };
   const [guest, back] = [{ pool, folder }, () => show(undefined)];
   const onChanged = (path: string) => {
@@ -60,23 +64,24 @@ function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | '
     setPlace({ path, words: '' });
     back();
   };
-  const title = screen?.name === 'file' ? nameOf(screen.row.path) : screen && t(screen.name);
+  const question = adding.question && (
+    <ReplaceQuestion {...adding.question} isBackedUp={folder.isBackedUp === true} />
+  );
+  if (link)
+    return (
+      <FileDialog key={link} {...{ ...guest, link }} onChoose={show} onClose={back}>
+        {question}
+      </FileDialog>
+    );
   return (
     <Dialog
-      title={title ?? folder.name}
+      title={screen ? t(screen.name) : folder.name}
       back={screen && { label: common('back'), go: back }}
       onClose={onClose}
     >
       <Step key={screen?.name}>
         {screen === undefined && (
           <Files {...{ ...guest, adding, deleted, place, setPlace, show }} />
-        )}
-        {screen?.name === 'file' && (
-          <OpenedFile
-            {...guest}
-            row={screen.row}
-            onChoose={(name) => show({ name, path: screen.row.path })}
-          />
         )}
         {screen?.name === 'rename' && <Rename {...{ ...guest, onChanged }} path={screen.path} />}
         {screen?.name === 'delete' && (
@@ -90,27 +95,73 @@ function FolderDialog({ pool, id, onClose }: Pick<DialogProps, 'pool' | 'id' | '
           <End {...guest} onCancel={back} onEnded={folder.hasNoComputer ? onClose : back} />
         )}
       </Step>
-      {adding.question && <ReplaceQuestion {...adding.question} />}
+      {question}
     </Dialog>
   );
 }
 
-function useListing({ pool, folder }: Guest, { path, words }: Place) {
+/** It is a dialog of its own, because Android's Back closes the topmost dialog, and must lead to the list. */
+function FileDialog(
+  props: Guest & {
+    readonly link: string;
+    readonly onChoose: (screen: Screen) => void;
+    readonly onClose: () => void;
+    readonly children: ReactNode;
+  },
+) {
+  const { pool, folder, link, onClose } = props;
+  const { page, error } = useListing(props, { link });
+  const [row] = page?.rows ?? [];
+  const isAwaited = page === undefined || page.isFetching || (folder.isOnline && !page.isCurrent);
+  const absence = page?.isCurrent ? t('fileGone') : t('fileUnlisted');
+  return (
+    <Dialog
+      title={row ? nameOf(row.path) : folder.name}
+      back={{ label: common('back'), go: onClose }}
+      onClose={onClose}
+    >
+      <Step>
+        {error && <Failure error={error} />}
+        {!error && !row && <p role="status">{isAwaited ? common('loading') : absence}</p>}
+        {row && (
+          <OpenedFile
+            key={row.link}
+            {...{ pool, folder, row }}
+            onChoose={(name) => props.onChoose({ name, path: row.path })}
+          />
+        )}
+        {row?.kind === 'file' && folder.mayWrite && (
+          <EarlierVersions {...{ pool, folder }} path={row.path} />
+        )}
+      </Step>
+      {props.children}
+    </Dialog>
+  );
+}
+
+function useListing({ pool, folder }: Guest, wanted: Partial<Place> & { readonly link?: string }) {
+  const { path = '', words = '', link } = wanted;
   const { rockpool } = useServices();
-  const [read, setRead] = useState<ActionResult<GuestPage>>();
-  const page = read?.ok ? read.value : undefined;
+  const [read, setRead] = useState<{ path: string; answer: ActionResult<GuestPage> }>();
+  const page = read?.answer.ok ? read.answer.value : undefined;
   const { count, showMore } = useRowCount(page);
   const version = folder.revision;
   useEffect(() => {
-    let wanted: string | undefined = version;
+    let awaited: string | undefined = version;
     void rockpool
-      .listFolder(pool.id, folder.id, { path, words, count })
-      .then((answer) => wanted !== undefined && setRead(answer));
+      .listFolder(pool.id, folder.id, { path, words, count, ...(link && { link }) })
+      .then((answer) => awaited !== undefined && setRead({ path, answer }));
     return () => {
-      wanted = undefined;
+      awaited = undefined;
     };
-  }, [rockpool, pool.id, folder.id, path, words, count, version]);
-  return { page, error: read?.ok === false ? read.error : undefined, showMore };
+  }, [rockpool, pool.id, folder.id, path, words, link, count, version]);
+  const isGone = read?.path === path && page?.isDirectory === false;
+  return {
+    page,
+    error: read?.answer.ok === false ? read.answer.error : undefined,
+    showMore,
+    isGone,
+  };
 }
 
 function Files(
@@ -120,16 +171,18 @@ function Files(
     readonly deleted: string | undefined;
     readonly place: Place;
     readonly setPlace: (place: Place) => void;
-    readonly show: (screen: Screen) => void;
+    readonly show: (screen: Screen | undefined) => void;
   },
 ) {
   const { pool, folder, adding, deleted, place, setPlace, show } = props;
   const listed = useListing(props, place);
-  const { page } = listed;
+  const { page, isGone } = listed;
+  const mayWrite = folder.mayWrite && !isGone;
   const unadded = useUnadded(pool.id, true);
   const names = unadded.files.flatMap((it) => (it.folder === folder.id ? it.name : []));
   const unlisted = folder.isOnline || page?.isFetching ? common('loading') : '';
-  const empty = page?.isCurrent || page?.files ? common('noFiles') : unlisted;
+  const none = isGone ? t('subfolderGone') : common('noFiles');
+  const empty = page?.isCurrent || page?.files ? none : unlisted;
   const size = page?.files && common('size', { count: page.files, size: bytesInWords(page.bytes) });
   return (
     <div className="synced-tabs">
@@ -140,10 +193,11 @@ function Files(
             <Button onClick={unadded.forget}>{common('done')}</Button>
           </Note>
         )}
+        {page?.rows.some((it) => it.conflictWith) && <Note text={t('conflicts')} />}
         {page?.isPartial && <Note text={t('partial')} />}
       </div>
       {deleted !== undefined && <Undo {...{ pool, folder }} path={deleted} />}
-      {folder.mayWrite && (
+      {mayWrite && (
         <AddFiles
           target={{ poolId: pool.id, folder: folder.id, directory: place.path }}
           adding={adding}
@@ -159,16 +213,13 @@ function Files(
       <SearchField words={place.words} onType={(words) => setPlace({ ...place, words })} />
       <FileList
         {...{ name: folder.name, place, listed, empty, onEnter: setPlace }}
-        noteOn={({ isWaiting, isAway, kind, files }) =>
-          facts(
-            isWaiting && t(folder.isBackedUp ? 'rowUnsaved' : 'rowWaits'),
-            isAway && t('rowAway'),
-            kind === 'folder' && common('fileCount', { count: files }),
-          )
-        }
-        onOpen={(row) => show({ name: 'file', row })}
+        noteOn={(row) => noteOn(row, folder)}
+        onOpen={({ link }) => {
+          show(undefined);
+          goTo({ ...places.current(), dialog: folderDialog(folder.id, link) });
+        }}
       >
-        {folder.mayWrite && place.path !== '' && (
+        {mayWrite && place.path !== '' && (
           <>
             <IconButton
               label={t('renameFolder')}
@@ -193,6 +244,15 @@ function Files(
   );
 }
 
+function noteOn(row: GuestRow, { isBackedUp }: Guest['folder']): string {
+  return facts(
+    row.conflictWith && t('rowConflict', { name: nameOf(row.conflictWith) }),
+    row.isWaiting && t(isBackedUp ? 'rowUnsaved' : 'rowWaits'),
+    row.isAway && t('rowAway'),
+    row.kind === 'folder' && common('fileCount', { count: row.files }),
+  );
+}
+
 function More({ folder, show }: Pick<Guest, 'folder'> & { show(screen: Screen): void }) {
   const ending = folder.hasNoComputer ? 'end' : 'takeOut';
   return (
@@ -213,7 +273,7 @@ function More({ folder, show }: Pick<Guest, 'folder'> & { show(screen: Screen): 
       >
         {t('onComputer')}
       </Button>
-      {folder.mayWrite && folder.isBackedUp && (
+      {folder.mayEnd && (
         <Button
           look="quiet"
           icon={<FolderX aria-hidden="true" />}

@@ -7,10 +7,14 @@ import type {
   GuestRow,
   PoolView,
 } from '@rockpool/client-core';
-import { Download, Pencil, Trash2 } from 'lucide-react';
-import { type FormEvent, useEffect, useState } from 'react';
+import { Download, MessageSquare, Pencil, Trash2 } from 'lucide-react';
+import { type FormEvent, type ReactNode, useEffect, useState } from 'react';
+import { publicOrigin } from '../../../platform/adapters/agent-window.ts';
+import { goTo } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
+import { useSendApart } from '../../../shell/composer/use-outbox.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
+import { maySend } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { TextField } from '../../../ui/field.tsx';
@@ -21,6 +25,7 @@ import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { bytesInWords } from '../../../ui/words.ts';
 import { Content } from '../../files/preview/viewer-dialog.tsx';
 import { saveContent, slicesOf } from '../../files/save-to-disk.ts';
+import { folderDialog, postedText } from '../file-link.ts';
 import { Lead, Note } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { facts, nameOf, whenInWords } from '../words.ts';
@@ -54,7 +59,7 @@ export function OpenedFile(
       const earlier = result.ok ? undefined : await open(true);
       setOpened({ ...result, wasOnline: isOnline, ...(earlier?.ok && { earlier: earlier.value }) });
     });
-  }, [rockpool, pool.id, folder.id, row, isDue, isOnline]);
+  }, [rockpool, pool.id, folder.id, row.kind, row.path, isDue, isOnline]);
   const file = opened?.ok ? opened.value : opened?.earlier;
   const { save, busy, failure, progress } = useSaving(file);
   return (
@@ -76,6 +81,7 @@ export function OpenedFile(
             {common('save')}
           </Button>
         )}
+        {maySend(pool) && <PostLink {...{ pool, folder, row }} />}
         {folder.mayWrite && (
           <>
             <Button icon={<Pencil aria-hidden="true" />} onClick={() => onChoose('rename')}>
@@ -88,6 +94,20 @@ export function OpenedFile(
         )}
       </div>
     </>
+  );
+}
+
+function PostLink({ pool, folder, row }: Guest & { readonly row: GuestRow }) {
+  const send = useSendApart(pool, 'apart');
+  const place = { poolId: pool.id, dialog: folderDialog(folder.id, row.link) };
+  const text = postedText(nameOf(row.path), publicOrigin(), place);
+  return (
+    <Button
+      icon={<MessageSquare aria-hidden="true" />}
+      onClick={() => send({ text }, () => goTo({ poolId: pool.id }))}
+    >
+      {t('post')}
+    </Button>
   );
 }
 
@@ -140,6 +160,7 @@ export function NameForm(props: {
   readonly first?: string;
   readonly bytesMax?: number;
   readonly button: string;
+  readonly children?: ReactNode;
   submit(name: string): Promise<ActionResult<unknown>>;
 }) {
   const { busy, error, run } = useAction();
@@ -158,6 +179,7 @@ export function NameForm(props: {
         bytesMax={props.bytesMax ?? NAME_BYTES_MAX}
         onChange={({ target }) => setName(target.value)}
       />
+      {props.children}
       {error && <Failure error={error} />}
       <Button look="primary" type="submit" busy={busy}>
         {props.button}

@@ -2,6 +2,7 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { FolderSync } from 'lucide-react';
+import { useState } from 'react';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { namesInWords } from '../../../shell/message/people-in-words.ts';
@@ -10,6 +11,7 @@ import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { Step } from '../../../ui/step.tsx';
+import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { keptOf } from '../../mailbox/kept-on-server.ts';
 import { knownFolder } from '../guest-note.tsx';
@@ -24,8 +26,9 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
   const { pool, onClose } = props;
   const { rockpool } = useServices();
   const hasBackups = useView().me?.mailbox?.hasBackup === true;
+  const [isReadOnly, setIsReadOnly] = useState(false);
   const start = async (name: string) => {
-    const started = await rockpool.startFolder(pool.id, name);
+    const started = await rockpool.startFolder(pool.id, name, isReadOnly);
     if (!started.ok) return started;
     knownFolder(started.value).set(true);
     openDialog(`shared-folders/${started.value}`);
@@ -37,8 +40,21 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
     <Dialog title={common('newFolder')} onClose={onClose}>
       {keptOf(pool) === 'history' ? (
         <Step>
-          <p>{t('start.what')}</p>
-          <NameForm bytesMax={NAME_BYTES_MAX} button={t('create')} submit={start} />
+          <p>{t('start.kept')}</p>
+          <NameForm bytesMax={NAME_BYTES_MAX} button={t('create')} submit={start}>
+            {pool.members.length > 1 && (
+              <div>
+                <Switch
+                  label={t('start.readOnly')}
+                  isOn={isReadOnly}
+                  busy={false}
+                  onChange={setIsReadOnly}
+                >
+                  {t(isReadOnly ? 'start.fewWrite' : 'start.allWrite')}
+                </Switch>
+              </div>
+            )}
+          </NameForm>
         </Step>
       ) : (
         <Step>
@@ -68,13 +84,15 @@ export function End(
   return (
     <>
       <div data-first tabIndex={-1}>
-        <Caution>{t(`${what}.effect`, { name: folder.name })}</Caution>
+        <Caution>
+          {t(what === 'end' ? 'end.goes' : 'takeOut.effect', { name: folder.name })}
+        </Caution>
       </div>
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{common('cancel')}</Button>
         <Button look="danger" busy={busy} onClick={end}>
-          {t(`${what}.confirm`)}
+          {t(what === 'end' ? 'end.forAll' : 'takeOut.confirm')}
         </Button>
       </div>
     </>

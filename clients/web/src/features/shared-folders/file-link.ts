@@ -1,0 +1,27 @@
+// A file of a folder in an address, and in a message. The message is plain text, so commands show it too.
+
+import type { Id } from '@rockpool/client-core';
+import { type Place, pathOf, placeOf } from '../../platform/place/place.ts';
+
+const POSTED = /^📄 (.+)\nhttps?:\/\/[^/\s]+\/(#\/pools\/\w+\?dialog=shared-folders\/\w+\/\w+)$/u;
+
+export function folderDialog(folder: Id, link?: string): string {
+  return ['shared-folders', folder, link].filter(Boolean).join('/');
+}
+
+export function linkInDialog(dialog: string | undefined): string | undefined {
+  return dialog?.split('/')[2];
+}
+
+/** Another member chose the name, and it must not mention anybody in this person's message. */
+export function postedText(name: string, origin: string, place: Place): string {
+  return `📄 ${name.replace(/[@\s]+/gu, ' ').trim() || '…'}\n${origin}${pathOf(place)}`;
+}
+
+/** The origin is ignored, because members may reach one cluster under several names. */
+export function postedIn(
+  text: string,
+): { readonly name: string; readonly place: Place } | undefined {
+  const [, name, hash] = POSTED.exec(text) ?? [];
+  return name && hash ? { name, place: placeOf(hash) } : undefined;
+}
