@@ -178,8 +178,8 @@ journey(
     });
     await test.step('a member starts anew with the same people, who are asked', async () => {
       await cam.open(group);
-      await cam.press('Start anew with these people');
-      await cam.press('Choose whom to ask (2)');
+      await cam.press('New pool with some of these people');
+      await cam.page.getByRole('checkbox', { name: 'Everybody' }).check();
       await cam.page.getByRole('checkbox', { name: 'Ada' }).uncheck();
       await cam.page.getByRole('textbox', { name: 'Pool name' }).fill('Cove');
       await check(cam, 'anew');

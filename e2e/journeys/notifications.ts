@@ -73,7 +73,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await afterLosses(scene);
   await test.step('a pool is muted in its details', async () => {
     await choosePool(ben, 'Harbour');
-    await ben.press('Mute notifications');
+    await chooseLevel(ben, 'Nothing');
     await expect(ben.page.getByRole('combobox', { name: 'Notify me of' })).toHaveValue('none');
     await chooseLevel(ben, 'Mentions');
     await browser.shows();

@@ -65,8 +65,8 @@ const DIALOGS: readonly DialogCase[] = [
   },
   {
     name: 'anew',
-    title: /^Start anew/,
-    buttons: ['Members and files', 'Start anew with these people'],
+    title: /^New pool with/,
+    buttons: ['Members and files', 'New pool with some of these people'],
   },
   { name: 'invite', title: /^Invite to/, buttons: ['Invite'] },
   { name: 'new-pool', title: 'New pool', buttons: ['All pools', 'New pool'] },

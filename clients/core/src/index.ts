@@ -202,7 +202,7 @@ export type {
   PairingView as LinkingView,
   PasskeyView,
 } from './view/account.ts';
-export { changeInWords } from './view/change-in-words.ts';
+export { changeInWords, settingInWords } from './view/change-in-words.ts';
 export type { Arrival, ClientView, NodeView, Notice, ServerView, Stage } from './view/client.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';
@@ -222,11 +222,13 @@ export type {
   Quote,
   RenameEntry,
   RetractedEntry,
+  SettingEntry,
   TextEntry,
   TextVersion,
   TransferState,
   UnreadableEntry,
 } from './view/entries.ts';
+export { isMinorChange } from './view/is-minor-change.ts';
 export { isMentioned, mentionedIn } from './view/mentions.ts';
 export type {
   Alarm,

@@ -247,7 +247,7 @@ t.test('no name or text can steer the terminal or begin a line', async (t) => {
   const safe = 'a\ufffd[2J\ufffd\ufffd';
   t.equal(
     eventInWords({ event: 'message', ...facts, ...marks, text: evil }, []),
-    `"${safe} b"  [whisper to "${safe} b", not permitted: only owners may write] "${safe} b": ${safe}\n  | b`,
+    `"${safe} b"  [whisper to "${safe} b", not permitted: the author could not write] "${safe} b": ${safe}\n  | b`,
   );
 });
 

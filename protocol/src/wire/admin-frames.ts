@@ -39,6 +39,9 @@ export const adminRequestShape = union('op', {
   /** Changes the settings that it names. */
   settings: map({ op: oneOf('settings') }, settings),
   delete: map({ op: oneOf('delete'), account }),
+  promote: map({ op: oneOf('promote'), account }),
+  /** Makes a link for one new account, and voids the one before. */
+  invite: map({ op: oneOf('invite') }),
   operator: map({ op: oneOf('operator'), ...operatorFields }),
 });
 export type AdminRequest = ShapeType<typeof adminRequestShape>;

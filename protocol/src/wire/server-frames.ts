@@ -224,6 +224,7 @@ export const serverFrameShape = union('type', {
   /** Answers to `admin`. */
   overview: map({ type: oneOf('overview'), re, overview: overviewShape }),
   accounts: map({ type: oneOf('accounts'), re, page: accountPageShape }),
+  accountInvite: map({ type: oneOf('accountInvite'), re, link: text(512), expiry: uint() }),
   /** An always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
   anchor: map(
     { type: oneOf('anchor'), re },

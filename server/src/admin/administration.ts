@@ -20,7 +20,12 @@ import { clusterRefusal, withCluster } from '../commands/cluster-refusal.ts';
 import type { CommandContext } from '../commands/command-context.ts';
 import type { Config } from '../config.ts';
 import { findAccount } from '../control/accounts-control.ts';
-import type { ControlRequest, NodeFacts, PeerFigures } from '../control/control-messages.ts';
+import type {
+  ControlRequest,
+  InviteAnswer,
+  NodeFacts,
+  PeerFigures,
+} from '../control/control-messages.ts';
 import type { Control } from '../control/start-control.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
@@ -38,7 +43,8 @@ type Change = Exclude<AdminRequest, { op: 'overview' | 'accounts' }>;
 type Answer =
   | { readonly type: 'ok' }
   | { readonly type: 'overview'; readonly overview: Overview }
-  | { readonly type: 'accounts'; readonly page: AccountPage };
+  | { readonly type: 'accounts'; readonly page: AccountPage }
+  | { readonly type: 'accountInvite'; readonly link: string; readonly expiry: number };
 
 const NOT_ADMIN = refuse('AUTH_NOT_ADMIN', 'this is no full device of an administrator');
 
@@ -144,6 +150,10 @@ export class Administration {
     }
     const { act } = await this.#control.promise;
     const done = await act(controlRequestOf(change), `administrator ${accountId(device.user)}`);
+    if (change.op === 'invite' && 'value' in done) {
+      const { link, expiresAtMs } = done.value as InviteAnswer;
+      return accept({ type: 'accountInvite', link, expiry: Math.floor(expiresAtMs) });
+    }
     if ('answer' in done || done.ok) return accept({ type: 'ok' });
     return done.code in ERRORS
       ? refuse(done.code as ErrorCode, done.detail)
@@ -152,6 +162,7 @@ export class Administration {
 }
 
 function controlRequestOf(change: Change): ControlRequest {
+  if (change.op === 'invite') return { op: 'invite-first-admin' };
   if (change.op === 'operator') return { ...change, op: 'set-operator' };
   if (change.op !== 'settings') return { op: change.op, account: change.account };
   const { register = '', devices = '', pools = '' } = change;

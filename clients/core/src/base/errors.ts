@@ -98,6 +98,10 @@ export const ENGINE_ERRORS = {
     message: 'Only owners write in this pool.',
     remedy: 'React to a message, or whisper to an owner.',
   },
+  POOL_SILENCED: {
+    message: 'An owner has silenced you in this pool.',
+    remedy: 'You can still read, vote, answer events, and whisper to an owner.',
+  },
   POOL_OWNERS_ONLY: {
     message: 'Only owners of the pool can do this, and not on a borrowed computer.',
     remedy: 'Ask an owner.',

@@ -139,6 +139,7 @@ export class PoolRoom {
     this.chainEnds = new ChainEnds(authors, (logKey) => this.logs.log(logKey)?.head);
     this.removals = new RemovalExchange({ chains, suspensions, pool, nowMs });
     this.rules = new Rules({
+      authorOf: authors.authorOf,
       citesOwnership: (record) => authors.citesOwnership(record),
       isUnconfirmed: authors.isUnconfirmed,
       changed: () => this.#onRulesChanged(),

@@ -6,6 +6,7 @@ import { worded } from '../base/text/wording.ts';
 import type { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry, Id } from '../view/entries.ts';
+import { isMinorChange } from '../view/is-minor-change.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
 import type { StoredHistory } from './entries/stored-history.ts';
@@ -82,12 +83,12 @@ export class RoomView {
     return this.#last;
   }
 
-  /** The newest entries. The own pool leaves out renames, because nobody needs to be told of their own new name. */
+  /** The newest entries. The own pool leaves out renames and settings, because nobody needs to be told of their own. */
   #newest(): readonly Entry[] {
     const all = this.#room.entries.newest();
     if (!this.#room.members.isOwn) return all;
     if (this.#own?.all !== all) {
-      this.#own = { all, shown: all.filter(({ kind }) => kind !== 'renamed') };
+      this.#own = { all, shown: all.filter((it) => !isMinorChange(it)) };
     }
     return this.#own.shown;
   }
@@ -96,7 +97,7 @@ export class RoomView {
     const { entries, members } = this.#room;
     const { window } = entries;
     const late = window.late();
-    const isShown = ({ kind }: Entry) => !members.isOwn || kind !== 'renamed';
+    const isShown = (entry: Entry) => !members.isOwn || !isMinorChange(entry);
     const earlier = window.earlier.view(window.newest().length, isShown);
     return {
       ...(late.length > 0 && { late }),

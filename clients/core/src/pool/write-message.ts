@@ -9,6 +9,7 @@ import { failed, succeeded } from '../base/result.ts';
 import { cleanLines } from '../base/text/clean-text.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
 import { note, type RecordBatch } from '../records/logs/record-batch.ts';
+import { letsWrite } from '../view/default-rules.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
 import type { Message } from './notes/marked-entry.ts';
@@ -59,8 +60,8 @@ export async function prepareMessage(
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
     return failedFinally('WHISPER_NO_RECIPIENT');
   }
-  const mayWrite = room.rules.current.writers === 'everybody' || room.isOwner;
-  if (!mayWrite && recipient?.role !== 'owner') return failed('POOL_OWNERS_WRITE');
+  const refusal = recipient?.role === 'owner' ? undefined : refusalToWrite(room);
+  if (refusal !== undefined) return refusal;
   const answered = replyTo === undefined ? undefined : await findAnswered(room, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
@@ -99,6 +100,15 @@ export async function prepareMessage(
     if (!isQuiet && !isUnpushed) for (const part of room.parts.values()) part.onSending?.(written);
     return written;
   });
+}
+
+/** [CON-7] Undefined if this person may write to everybody. */
+export function refusalToWrite(
+  room: Pick<Room, 'rules' | 'userId' | 'isOwner'>,
+): Failure | undefined {
+  const rules = room.rules.current;
+  if (room.isOwner || letsWrite(rules, room.userId)) return undefined;
+  return failed(rules.silenced?.includes(room.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
 }
 
 /** A text for "My devices", below a line that says where it is from. That line is left out if both would be too long. */

@@ -1,4 +1,11 @@
-import type { Entry, FileEntry, MembershipEntry, PersonView, TextEntry } from './entries.ts';
+import type {
+  Entry,
+  FileEntry,
+  MembershipEntry,
+  PersonView,
+  SettingEntry,
+  TextEntry,
+} from './entries.ts';
 
 /** Describes an entry that has no text and no file. */
 export function changeInWords(
@@ -17,10 +24,34 @@ export function changeInWords(
       return `${name} joined`;
     case 'membership':
       return membershipInWords(entry, name, entry.by && nameOf(entry.by));
+    case 'setting':
+      return `${name} ${settingInWords(entry, entry.whom?.isMe ? 'you' : entry.whom && nameOf(entry.whom))}`;
     case 'renamed':
       return entry.mine
         ? `You are now called ${entry.name}`
         : `${entry.nameBefore} is now called ${entry.name}`;
+  }
+}
+
+/** What follows the name of whoever has changed a setting. */
+export function settingInWords(
+  { key, value }: Pick<SettingEntry, 'key' | 'value'>,
+  whom = '',
+): string {
+  switch (key) {
+    case 'name':
+      return `renamed the pool to “${value}”`;
+    case 'silence':
+      return value === 'on' ? `silenced ${whom}` : `let ${whom} write again`;
+    case 'writers':
+      return value === 'owners' ? 'let only owners write' : 'let everybody write';
+    case 'history':
+      return `${value === 'all' ? 'opened earlier messages to' : 'hid earlier messages from'} newcomers`;
+    case 'confirmations':
+      return `set the number of owners who make a message important to ${value}`;
+    case 'keptDays':
+      if (value === '0') return 'lifted the time limit for messages';
+      return `set messages to be deleted after ${value === '1' ? 'a day' : `${value} days`}`;
   }
 }
 

@@ -52,7 +52,7 @@ export interface MessageMarks {
   readonly whisperTo?: PersonView;
   /** Its text cannot be edited, because others answer it as it is. */
   readonly isFixed?: true;
-  /** Only owners were allowed to write, and the author was none. It is not counted as unread. */
+  /** The author wrote or edited it while silenced, or while only owners could write. It is not counted as unread. */
   readonly isUnpermitted?: true;
   /** It, or its newest edit, came here before its author was removed, but the remover lacked it. Others may not see it. */
   readonly isUnconfirmed?: true;
@@ -163,6 +163,16 @@ export interface MembershipEntry extends EntryBase {
   readonly by?: PersonView & { readonly isMe: boolean };
 }
 
+/** The author changed a rule or the pool's name, or whether a member is silenced. */
+export interface SettingEntry extends EntryBase {
+  readonly kind: 'setting';
+  readonly key: 'writers' | 'history' | 'confirmations' | 'keptDays' | 'name' | 'silence';
+  /** That of `silence` is `on` or `off`. */
+  readonly value: string;
+  /** Only with `silence`. */
+  readonly whom?: PersonView & { readonly isMe: boolean };
+}
+
 /** A member wrote something of a kind that only a newer version can show. */
 export interface UnreadableEntry extends EntryBase {
   readonly kind: 'unreadable';
@@ -175,4 +185,5 @@ export type Entry =
   | JoinEntry
   | RenameEntry
   | MembershipEntry
+  | SettingEntry
   | UnreadableEntry;

@@ -152,6 +152,8 @@ export interface PoolRules {
   readonly confirmations: number;
   /** Older messages and their files are deleted on all devices. 0: never; at most KEPT_DAYS_MAX. */
   readonly keptDays: number;
+  /** These members only read, vote, and whisper to owners. Omitted until `setSilenced` was used. */
+  readonly silenced?: readonly Id[];
 }
 
 /** A part of a long history. `showFrom` with one of its times adds the entries on that side. */

@@ -44,6 +44,10 @@ export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent
       return { event: 'retracted', ...facts, shortId: shortMessageId(entry.id), ...by };
     case 'membership':
       return { event: 'membership', ...facts, change: entry.change, ...by };
+    case 'setting': {
+      const { key, value, whom } = entry;
+      return { event: 'setting', ...facts, key, value, ...(whom && { whom: named(pool, whom) }) };
+    }
     case 'renamed':
       return { event: 'renamed', ...facts, nameBefore: entry.nameBefore, name: entry.name };
     case 'joined':

@@ -115,6 +115,16 @@ export interface Renamed extends OtherFacts {
   readonly name: string;
 }
 
+/** An owner changed a rule or the pool's name, or whether a member is silenced. */
+export interface SettingChanged extends OtherFacts {
+  readonly event: 'setting';
+  readonly key: 'writers' | 'history' | 'confirmations' | 'keptDays' | 'name' | 'silence';
+  /** That of `silence` is `on` or `off`. */
+  readonly value: string;
+  /** Only with `silence`. */
+  readonly whom?: Named;
+}
+
 /** A member wrote something that only a newer version can show. */
 export interface Unreadable extends OtherFacts {
   readonly event: 'unreadable';
@@ -136,6 +146,7 @@ export type PoolEvent =
   | Joined
   | MembershipChanged
   | Renamed
+  | SettingChanged
   | Unreadable;
 
 export interface MemberDevice {

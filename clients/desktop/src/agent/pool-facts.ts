@@ -48,6 +48,7 @@ export interface PoolMembers {
     readonly online: boolean;
     /** The servers say that the account is deleted. Omitted otherwise. */
     readonly isDeleted?: true;
+    readonly isSilenced?: true;
     readonly invite?: string;
     /** Omitted if there are none. */
     readonly connections?: readonly Connection[];
@@ -143,6 +144,8 @@ export function poolMembers(pool: PoolView): PoolMembers {
         isMe,
         online,
         ...(isDeleted && { isDeleted }),
+        ...(role === 'member' &&
+          pool.rules?.silenced?.includes(id) && { isSilenced: true as const }),
         ...(inviteId && { invite: inviteId }),
         ...(connections.length > 0 && { connections }),
         ...(lacks.length > 0 && { lacks }),

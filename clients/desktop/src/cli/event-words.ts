@@ -1,7 +1,7 @@
 // Describes the events of a pool for a person on a terminal. Marks such as "whisper" come before the author's name, so that no
 // name or text of a member can make a marked message look unmarked. A name that could look like a mark is in quotes.
 
-import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
+import { bytesInWords, countInWords, nameWithId, settingInWords } from '@rockpool/client-core';
 import type { MessageEvents } from '../agent/message-events.ts';
 import type { FileMessage, MessageFacts, Named, PoolEvent } from '../agent/pool-events.ts';
 import { plainLine, plainLines, plainName } from '../platform/plain-text.ts';
@@ -45,6 +45,8 @@ function headOf(event: PoolEvent, marks: readonly string[]): string {
       return `${author} joined`;
     case 'membership':
       return `${author} ${CHANGE_WORDS[event.change]}${by}`;
+    case 'setting':
+      return `${author} ${settingInWords(event, event.whom && nameOf(event.whom))}`;
     case 'renamed':
       return `${plainName(event.nameBefore)} is now called ${plainName(event.name)}`;
     case 'unreadable':
@@ -67,7 +69,7 @@ function marksOf(message: MessageFacts, added: readonly string[], isEdited = fal
   const { whisperTo, replyTo, reactions = [] } = message;
   const marks = [
     whisperTo && `whisper to ${message.isMine ? nameOf(whisperTo) : 'you'}`,
-    message.isUnpermitted && 'not permitted: only owners may write',
+    message.isUnpermitted && 'not permitted: the author could not write',
     message.isImportant && 'important',
     message.isPinned && 'pinned',
     message.isForwarded && 'forwarded',

@@ -20,8 +20,15 @@ export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
 };
 
 /** Who may write may also start a call, broadcast and draw. */
-export function mayWrite({ role, rules }: PoolRights): boolean {
-  return role === 'owner' || rules?.writers !== 'owners';
+export function mayWrite(pool: PoolRights): boolean {
+  return pool.role === 'owner' || (pool.rules?.writers !== 'owners' && !isSilenced(pool));
+}
+
+/** Whether an owner has silenced this member, or without one this person. */
+export function isSilenced({ rules, members }: PoolRights, member?: MemberView): boolean {
+  if (rules?.silenced === undefined) return false;
+  const it = member ?? members.find(({ isMe }) => isMe);
+  return it?.role === 'member' && rules.silenced.includes(it.userId);
 }
 
 /** A private chat carries only texts and files until both people have used its own pool. */

@@ -10,6 +10,8 @@ export interface PoolTraits {
   readonly partnerId?: Id;
   /** It carries only texts and files for now. */
   readonly isLimited?: boolean;
+  /** None of its messages notifies. */
+  readonly isMuted?: boolean;
   /** The pools whose addresses and drafts now belong to this one. */
   readonly replaces?: readonly Id[];
   /** The entries that have rows of their own in the list of pools. */

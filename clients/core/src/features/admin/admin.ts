@@ -1,6 +1,14 @@
 // Sends a request of the administrators' page, once: the page asks again by itself, and a person decides to repeat a change.
 
-import { type AdminRequest, map, oneOf, text, toCleanLine } from '@rockpool/protocol';
+import {
+  type AdminRequest,
+  accountId,
+  map,
+  oneOf,
+  text,
+  toCleanLine,
+  toHex,
+} from '@rockpool/protocol';
 import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
@@ -26,6 +34,7 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
   return {
     actions: {
       administer: (request) => administer(engine.session, request),
+      accountNames: async () => succeeded(accountNames(engine)),
       labelAccount: async (id, typed) => {
         const value = { v: 1, label: toCleanLine(typed) };
         if (!ACCOUNT_ID.test(id) || labelShape(value) !== undefined) return failed('ACTION_INPUT');
@@ -43,6 +52,19 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
   };
 }
 
+function accountNames({ pools, chains }: FeatureContext): Record<string, string> {
+  const names: Record<string, string> = {};
+  for (const pool of pools.values()) {
+    const { members = [] } = chains.pool(pool.ref)?.states.at(-1) ?? {};
+    const ids = new Map(members.map(({ user }) => [toHex(user[1]), accountId(user)]));
+    for (const { userId, name, hasInventedName, hasAlias } of pool.view().members) {
+      const id = ids.get(userId);
+      if (id !== undefined && !hasInventedName && !(hasAlias && id in names)) names[id] = name;
+    }
+  }
+  return names;
+}
+
 async function administer(
   session: Session,
   request: AdminRequest,
@@ -54,5 +76,7 @@ async function administer(
   if (!answer.ok) return failedBy(answer);
   const frame = answer.value;
   if (frame.type === 'overview') return succeeded({ overview: frame.overview });
+  if (frame.type === 'accountInvite')
+    return succeeded({ invite: { link: frame.link, expiryMs: frame.expiry } });
   return succeeded(frame.type === 'accounts' ? { page: frame.page } : {});
 }

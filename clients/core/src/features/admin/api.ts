@@ -8,6 +8,8 @@ import { onDevice } from '../../engine/feature.ts';
 export interface AdminAnswer {
   readonly overview?: Overview;
   readonly page?: AccountPage;
+  /** A link that makes one account. */
+  readonly invite?: { readonly link: string; readonly expiryMs: number };
 }
 
 declare module '../../view/account.ts' {
@@ -22,6 +24,8 @@ export const admin = {
   actions: {
     /** For administrators: reads the state of the cluster or its accounts, or changes an account or the settings. */
     administer: onDevice<(request: AdminRequest) => Acted<AdminAnswer>>(),
+    /** The names that this device knows from its pools, by the id of the account. */
+    accountNames: onDevice<() => Acted<Readonly<Record<string, string>>>>(),
     /** Only the devices of this person learn the label. An empty one removes it. */
     labelAccount: onDevice<(accountId: string, label: string) => Acted>(),
   },

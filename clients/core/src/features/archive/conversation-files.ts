@@ -65,7 +65,7 @@ function factsOf(entry: Message, who: Conversation['nameOf']): readonly string[]
   const { whisperTo, isPinned, importance, poll, reactions = [] } = entry;
   return [
     whisperTo && `whispered to ${who(whisperTo)}`,
-    entry.isUnpermitted && '<strong>not permitted: only owners may write</strong>',
+    entry.isUnpermitted && '<strong>not permitted: the author could not write</strong>',
     entry.kind === 'text' && entry.versions && 'edited',
     poll && (poll.isClosed ? 'closed poll' : 'poll'),
     poll?.isMultiple && 'several answers',

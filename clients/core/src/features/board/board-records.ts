@@ -7,6 +7,7 @@ import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { keyOf } from '../../records/timeline.ts';
+import { letsWrite } from '../../view/default-rules.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
@@ -109,7 +110,7 @@ export class BoardRecords implements BoardSource {
     if (!this.#standings.has(user)) this.#standings.set(user, this.#standingOf(user));
     this.#lengths.set(logKey, Math.max(header.seq + 1, this.#lengths.get(logKey) ?? 0));
     const key = keyOf(record);
-    const isPermitted = rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms);
+    const isPermitted = letsWrite(rules.at(key), user) || authors.isOrWasOwner(user, key.ms);
     if (!isPermitted || this.#standings.get(user) === 'blocked') return undefined;
     const isMine = user === this.#room.userId;
     return { id: entryId(logKey, header.seq), order: orderOf(record), update: body.update, isMine };

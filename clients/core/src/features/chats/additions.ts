@@ -49,6 +49,9 @@ export function askToJoin(
     if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
     const former = engine.rooms.get(formerId);
     if (former) await takeOverAlias(former, room);
+    const days = former?.rules.current.keptDays ?? 0;
+    if (days > 0 && room.rules.current.keptDays === 0)
+      await room.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
     while (ways.length > 0) {
       const some = ways.splice(0, INVITE_USES_MAX);
       const made = await createInvite(engine, room, { userIds: some.map((it) => it.userId) });

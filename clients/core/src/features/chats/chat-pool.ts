@@ -2,6 +2,7 @@
 
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { ListedPool } from '../../pool/room.ts';
+import { letsWrite } from '../../view/default-rules.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { Copy } from './by-whisper/copies.ts';
 
@@ -50,7 +51,8 @@ export function sleepingChatPool(pool: ListedPool): ChatPool | undefined {
   const { members, rules, role, alarm } = pool.view();
   const roles = new Map(members.map((it) => [it.userId, it.role]));
   const isUsable = pool.isMember && alarm?.level !== 'stop';
-  const mayWrite = rules?.writers !== 'owners' || role === 'owner';
+  const self = members.find(({ isMe }) => isMe)?.userId ?? '';
+  const mayWrite = rules === undefined || letsWrite(rules, self) || role === 'owner';
   return {
     ...memo,
     room: pool,

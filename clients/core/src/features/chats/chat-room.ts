@@ -8,6 +8,7 @@ import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { NewestRecords } from '../../records/readers.ts';
+import { letsWrite } from '../../view/default-rules.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { type Copy, readCopies } from './by-whisper/copies.ts';
@@ -144,7 +145,7 @@ export class ChatRoom implements ChatPool {
   reaches(userId: Id): boolean {
     const { room } = this;
     const role = room.members.all().get(userId)?.entry.role;
-    const mayWrite = room.rules.current.writers === 'everybody' || room.isOwner || role === 'owner';
+    const mayWrite = letsWrite(room.rules.current, room.userId) || room.isOwner || role === 'owner';
     const isUsable = room.isMember && !room.isSendingPaused;
     return role !== undefined && mayWrite && isUsable;
   }

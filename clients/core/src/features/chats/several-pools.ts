@@ -65,6 +65,8 @@ async function takeOverSettings({ swarm }: FeatureContext, from: Room, to: Room)
     await swarm.settings.change({ askAboveBytesByPool: { [to.id]: limit, ...limits } });
   if (from.keeping.daysHere > 0 && to.keeping.daysHere === 0)
     await to.keeping.setDaysHere(from.keeping.daysHere);
-  const hasWritten = to.view().entries.some((it) => it.mine && it.kind !== 'joined');
+  const hasWritten = to
+    .view()
+    .entries.some((it) => it.mine && it.kind !== 'joined' && it.kind !== 'setting');
   if (from.isOwner && !hasWritten) await takeOverAlias(from, to);
 }

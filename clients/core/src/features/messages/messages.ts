@@ -12,7 +12,12 @@ import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
-import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
+import {
+  failedFinally,
+  prepareMessage,
+  refusalToWrite,
+  withMessage,
+} from '../../pool/write-message.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -123,6 +128,8 @@ function editText(room: Room, entryId: Id, typed: string, sendId?: string): Acte
     const text = cleanLines(typed);
     if (entry.kind !== 'text' || !entry.mine) return failed('MESSAGE_NOT_OWN');
     if (entry.isFixed) return failed('MESSAGE_FIXED');
+    const refusal = refusalToWrite(room);
+    if (refusal !== undefined) return refusal;
     if (isBlank(text)) return failed('MESSAGE_EMPTY');
     if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
     const write = (rowsOf?: RecordBatch['rowsOf']) =>

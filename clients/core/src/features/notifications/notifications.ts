@@ -8,7 +8,7 @@ import type { BrowserSubscription, notifications } from './api.ts';
 import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
-import { OwnPush } from './own-push.ts';
+import { OwnPush, silencedFor } from './own-push.ts';
 import { pushToOwner } from './owner-push.ts';
 import { hasHeardNobody, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
 import { pushToSelf } from './push-bodies.ts';
@@ -126,6 +126,7 @@ function poolPart(
 ): PoolPartOf<typeof notifications> {
   const { room } = pool;
   const joinPush = new JoinPush(client, pool);
+  let silenced = '';
   return {
     actions: {
       setNotifyLevel: async (level) => {
@@ -164,6 +165,9 @@ function poolPart(
       sender.onPublished();
       tellSenders();
       joinPush.update();
+      const before = silenced;
+      silenced = silencedFor(room).join();
+      if (silenced !== before && !room.isPassive) own.updateSoon();
     },
     onMadeOwner: (userId) =>
       pushToOwner(client, pool, userId).catch(

@@ -144,7 +144,7 @@ export class OwnPush {
     const quiet = quietHoursOf(room.values.shared);
     // Somebody who is blocked may join while this device sleeps. But there is room for only so many, so members come first.
     const rank = (id: string) => Number(!room.authors.isMember(id));
-    const ignored = [...room.values.ignored().keys()]
+    const ignored = [...new Set([...room.values.ignored().keys(), ...silencedFor(room)])]
       .sort((a, b) => rank(a) - rank(b))
       .flatMap((id) => fromHex(id)?.slice(0, IGNORED_ID_BYTES) ?? [])
       .slice(0, PUSH_IGNORED_MAX);
@@ -176,4 +176,10 @@ export class OwnPush {
     });
     await writer.put(rowKeys.push(pool), row);
   }
+}
+
+/** [CON-13] The members whose pushes this person does not want because they are silenced. They may still whisper to owners. */
+export function silencedFor({ rules, members, isOwner }: Room): readonly string[] {
+  const isMember = (id: string) => members.all().get(id)?.entry.role === 'member';
+  return isOwner ? [] : (rules.current.silenced?.filter(isMember) ?? []);
 }

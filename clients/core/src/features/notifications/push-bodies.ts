@@ -28,7 +28,7 @@ export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
 /** [PUSH-17] A worker shows these texts if its stored state has no translation. */
 const SAYINGS = {
   owner: 'I have made you an owner of this pool.',
-  anew: 'I have started a new pool with the same people. Will you join?',
+  anew: 'I have started a new pool. Will you join?',
 } as const;
 
 /** The newest of `count` messages. */

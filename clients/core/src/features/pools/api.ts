@@ -51,6 +51,10 @@ const ERRORS = {
     message: 'This member’s account is deleted, so it cannot become an owner.',
     remedy: 'Choose another member. You can remove this one from the pool.',
   },
+  MEMBER_IS_OWNER: {
+    message: 'An owner cannot be silenced.',
+    remedy: 'Take back the owner’s rights first.',
+  },
   POOL_IS_CHAT: {
     message: 'Nobody else can be invited to a private chat.',
     remedy: 'Create a pool, and invite everybody to that.',
@@ -78,6 +82,7 @@ export const pools = {
   errors: ERRORS,
   actions: {
     createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'inTurn' }),
+    /** For owners. */
     renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
     /** `uses`: how many people the link admits; 1 by default. `days`: 1 to 30; 7 by default. A private chat takes no invite. */
     invite: inPool<(poolId: Id, uses?: number, days?: number) => Acted<InviteView>>({
@@ -94,12 +99,22 @@ export const pools = {
       order: 'inTurn',
       isLocal: true,
     }),
+    /** For owners. Ends the membership of another user, and deletes their texts and files for everybody. It can be repeated. */
+    removeWithMessages: inPool<(poolId: Id, userId: Id) => Acted>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    /** For owners. A silenced member only reads, votes, and whispers to owners. */
+    setSilenced: inPool<(poolId: Id, userId: Id, isSilenced: boolean) => Acted>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
     setRole: inPool<(poolId: Id, userId: Id, role: 'owner' | 'member') => Acted>({
       isNotForOwnPool: true,
       order: 'inTurn',
     }),
     /** For owners. Changes the given rules. */
-    setRules: inPool<(poolId: Id, rules: Partial<PoolRules>) => Acted>(),
+    setRules: inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => Acted>(),
     /** This device deletes older messages and files of the pool, also if the pool keeps them. 0: never. */
     setKeptDaysHere: inPool<(poolId: Id, days: number) => Acted>({ isLocal: true }),
     /** Ends `asksForOwner` of a pool for good, on all the person's devices. */

@@ -14,7 +14,13 @@ import { createInvite, createPool } from './create.ts';
 import { invitedNamesOf } from './invited-names.ts';
 import { SECOND_OWNER_FROM_MEMBERS } from './limits.ts';
 import { RemovalNotes } from './removal-notes.ts';
-import { endMembership, isOnlyOwner, setRole, withdrawInvite } from './take-back.ts';
+import {
+  endMembership,
+  isOnlyOwner,
+  removeWithMessages,
+  setRole,
+  withdrawInvite,
+} from './take-back.ts';
 import { say } from './texts.ts';
 
 declare module '../../pool/sleep/summary.ts' {
@@ -76,6 +82,8 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
           invite: (uses, days) => createInvite(engine, room, { uses, days }),
           withdrawInvite: (inviteId) => withdrawInvite(engine, room, inviteId),
           endMembership: (userId) => endMembership(engine, room, userId),
+          removeWithMessages: (userId) => removeWithMessages(engine, room, userId),
+          setSilenced: (userId, isSilenced) => setSilenced(room, userId, isSilenced),
           setRole: (userId, role) => setRole(engine, room, userId, role),
           setRules: (rules) => setRules(room, rules),
           setKeptDaysHere: (days) => setKeptDaysHere(room, days),
@@ -111,10 +119,23 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
 }
 
 async function renamePool(room: Room, typed: string): Acted {
+  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
   const name = toCleanLine(typed);
   const failure = nameFailure(name, POOL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
-  await room.write('pool', { v: 1, name });
+  if (name !== room.rules.name)
+    await room.writeSecond('setting', { v: 1, key: 'name', value: name });
+  return succeeded();
+}
+
+async function setSilenced(room: Room, userId: string, isSilenced: boolean): Acted {
+  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+  const role = room.members.all().get(userId)?.entry.role;
+  if (role === undefined) return failed('CHAIN_UNKNOWN');
+  if (role === 'owner' && isSilenced) return failed('MEMBER_IS_OWNER');
+  if (isSilenced === (room.rules.current.silenced?.includes(userId) ?? false)) return succeeded();
+  const value = `${userId} ${isSilenced ? 'on' : 'off'}`;
+  await room.writeSecond('setting', { v: 1, key: 'silence', value });
   return succeeded();
 }
 

@@ -8,6 +8,9 @@ import { changePool, resultOf, type Submitted } from '../../identity/submit-link
 import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
 import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
 import type { Room } from '../../pool/room.ts';
+import { RECORDS_PER_READ } from '../../records/limits.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
@@ -16,11 +19,12 @@ export async function endMembership(
   engine: FeatureContext,
   room: Room,
   userId: Id,
+  keepsLateMessages = true,
 ): Promise<ActionResult> {
   if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
   await catchUp(room);
-  if (userId !== room.userId) boxesOf(room).mail.onRemoving(userId);
+  if (userId !== room.userId && keepsLateMessages) boxesOf(room).mail.onRemoving(userId);
   const leavesOthers = userId === room.userId && room.members.all().size > 1;
   const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(room) : [];
   if (rulings.length > 0) await untilUploaded(room);
@@ -34,6 +38,38 @@ export async function endMembership(
   return isDone ? succeeded() : resultOf(submitted);
 }
 
+/** [CON-16] The removal comes first, so that the member can add nothing meanwhile. */
+export async function removeWithMessages(
+  engine: FeatureContext,
+  room: Room,
+  userId: Id,
+): Promise<ActionResult> {
+  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+  if (userId === room.userId) return failed('ACTION_INPUT');
+  if (room.members.all().has(userId)) {
+    const removed = await endMembership(engine, room, userId, false);
+    if (!removed.ok) return removed;
+  }
+  const { logs, authors, rules } = room;
+  const isTheirs = (logKey: string) => authors.userOf(deviceOf(logKey)) === userId;
+  const expiredMs = rules.expiredBeforeMs(engine.session.nowMs());
+  // Headers decide, because a body may be hidden here. Other kinds stay, because some hold the secrets of a folder.
+  const isMessage = ({ header: { kind, ms } }: HeldRecord) =>
+    (kind === 'text' || kind === 'file') && ms >= expiredMs;
+  const retract = (records: readonly HeldRecord[]) =>
+    Promise.all(
+      records
+        .filter((it) => isMessage(it) && !logs.showsRetraction(it))
+        .map(({ logKey, header }) => room.retract(entryId(logKey, header.seq))),
+    );
+  for (const key of logs.logsWithLoose().filter(isTheirs)) await retract(logs.looseOf(key));
+  for (const { key, length } of [...logs.logs()].filter((it) => isTheirs(it.key))) {
+    for (let to = length; to > 0; to -= RECORDS_PER_READ)
+      await retract(await logs.reader.read(key, Math.max(0, to - RECORDS_PER_READ), to));
+  }
+  return succeeded();
+}
+
 export async function setRole(
   engine: FeatureContext,
   room: Room,
@@ -42,6 +78,7 @@ export async function setRole(
 ): Promise<ActionResult> {
   const member = room.members.all().get(userId);
   if (member === undefined) return failed('CHAIN_UNKNOWN');
+  if (role === 'member' && isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
   const { user } = member.entry;
   if (role === 'owner') {
     // In a large pool, nothing else asks about this member. If no node answers, the change fails too.

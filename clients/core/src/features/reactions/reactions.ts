@@ -1,6 +1,6 @@
 import { succeeded } from '../../base/result.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
-import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
+import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { Room } from '../../pool/room.ts';
 import { withMessage } from '../../pool/write-message.ts';
@@ -10,7 +10,10 @@ import { failed } from './api.ts';
 import { asEmoji } from './emoji.ts';
 import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from './limits.ts';
 
-type ReactionsRoom = Pick<Room, 'userId' | 'message' | 'writeSecond'>;
+type ReactionsRoom = Pick<
+  Room,
+  'userId' | 'message' | 'writeSecond' | 'rules' | 'authors' | 'isOwner'
+>;
 
 const REACTION = noteKind('reaction', {
   read: (body) => {
@@ -22,12 +25,14 @@ const REACTION = noteKind('reaction', {
   kept: 4 * REACTIONS_PER_PERSON_MAX,
 });
 
-const marker: Marker = { notes: [REACTION], fields: ['reactions', 'moreReactions'], mark };
-
 export function start(): PartOf<typeof reactions> {
   return {
     pool: (room) => ({
-      marker,
+      marker: {
+        notes: [REACTION],
+        fields: ['reactions', 'moreReactions'],
+        mark: (message) => mark(room, message),
+      },
       actions: { react: (entryId, emoji, isOn) => react(room, entryId, emoji, isOn) },
     }),
   };
@@ -37,6 +42,8 @@ function react(room: ReactionsRoom, entryId: Id, typed: string, isOn: boolean): 
   return withMessage(room, entryId, async ({ reactions = [] }, of) => {
     const emoji = asEmoji(typed);
     if (emoji === undefined) return failed('REACTION_NO_EMOJI');
+    const isSilenced = !room.isOwner && room.rules.current.silenced?.includes(room.userId);
+    if (isOn && isSilenced) return failed('POOL_SILENCED');
     const own = reactions.filter(({ userIds }) => userIds.includes(room.userId));
     if (isOn && own.some((reaction) => reaction.emoji === emoji)) return succeeded();
     if (isOn && own.length >= REACTIONS_PER_PERSON_MAX) return failed('REACTION_TOO_MANY');
@@ -45,11 +52,13 @@ function react(room: ReactionsRoom, entryId: Id, typed: string, isOn: boolean): 
   });
 }
 
-function mark({ notes }: NotedMessage): MessageMarks {
+function mark({ rules, authors }: ReactionsRoom, { notes }: NotedMessage): MessageMarks {
   if (notes.length === 0) return {};
   const byEmoji = new Map<string, Set<string>>();
-  for (const { value, user } of notes.filter(REACTION.has)) {
+  for (const { value, user, key } of notes.filter(REACTION.has)) {
     const { emoji, isOn } = value;
+    // [CON-13] Unlike under `writers`, a silenced member's reactions do not count.
+    if (rules.at(key).silenced?.includes(user) && !authors.isOrWasOwner(user, key.ms)) continue;
     if (isOn) byEmoji.set(emoji, (byEmoji.get(emoji) ?? new Set<string>()).add(user));
     else byEmoji.get(emoji)?.delete(user);
   }

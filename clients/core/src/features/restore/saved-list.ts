@@ -16,6 +16,7 @@ import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
+import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { AwaitedPool } from './api.ts';
 
@@ -96,5 +97,5 @@ export class SavedList {
 }
 
 function newestMs({ entries, createdMs = 0 }: PoolView): number {
-  return Math.floor(entries.findLast(({ kind }) => kind !== 'renamed')?.timeMs ?? createdMs);
+  return Math.floor(entries.findLast((it) => !isMinorChange(it))?.timeMs ?? createdMs);
 }

@@ -16,6 +16,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../../records/timeline.ts';
+import { letsWrite } from '../../view/default-rules.ts';
 import type { Entry, FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import { RecordHolders } from '../delivery/holders.ts';
 import type { IgnoredPeople } from '../members/ignored-people.ts';
@@ -35,6 +36,7 @@ import { EntryWindow } from './entry-window.ts';
 import { PoolFiles } from './pool-files.ts';
 import type { BareEntry, RecordEntriesHost } from './record-entries.ts';
 import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './record-entries.ts';
+import { SettingLines } from './setting-lines.ts';
 
 /** Messages that only one other member can read. The pool shows and counts them; a feature encrypts them. */
 export interface PrivateMessages {
@@ -98,6 +100,7 @@ export class PoolEntries {
   readonly #host: PoolEntriesHost;
   readonly #selfUser: string;
   readonly #names: PoolNames;
+  readonly #settings: SettingLines;
   readonly #records: RecordEntriesHost;
   readonly #timeline: Timeline;
   /** The file entries of the timeline. */
@@ -151,6 +154,8 @@ export class PoolEntries {
       heldByOthers: ({ logKey, header }) => this.#copiesWithBody([logKey, header.seq], header),
       isRetracted: (record) => logs().showsRetraction(record),
     };
+    const naming = () => this.#names.poolNaming;
+    this.#settings = new SettingLines({ ...this.#records, window: this.window, naming }, host);
     this.files = this.#createFiles();
     this.marks = this.#createMarks();
     this.stored = new StoredMessages({
@@ -202,8 +207,7 @@ export class PoolEntries {
       person: this.#records.person,
       window: this.window,
       update: (id, change) => this.#update(id, change),
-      mayWrite: (user, key) =>
-        rules.at(key).writers === 'everybody' || authors.isOrWasOwner(user, key.ms),
+      mayWrite: (user, key) => letsWrite(rules.at(key), user) || authors.isOrWasOwner(user, key.ms),
       unreached: (position) =>
         Math.max(0, members.devicesInUse(nowMs()) - 1 - this.holders.reached(...position)),
       fetch: (id) => this.stored.show(id).catch(notRead),
@@ -217,7 +221,7 @@ export class PoolEntries {
   }
 
   get poolName(): string | undefined {
-    return this.#names.poolName;
+    return this.#host.rules.name ?? this.#names.poolNaming?.setting.value;
   }
 
   /** The newest entries, up to the number that is shown. */
@@ -375,10 +379,12 @@ export class PoolEntries {
         return key === logKey && seq >= length;
       }),
     );
+    this.#settings.update();
   }
 
   /** Removes expired messages at once, because deleting a long history takes minutes. */
   removeBefore(timeMs: number): readonly string[] {
+    this.#settings.update();
     const newer = this.#timeline.countSince(timeMs);
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
@@ -470,6 +476,7 @@ export class PoolEntries {
   }
 
   onRulesChanged(): void {
+    this.#settings.update();
     this.marks.outdateAll();
     this.#recountAll();
   }
@@ -528,8 +535,10 @@ export class PoolEntries {
 
   #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
     this.#isAddingStored = wasStored;
-    for (const record of records) this.#names.add(record);
+    for (const record of records) this.#names.add(record, wasStored);
     this.#isAddingStored = false;
+    if (records.some(({ header }) => ['pool', 'name'].includes(header.kind)))
+      this.#settings.update();
     this.#showNewNames();
   }
 

@@ -5,6 +5,7 @@ import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
+import { letsWrite } from '../../view/default-rules.ts';
 import type { IgnoredPeople } from '../members/ignored-people.ts';
 import type { Members } from '../members/members.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
@@ -39,7 +40,7 @@ export function createTopics(room: LiveRoom): Topics {
     serverMs: () => host.session.nowMs(),
     device: (id) => members.activeDevice(id, host.session.nowMs()),
     isReachable: (device) => host.mesh.isReachable(toHex(ref[1]), device),
-    mayWrite: (device) => rules.current.writers === 'everybody' || isOwner(device),
+    mayWrite: (device) => letsWrite(rules.current, userOf(device)) || isOwner(device),
     isBlocked: (device) => ignored.isBlocked(userOf(device)),
     relayQuota: host.relayQuota,
     // The update runs later, because the mesh may be in the middle of one.

@@ -113,9 +113,9 @@ export function withNames<E extends Entry>(
   users: ReadonlySet<string>,
   people: People,
 ): E {
-  const named: Partial<Record<'author' | 'by' | 'whisperTo', PersonView>> = entry;
+  const named: Partial<Record<'author' | 'by' | 'whisperTo' | 'whom', PersonView>> = entry;
   let renamed = entry;
-  for (const field of ['author', 'by', 'whisperTo'] as const) {
+  for (const field of ['author', 'by', 'whisperTo', 'whom'] as const) {
     const before = named[field];
     if (before === undefined || !users.has(before.userId)) continue;
     const person = people.person(before.userId);

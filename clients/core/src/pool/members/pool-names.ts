@@ -1,10 +1,11 @@
 // The names of a pool and of its people, from the records that set them. Those come in any order, and more than once.
 
 import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
+import type { ToldChange } from '../entries/setting-lines.ts';
 import { People } from './people.ts';
 import { type Rename, Renames } from './renames.ts';
 
@@ -26,19 +27,20 @@ export class PoolNames {
   readonly #records = new Map<string, HeldRecord>();
   /** By the id of the record that has the shortened name. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
-  #pool: { readonly key: TimelineKey; readonly name: string } | undefined;
+  #pool: ToldChange | undefined;
 
   constructor(host: PoolNamesHost) {
     this.#host = host;
   }
 
-  get poolName(): string | undefined {
-    return this.#pool?.name;
+  /** The newest `pool` record. */
+  get poolNaming(): ToldChange | undefined {
+    return this.#pool;
   }
 
-  add(record: HeldRecord): void {
+  add(record: HeldRecord, wasStored = false): void {
     const { header, wire } = record;
-    this.#addFullName(record);
+    this.#addFullName(record, wasStored);
     this.#addAlias(record);
     if (wire.body === undefined || !isName(record)) return;
     const user = this.#host.userOf(header.device);
@@ -48,7 +50,10 @@ export class PoolNames {
     if (header.kind === 'pool') {
       const body = decodeRecordBody('pool', wire.body);
       const isOld = this.#pool !== undefined && compareKeys(key, this.#pool.key) < 0;
-      if (body.ok && !isOld) this.#pool = { key, name: this.#inFull(record, body.value.name) };
+      if (!body.ok || isOld) return;
+      const setting = { key: 'name', value: this.#inFull(record, body.value.name) } as const;
+      const place = { key, position: positionOf(record), poolSeq: header.poolSeq };
+      this.#pool = { ...place, setting, author: user, wasStored };
       return;
     }
     const body = decodeRecordBody('profile', wire.body);
@@ -104,14 +109,14 @@ export class PoolNames {
     for (const it of people.aliases.renames(user, people.usual(user).name)) this.#host.show(it);
   }
 
-  #addFullName(record: HeldRecord): void {
+  #addFullName(record: HeldRecord, wasStored: boolean): void {
     const body = record.header.kind === 'name' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'name' || this.#fullNames.has(toHex(body.of))) return;
     this.#fullNames.set(toHex(body.of), { device: record.header.device, name: body.name });
     const shortened = this.#records.get(toHex(body.of));
     if (shortened === undefined) return;
     this.remove(shortened);
-    this.add(shortened);
+    this.add(shortened, wasStored);
   }
 
   /** The full name, if the device that wrote the short one has written it. */

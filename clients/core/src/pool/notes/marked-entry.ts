@@ -157,7 +157,9 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const versions = edits.map((edit) => ({ text: edit.value, timeMs: edit.key.ms }));
   const answers = own.findLast(REPLY.has)?.value ?? origin.answers;
   const mentions = own.findLast(MENTION.has)?.value;
-  const isPermitted = [author, whisperTo].some((it) => it && context.mayWrite(it.userId, key));
+  const isPermittedAt = (at: TimelineKey) =>
+    [author, whisperTo].some((it) => it && context.mayWrite(it.userId, at));
+  const isPermitted = isPermittedAt(key) && (!lastEdit || isPermittedAt(lastEdit.key));
   const isUnconfirmed = [recordPlace(id), newestEdit(notes, author.userId)?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );

@@ -17,7 +17,7 @@ import type { End } from '../../records/logs/log-ends.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
 import type { PoolRules, UnconfirmedMessage } from '../../view/pool.ts';
-import { MAILBOX_SETTING, ruleIn } from '../rules/rules.ts';
+import { MAILBOX_SETTING, ruleIn, settingOf } from '../rules/rules.ts';
 import {
   UNCONFIRMED_CHARACTERS_MAX,
   UNCONFIRMED_RECORDS_MAX,
@@ -94,6 +94,8 @@ export async function readTail(
       if (host.citesOwnership(record)) {
         Object.assign(tail.rules, ruleIn(record));
         Object.assign(tail, switchIn(record));
+        const setting = settingOf(record);
+        if (setting?.key === 'name') Object.assign(tail, { poolName: setting.value });
       }
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;

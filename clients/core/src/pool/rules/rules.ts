@@ -1,9 +1,12 @@
 // What a pool allows, now and at earlier times, from the `setting` records of its owners.
 
+import { POOL_NAME_BYTES_MAX, toCleanLine } from '@rockpool/protocol';
+import { nameFailure } from '../../base/text/name-failure.ts';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { DEFAULT_RULES } from '../../view/default-rules.ts';
+import type { SettingEntry } from '../../view/entries.ts';
 import type { PoolRules } from '../../view/pool.ts';
 import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 
@@ -13,7 +16,16 @@ export const MAILBOX_SETTING = 'mailbox';
 /** [BKP-7] The same for the backup. */
 export const BACKUP_SETTING = 'backup';
 
-interface Change {
+/** What a `setting` says, if it is one of those that `Rules` reads. */
+export interface Setting extends Pick<SettingEntry, 'key' | 'value'> {
+  /** The member (hex) whom `silence` is about. */
+  readonly whom?: string;
+}
+
+export interface Change {
+  readonly setting: Setting;
+  readonly author: string;
+  readonly wasStored: boolean;
   readonly position: Position;
   readonly poolSeq: number;
   readonly key: TimelineKey;
@@ -40,7 +52,25 @@ export function ruleIn(record: HeldRecord): Partial<PoolRules> | undefined {
   return body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
 }
 
+/** Undefined for a record of another kind, and if this version does not know the key or the value. */
+export function settingOf(record: HeldRecord): Setting | undefined {
+  const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+  if (body?.kind !== 'setting') return undefined;
+  const { key, value } = body;
+  if (key === 'name') {
+    const isName = toCleanLine(value) === value && !nameFailure(value, POOL_NAME_BYTES_MAX);
+    return isName ? { key, value } : undefined;
+  }
+  if (key === 'silence') {
+    const [, whom, state] = /^([0-9a-f]{64}) (on|off)$/.exec(value) ?? [];
+    return whom && state ? { key, value: state, whom } : undefined;
+  }
+  const rule = parseRule(key, value);
+  return rule && { key: key as Setting['key'], value: `${Object.values(rule)[0]}` };
+}
+
 export interface RulesHost {
+  authorOf(record: HeldRecord): string | undefined;
   citesOwnership(record: HeldRecord): boolean;
   isUnconfirmed(position: Position): boolean;
   changed(): void;
@@ -63,6 +93,16 @@ export class Rules {
   /** DEFAULT_RULES itself until an owner changes something. */
   get current(): PoolRules {
     return this.#changes.at(-1)?.after ?? DEFAULT_RULES;
+  }
+
+  /** The changes that count, the oldest first. */
+  get changes(): readonly Change[] {
+    return this.#changes;
+  }
+
+  /** [CON-14] The name that an owner has given the pool. */
+  get name(): string | undefined {
+    return this.#changes.findLast(({ setting }) => setting.key === 'name')?.setting.value;
   }
 
   /** Whether newcomers get no earlier messages, or got none for some time. */
@@ -120,13 +160,15 @@ export class Rules {
   }
 
   /** Reads a record of any kind. */
-  add(record: HeldRecord): void {
-    const rule = ruleIn(record);
-    if (rule === undefined || this.#all.some((it) => isOf(it, record))) return;
-    if (!this.#host.citesOwnership(record)) return;
+  add(record: HeldRecord, isNew = false): void {
+    const setting = settingOf(record);
+    if (setting === undefined || this.#all.some((it) => isOf(it, record))) return;
+    const author = this.#host.authorOf(record);
+    if (author === undefined || !this.#host.citesOwnership(record)) return;
+    const rule = parseRule(setting.key, setting.value) ?? {};
     const [position, key, { poolSeq }] = [positionOf(record), keyOf(record), record.header];
     const change = { position, poolSeq, key, rule, isUnconfirmed: false, after: DEFAULT_RULES };
-    this.#use([...this.#all, change]);
+    this.#use([...this.#all, { ...change, setting, author, wasStored: !isNew }]);
   }
 
   remove(record: HeldRecord): void {
@@ -159,9 +201,15 @@ function applied(all: readonly Change[], counts: (it: Change, before: PoolRules)
   const changes: Change[] = [];
   for (const change of all) {
     const before = changes.at(-1)?.after ?? DEFAULT_RULES;
-    if (counts(change, before)) changes.push({ ...change, after: { ...before, ...change.rule } });
+    if (counts(change, before)) changes.push({ ...change, after: rulesAfter(change, before) });
   }
   return changes;
+}
+
+function rulesAfter({ rule, setting: { key, value, whom } }: Change, before: PoolRules): PoolRules {
+  if (whom === undefined) return key === 'name' ? before : { ...before, ...rule };
+  const others = before.silenced?.filter((user) => user !== whom) ?? [];
+  return { ...before, silenced: value === 'on' ? [...others, whom] : others };
 }
 
 /** [REC-15] Whether a change keeps messages for longer, or hides them. Unlike deleting and revealing, a ruling can undo that. */

@@ -2,6 +2,7 @@
 
 import { expiryOf } from '../../identity/stored-account.ts';
 import type { Entry } from '../../view/entries.ts';
+import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { EXPIRY_ASLEEP_MS, EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
 import { isTextOrFile } from '../notes/marked-entry.ts';
@@ -61,7 +62,7 @@ function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
 
 /** What a list of pools needs: the newest entry, message and unread one, and whole albums, because each counts as one message. */
 function listedEntries(view: PoolView): readonly Entry[] {
-  const told = view.entries.filter(({ kind }) => kind !== 'renamed');
+  const told = view.entries.filter((it) => !isMinorChange(it));
   const shown = told.filter(({ author }) => view.ignored[author.userId]?.how !== 'blocked');
   // Another pool may show a whisper, and its deletion.
   const ofPool = shown.filter((it) => !('whisperTo' in it) && it.kind !== 'retracted');

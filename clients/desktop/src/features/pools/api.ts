@@ -21,6 +21,8 @@ export interface Member extends Named {
   readonly online: boolean;
   /** The servers say that the account is deleted. It cannot be made an owner. */
   readonly isDeleted?: true;
+  /** An owner has silenced them. */
+  readonly isSilenced?: true;
   /** The id of the invite with which they joined. */
   readonly invite?: string;
   /** How this device reaches the member's devices that are its neighbours. Omitted if there are none. */
@@ -57,7 +59,13 @@ declare module '../../library/api.ts' {
     extend(pool: Choice, memberOrInvite: Choice, until: string): Promise<void>;
     /** For owners. Makes the link of an invite useless. */
     withdraw(pool: Choice, invite: Choice): Promise<void>;
-    /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. */
-    remove(pool: Choice, member: Choice): Promise<void>;
+    /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. `withMessages` deletes their texts and files for everybody. */
+    remove(
+      pool: Choice,
+      member: Choice,
+      options?: { readonly withMessages?: boolean | undefined },
+    ): Promise<void>;
+    /** For owners. The member only reads, votes, and whispers to owners, until this is called with `false`. */
+    silence(pool: Choice, member: Choice, isSilenced?: boolean): Promise<void>;
   }
 }

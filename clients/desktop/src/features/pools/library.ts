@@ -54,10 +54,17 @@ export const library = (connections: Connections): Partial<Agent> => ({
       const { id: pool } = await chosenPool(agent, choice);
       await agent.request(POOLS.withdraw, { pool, invite: typed(invite) });
     }),
-  remove: (choice, member) =>
+  remove: (choice, member, { withMessages } = {}) =>
     connections.call(async (agent) => {
       const pool = await chosenPool(agent, choice);
       const user = await otherMember(agent, pool, member);
-      await agent.request(POOLS.endMembership, { pool: pool.id, user });
+      const removal = withMessages ? POOLS.removeWithMessages : POOLS.endMembership;
+      await agent.request(removal, { pool: pool.id, user });
+    }),
+  silence: (choice, member, isSilenced = true) =>
+    connections.call(async (agent) => {
+      const pool = await chosenPool(agent, choice);
+      const user = await otherMember(agent, pool, member);
+      await agent.request(POOLS.silence, { pool: pool.id, user, isSilenced });
     }),
 });

@@ -49,7 +49,8 @@ export const poolsCommand = command({
     'invite POOL [--people] [--days] [--until]',
     'extend POOL PERSON|INVITE --until',
     'withdraw POOL INVITE',
-    'remove POOL PERSON [--keep-invites]',
+    'remove POOL PERSON [--keep-invites] [--with-messages]',
+    'silence|unsilence POOL PERSON',
     'owner|member POOL PERSON',
     'dismiss POOL PERSON',
   ],
@@ -67,6 +68,7 @@ export const poolsCommand = command({
     extend: 'changes the --until of an invite, or of the one with which a person came',
     withdraw: 'makes an open invite useless',
     remove: 'ends a membership and withdraws the open invites; what the person wrote stays',
+    'silence, unsilence': 'says whether a member only reads, votes, and whispers to owners',
     'owner, member': 'says whether a member can invite and remove people',
     dismiss: 'hides the reports that a device of this person has broken the rules',
     'POOL, PERSON': 'a name, or the beginning of a name or id',
@@ -85,6 +87,7 @@ export const poolsCommand = command({
     'keep-invites': {
       help: 'keep the open invites, with which the person could come back; those of owners always end',
     },
+    'with-messages': { help: 'also delete the texts and files of the person, for everybody' },
     yes: { help: 'leave without asking, even if something would be lost' },
     ...AGENT_OPTIONS,
   },
@@ -158,6 +161,7 @@ interface PoolOptions extends AgentOptions {
   readonly 'no-keep'?: boolean | undefined;
   readonly 'on-server'?: boolean | undefined;
   readonly 'keep-invites'?: boolean | undefined;
+  readonly 'with-messages'?: boolean | undefined;
   readonly yes?: boolean | undefined;
 }
 
@@ -253,7 +257,12 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       const state = member.isMe ? 'you' : member.online ? 'online' : away;
       const untilMs = member.role === 'member' ? untilOf(member.invite) : undefined;
       const until = untilMs ? `, until ${localTime(untilMs)}` : '';
-      return [member.name, shortId(member.id), member.role, state + until];
+      return [
+        member.name,
+        shortId(member.id),
+        member.isSilenced ? 'silenced' : member.role,
+        state + until,
+      ];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
     const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
@@ -342,7 +351,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       members.filter(({ isMe }) => !isMe),
       choice,
     );
-    await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
+    const removal = options['with-messages'] ? POOLS.removeWithMessages : POOLS.endMembership;
+    await use.agent.request(removal, { pool: pool.id, user: person.id });
     const withdrawn = options['keep-invites'] === true ? [] : invites;
     for (const { id: invite } of withdrawn) {
       await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
@@ -377,6 +387,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       text,
     );
   }),
+  silence: silenceAction(true, 'only reads, votes, and whispers to owners now'),
+  unsilence: silenceAction(false, 'is not silenced any more'),
   owner: roleAction('owner', 'can invite and remove people now'),
   member: roleAction('member', 'can invite and remove nobody any more'),
 };
@@ -448,6 +460,14 @@ function roleAction(role: 'owner' | 'member', result: string): PoolAction {
     const { id: user, name } = choose(members, choice);
     await use.agent.request(POOLS.role, { pool: pool.id, user, role });
     report(use, options, { event: 'role', user, name, role }, `${name} ${result}.`);
+  });
+}
+
+function silenceAction(isSilenced: boolean, result: string): PoolAction {
+  return inPool(['PERSON'], async (use, pool, choice, options) => {
+    const { id: user, name } = choose((await membersOf(use, pool)).members, choice);
+    await use.agent.request(POOLS.silence, { pool: pool.id, user, isSilenced });
+    report(use, options, { event: 'silenced', user, name, isSilenced }, `${name} ${result}.`);
   });
 }
 

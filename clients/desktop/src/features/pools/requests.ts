@@ -39,6 +39,8 @@ export const POOLS = requestTable({
   role: passOn('setRole', ['pool', anyId], ['user', anyId], ['role', oneOf('owner', 'member')]),
   /** Removes another member, or lets this person leave. */
   endMembership: passOn('endMembership', ['pool', anyId], ['user', anyId]),
+  removeWithMessages: passOn('removeWithMessages', ['pool', anyId], ['user', anyId]),
+  silence: passOn('setSilenced', ['pool', anyId], ['user', anyId], ['isSilenced', flag]),
   keep: passOn('keepPool', ['pool', anyId], ['isKept', flag]),
   startChat: passOn('startChat', ['pool', anyId], ['user', anyId]),
   /** Returns whether the server's always-on device offers itself. */

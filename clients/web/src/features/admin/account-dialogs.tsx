@@ -2,16 +2,20 @@ import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
+import { copyText } from '../../ui/copy-text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { timeInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
 interface AccountProps {
   readonly id: string;
   readonly label: string | undefined;
+  /** The label, or else the name that this device knows. */
+  readonly name: string | undefined;
   readonly onClose: () => void;
 }
 
@@ -55,12 +59,7 @@ export function DeleteDialog(props: AccountProps & { readonly onDeleted: () => P
   };
   return (
     <Dialog title={t('delete.title')} onClose={onClose}>
-      <p>
-        <strong>
-          <bdi>{label}</bdi>
-        </strong>{' '}
-        <code>{id}</code>
-      </p>
+      <Account {...props} />
       <p>{t('delete.effect')}</p>
       <p>{t('delete.stays')}</p>
       {error && <Failure error={error} />}
@@ -71,5 +70,73 @@ export function DeleteDialog(props: AccountProps & { readonly onDeleted: () => P
         </Button>
       </div>
     </Dialog>
+  );
+}
+
+function Account({ id, name }: AccountProps) {
+  return (
+    <p>
+      <strong>
+        <bdi>{name}</bdi>
+      </strong>{' '}
+      <code>{id}</code>
+    </p>
+  );
+}
+
+export function PromoteDialog(props: AccountProps & { readonly onPromoted: () => Promise<void> }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const promote = async () => {
+    if (!(await run(() => rockpool.administer({ op: 'promote', account: props.id }))).ok) return;
+    props.onClose();
+    await props.onPromoted();
+  };
+  return (
+    <Dialog title={t('promote.title')} onClose={props.onClose}>
+      <Account {...props} />
+      <p>{t('promote.effect')}</p>
+      {error && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={props.onClose}>{t('delete.cancel')}</Button>
+        <Button look="danger" busy={busy} onClick={promote}>
+          {t('promote.confirm')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
+
+/** Makes a link for one new account, which needs no pool. */
+export function InviteButton() {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [invite, setInvite] = useState<{ readonly link: string; readonly expiryMs: number }>();
+  const [isCopied, setCopied] = useState(false);
+  const make = async () => {
+    const made = await run(() => rockpool.administer({ op: 'invite' }));
+    setCopied(false);
+    if (made.ok) setInvite(made.value.invite);
+  };
+  return (
+    <div className="admin-actions">
+      <Button busy={busy} onClick={make}>
+        {t('invite')}
+      </Button>
+      {error && <Failure error={error} />}
+      {invite && (
+        <Dialog title={t('invite')} onClose={() => setInvite(undefined)}>
+          <TextField
+            label={t('invite.link')}
+            hint={t('invite.hint', { time: timeInWords(invite.expiryMs) })}
+            value={invite.link}
+            readOnly
+          />
+          <Button look="primary" onClick={async () => setCopied(await copyText(invite.link))}>
+            <span aria-live="polite">{t(isCopied ? 'invite.copied' : 'invite.copy')}</span>
+          </Button>
+        </Dialog>
+      )}
+    </div>
   );
 }

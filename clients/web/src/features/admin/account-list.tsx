@@ -1,5 +1,5 @@
 import type { AccountPage } from '@rockpool/protocol';
-import { useMemo, useRef, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useServices, useView } from '../../platform/services.ts';
@@ -7,14 +7,27 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { DeleteDialog, LabelDialog } from './account-dialogs.tsx';
+import { DeleteDialog, InviteButton, LabelDialog, PromoteDialog } from './account-dialogs.tsx';
 import { t } from './texts.ts';
 import { useCurrent } from './use-current.ts';
 
 const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
 const LABELS_SHOWN_MAX = 20;
 
+/** What this person calls each account or, without a label, the name that it has in one of their pools. */
+function useNames(): Readonly<Record<string, string>> {
+  const { rockpool } = useServices();
+  const { me, pools } = useView();
+  const [known, setKnown] = useState({});
+  const names = pools.flatMap(({ members }) => members.map(({ name }) => name)).join();
+  useEffect(() => {
+    if (names !== '') void rockpool.accountNames().then((it) => it.ok && setKnown(it.value));
+  }, [rockpool, names]);
+  return { ...known, ...me?.accountLabels };
+}
+
 export function AccountList() {
+  const names = useNames();
   const [typed, setTyped] = useState('');
   /** The first id of each page after the first, up to the one that is shown. */
   const [starts, setStarts] = useState<readonly string[]>([]);
@@ -26,13 +39,13 @@ export function AccountList() {
   const request = useMemo(() => ({ op: 'accounts', prefix, from }) as const, [prefix, from]);
   const { page, error, refresh } = useCurrent(request);
   const { accounts = [], next } = (isId && page) || {};
-  const labelled = Object.entries(useView().me?.accountLabels ?? {})
+  const labelled = Object.entries(names)
     .filter(
       ([account, label]) =>
         id !== '' && !account.startsWith(id) && label.toLowerCase().includes(id),
     )
     .slice(0, LABELS_SHOWN_MAX);
-  const onDeleted = async () => {
+  const onButtonGone = async () => {
     await refresh();
     heading.current?.focus();
   };
@@ -52,6 +65,7 @@ export function AccountList() {
       <h3 ref={heading} tabIndex={-1}>
         {t('accounts')}
       </h3>
+      <InviteButton />
       <TextField
         label={t('find')}
         type="search"
@@ -84,8 +98,9 @@ export function AccountList() {
           <AccountRow
             key={account.id}
             account={account}
+            name={names[account.id]}
             onChanged={refresh}
-            onDeleted={onDeleted}
+            onButtonGone={onButtonGone}
           />
         ))}
       </ul>
@@ -107,15 +122,16 @@ export function AccountList() {
 
 function AccountRow(props: {
   readonly account: AccountPage['accounts'][number];
+  readonly name: string | undefined;
   readonly onChanged: () => Promise<void>;
-  readonly onDeleted: () => Promise<void>;
+  readonly onButtonGone: () => Promise<void>;
 }) {
   const { id, devices, pools, createdMs, lastUse, state, admin } = props.account;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const label = useView().me?.accountLabels?.[id];
-  const [dialog, setDialog] = useState<'label' | 'delete'>();
-  const forDialog = { id, label, onClose: () => setDialog(undefined) };
+  const [dialog, setDialog] = useState<'label' | 'delete' | 'promote'>();
+  const forDialog = { id, label, name: props.name, onClose: () => setDialog(undefined) };
   const op = state === 'suspended' ? 'resume' : 'suspend';
   // The button is not disabled meanwhile, because it would lose the focus.
   const change = async () => {
@@ -128,7 +144,7 @@ function AccountRow(props: {
       <div>
         <p>
           <strong>
-            <bdi>{label}</bdi>
+            <bdi>{props.name}</bdi>
           </strong>{' '}
           <code>{id}</code> {admin === 1 && <span className="small">{t('administrator')} </span>}
           <strong className="small" aria-live="polite">
@@ -152,6 +168,15 @@ function AccountRow(props: {
         >
           {t('label')}
         </Button>
+        {admin === 0 && state === 'active' && (
+          <Button
+            look="quiet"
+            aria-label={t('promote.account', { id })}
+            onClick={() => setDialog('promote')}
+          >
+            {t('promote')}
+          </Button>
+        )}
         {admin === 0 && (
           <Button
             look="quiet"
@@ -168,7 +193,8 @@ function AccountRow(props: {
         )}
       </div>
       {dialog === 'label' && <LabelDialog {...forDialog} />}
-      {dialog === 'delete' && <DeleteDialog {...forDialog} onDeleted={props.onDeleted} />}
+      {dialog === 'promote' && <PromoteDialog {...forDialog} onPromoted={props.onButtonGone} />}
+      {dialog === 'delete' && <DeleteDialog {...forDialog} onDeleted={props.onButtonGone} />}
       {error && <Failure error={error} />}
     </li>
   );

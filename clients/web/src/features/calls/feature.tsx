@@ -4,7 +4,7 @@ import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { Maximize2, MicOff, Phone, Video } from 'lucide-react';
 import english from '../../../messages/en/calls.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { useServices } from '../../platform/services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { atEnd, type Feature, type PoolProps } from '../../shell/feature.ts';
 import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
@@ -27,7 +27,8 @@ export const calls: Feature = {
 function CallButton({ pool }: PoolProps) {
   const { rockpool } = useServices();
   const call = useHeld(calling);
-  const isOutOfReach = pool.chat?.state === 'ended' || pool.chat?.needsAccepting;
+  const isOwn = useView().ownPool?.id === pool.id;
+  const isOutOfReach = isOwn || pool.chat?.state === 'ended' || pool.chat?.needsAccepting;
   if (isOutOfReach || (pool.callers === undefined && !mayWrite(pool))) return null;
   const choices: readonly Choice[] =
     call?.poolId === pool.id

@@ -1,4 +1,4 @@
-// Reports about devices that broke the rules, and messages of removed members that an owner must decide on.
+// Reports of messages, reports about devices that broke the rules, and messages of removed members that an owner must decide on.
 
 import type { PoolView } from '@rockpool/client-core';
 import { ShieldAlert } from 'lucide-react';
@@ -10,6 +10,7 @@ import type { Feature } from '../../shell/feature.ts';
 import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
+import { reportMessage } from './report-message.tsx';
 import { UnconfirmedBar } from './unconfirmed-bar.tsx';
 import './reports-bar.css';
 
@@ -22,6 +23,7 @@ const t = texts('reports', english);
 
 export const moderation: Feature = {
   dialogs: { reports: inPool(ReportsDialog), unconfirmed: inPool(UnconfirmedDialog) },
+  messageActions: [reportMessage],
   poolBars: [ReportsBar, ({ pool }) => pool.unconfirmed && <UnconfirmedBar pool={pool} />],
 };
 

@@ -35,14 +35,14 @@ function useChoices({ id, listPlace, notifyLevel }: PoolView) {
     key: places.length,
     choose: () => run(() => rockpool.setNotifyLevel(id, isMuted ? 'all' : 'none')),
   };
-  return { choices: [...places, mute], failure: error && <Failure error={error} /> };
+  return { places, mute, failure: error && <Failure error={error} /> };
 }
 
 export function PlaceButtons({ pool }: PoolProps) {
-  const { choices, failure } = useChoices(pool);
+  const { places, failure } = useChoices(pool);
   return (
     <>
-      {choices.map(({ key, label, choose }) => (
+      {places.map(({ key, label, choose }) => (
         <Button key={key} look="quiet" onClick={choose}>
           {label}
         </Button>
@@ -58,14 +58,14 @@ export function PoolMenu({ id, onClose }: DialogProps) {
 }
 
 function Menu({ pool, onClose }: PoolProps & Pick<DialogProps, 'onClose'>) {
-  const { choices, failure } = useChoices(pool);
+  const { places, mute, failure } = useChoices(pool);
   const [beside] = useState(() =>
     document.querySelector(`.pool-rail [data-pool="${pool.id}"]`)?.getBoundingClientRect(),
   );
   return (
     <Popup title={poolName(pool)} beside={beside} onClose={onClose}>
       <div className="popup-choices">
-        {choices.map(({ key, label, Icon, choose }) => (
+        {[...places, mute].map(({ key, label, Icon, choose }) => (
           <button key={key} type="button" onClick={async () => (await choose()).ok && onClose()}>
             <Icon aria-hidden="true" />
             {label}

@@ -1,4 +1,4 @@
-// A new pool with the people of this one. It is the way on if the owners are gone, which nobody can prove.
+// A new pool with some people of this one, such as a committee. It is also the way on if the owners are gone, which nobody can prove.
 
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';
@@ -14,15 +14,16 @@ import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
 import { Choice, CreatePoolForm } from './create-pool.tsx';
 import { t } from './members/texts.ts';
+import './anew-dialog.css';
 
 export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const others = pool.members.filter(({ isMe, isDeleted }) => !isMe && !isDeleted);
-  const [leftOut, setLeftOut] = useState<readonly Id[]>(() =>
-    others.flatMap(({ userId }) => (pool.ignored[userId]?.how === 'blocked' ? userId : [])),
+  const everybody = others.flatMap(({ userId }) =>
+    pool.ignored[userId]?.how === 'blocked' ? [] : userId,
   );
-  const [isListed, setListed] = useState(false);
+  const [chosen, setChosen] = useState<readonly Id[]>([]);
   const [madeId, setMadeId] = useState<Id>();
   const [unreached, setUnreached] = useState<readonly Id[]>([]);
   const show = (poolId: Id) => {
@@ -31,7 +32,7 @@ export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
   };
   const ask = async (poolId: Id) => {
     setMadeId(poolId);
-    const userIds = others.map(({ userId }) => userId).filter((id) => !leftOut.includes(id));
+    const userIds = others.map(({ userId }) => userId).filter((id) => chosen.includes(id));
     const asked = await run(() => rockpool.askToJoin(poolId, pool.id, userIds));
     if (!asked.ok) return;
     if (asked.value.unreached.length === 0) show(poolId);
@@ -41,30 +42,31 @@ export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
     .filter(({ userId }) => unreached.includes(userId))
     .map((it) => shownName(it));
   return (
-    <Dialog title={t('anew')} onClose={onClose}>
-      <p>{t('anew.effect')}</p>
+    <Dialog title={t('fromPool')} onClose={onClose}>
+      <p>{t('fromPool.effect')}</p>
       {madeId === undefined && (
-        <>
-          <Button look="quiet" aria-expanded={isListed} onClick={() => setListed(!isListed)}>
-            {t('anew.who', { count: others.length - leftOut.length })}
-          </Button>
-          <div hidden={!isListed}>
+        <CreatePoolForm onCreated={ask}>
+          <fieldset className="anew-people">
+            <legend>{t('fromPool.who')}</legend>
+            <Choice
+              isChosen={everybody.every((id) => chosen.includes(id))}
+              onChange={(isOn) => setChosen(isOn ? everybody : [])}
+            >
+              {t('fromPool.everybody')}
+            </Choice>
             {others.map((it) => (
               <Choice
                 key={it.userId}
-                isChosen={!leftOut.includes(it.userId)}
-                onChange={(isChosen) =>
-                  setLeftOut(
-                    isChosen ? leftOut.filter((id) => id !== it.userId) : [...leftOut, it.userId],
-                  )
+                isChosen={chosen.includes(it.userId)}
+                onChange={(isOn) =>
+                  setChosen(isOn ? [...chosen, it.userId] : chosen.filter((id) => id !== it.userId))
                 }
               >
                 <bdi>{shownName(it)}</bdi>
               </Choice>
             ))}
-          </div>
-          <CreatePoolForm onCreated={ask} />
-        </>
+          </fieldset>
+        </CreatePoolForm>
       )}
       {names.length > 0 && <Caution>{t('anew.unreached', { names: listInWords(names) })}</Caution>}
       {error !== undefined && <Failure error={error} />}

@@ -38,7 +38,10 @@ function turnOnOnceOffered(rockpool: Rockpool, poolId: Id): void {
   check();
 }
 
-export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => void }) {
+export function CreatePoolForm(props: {
+  readonly onCreated?: (poolId: Id) => void;
+  readonly children?: React.ReactNode;
+}) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
@@ -66,7 +69,7 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
         else if (chosen === undefined && !isOnServer) turnOnOnceOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.
         if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
-        onCreated?.(poolId);
+        props.onCreated?.(poolId);
       }}
     >
       <TextField
@@ -78,6 +81,7 @@ export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id
         // Blanks alone would satisfy `required`.
         onChange={({ target }) => setName(toCleanLine(target.value) === '' ? '' : target.value)}
       />
+      {props.children}
       {choices.length > 1 && <ServerField value={kept} choices={choices} onChoose={setChosen} />}
       {hasOwnAnchor && (
         <Choice isChosen={isKept} onChange={setIsKept}>

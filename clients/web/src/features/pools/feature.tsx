@@ -10,7 +10,7 @@ import { InviteDialog } from './invites/invite-dialog.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
 import { JoinInvitedPool } from './join-invited-pool.tsx';
 import { IgnoredPeople } from './members/ignored-people.tsx';
-import { LeaveDialog } from './members/leave-dialog.tsx';
+import { LeaveDialog, StepDownDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
 import {
@@ -39,17 +39,17 @@ export const pools: Feature = {
     join: notBorrowed<DialogProps>(JoinDialog),
     here: notBorrowed<DialogProps>(PeopleHereDialog),
     settings: inSharedPool(SettingsDialog),
-    rename: inSharedPool(RenamePoolDialog),
+    rename: inSharedPool((props) => props.pool.role === 'owner' && <RenamePoolDialog {...props} />),
+    'step-down': inSharedPool(
+      (props) => props.pool.role === 'owner' && !props.pool.chat && <StepDownDialog {...props} />,
+    ),
     leave: notBorrowed(inSharedPool(LeaveDialog)),
     anew: notBorrowed(inSharedPool((props) => !props.pool.chat && <AnewDialog {...props} />)),
     'second-owner': inSharedPool(
       (props) =>
         props.pool.role === 'owner' && !props.pool.chat && <SecondOwnerDialog {...props} />,
     ),
-    member: inSharedPool(({ pool, id, onClose }) => {
-      const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
-      return member && <MemberDialog {...{ pool, member, onClose }} />;
-    }),
+    member: inSharedPool((props) => <MemberDialog key={props.id} {...props} />),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
   poolNotes: [

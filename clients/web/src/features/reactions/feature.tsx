@@ -9,7 +9,7 @@ import type { Feature, MessageProps, PopupProps } from '../../shell/feature.ts';
 import { EmojiGrid, rememberEmoji } from '../../shell/message/emoji-grid.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { namesInWords } from '../../shell/message/people-in-words.ts';
-import { type Message, maySend } from '../../shell/rights.ts';
+import { isSilenced, type Message, maySend } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { Popup } from '../../ui/popup.tsx';
@@ -132,7 +132,8 @@ export const reactions: Feature = {
       label: () => t('action.react'),
       isInBar: true,
       InMenu: ({ entry }) => <ReactionGrid entry={entry} count={EMOJI_IN_MENU} />,
-      isAllowed: ({ whisperTo }, rights) => maySend(rights) && whisperTo === undefined,
+      isAllowed: ({ whisperTo }, rights) =>
+        maySend(rights) && !isSilenced(rights) && whisperTo === undefined,
       run: (_entry, { open }) => open(Picker),
     },
   ],

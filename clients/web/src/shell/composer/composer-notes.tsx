@@ -13,7 +13,7 @@ import { PersonName } from '../../ui/person-name.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import { beginningOf } from '../message/quote.tsx';
-import { whisperPartners } from '../rights.ts';
+import { isSilenced, whisperPartners } from '../rights.ts';
 import type { Draft } from './draft.ts';
 import { t } from './texts.ts';
 import './composer-notes.css';
@@ -105,7 +105,7 @@ export function OnlyOwnersWrite({
     <div className="composer-closed">
       <Megaphone aria-hidden="true" />
       <p className="soft" tabIndex={-1}>
-        {t('onlyOwners')}
+        {t(isSilenced(pool) ? 'silenced' : 'onlyOwners')}
       </p>
       {mayWhisper(pool) && (
         <Button

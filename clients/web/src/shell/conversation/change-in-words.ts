@@ -1,4 +1,10 @@
-import type { Entry, FileEntry, MembershipEntry, TextEntry } from '@rockpool/client-core';
+import type {
+  Entry,
+  FileEntry,
+  MembershipEntry,
+  SettingEntry,
+  TextEntry,
+} from '@rockpool/client-core';
 import { shownName } from '../../ui/distinct-name.ts';
 import { t } from './texts.ts';
 
@@ -16,9 +22,23 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
       return t('change.joined', values);
     case 'membership':
       return membershipInWords(entry);
+    case 'setting':
+      return settingInWords(entry);
     case 'renamed':
       return t('change.renamed', { mine: entry.mine, before: entry.nameBefore, name: entry.name });
   }
+}
+
+function settingInWords({ key, value, whom, mine, author }: SettingEntry): string {
+  const owner = shownName(author);
+  if (key === 'silence') {
+    const who = whom?.isMe ? 'toMe' : mine ? 'byMe' : 'other';
+    const name = whom ? shownName(whom) : '';
+    return t(value === 'on' ? 'byOwner.silenced' : 'byOwner.unsilenced', { who, name, owner });
+  }
+  const values = { mine, owner, value };
+  if (key === 'name' || key === 'writers' || key === 'history') return t(`setting.${key}`, values);
+  return t(value === '0' ? 'setting.kept' : `setting.${key}`, { ...values, count: Number(value) });
 }
 
 function membershipInWords({ change, by, mine, author }: MembershipEntry): string {

@@ -1,4 +1,4 @@
-import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
+import { type Entry, isMinorChange, isUnread, type PoolView } from '@rockpool/client-core';
 import { poolTraits } from '../traits.ts';
 
 interface Dated extends Pick<PoolView, 'listPlace'> {
@@ -31,11 +31,10 @@ export function withAwaited(
   return [...listed.filter(({ id }) => id === ownId), ...others];
 }
 
-/** Name changes appear in every pool, so they do not count. */
 function newestMs(pool: Dated): number {
   const requested = poolTraits(pool).listedApart ?? [];
   const newest = pool.entries.findLast(
-    ({ id = '', kind }) => kind !== 'renamed' && !requested.includes(id),
+    (it) => !isMinorChange(it) && !requested.includes(it.id ?? ''),
   );
   return newest?.timeMs ?? pool.createdMs ?? 0;
 }

@@ -1,5 +1,5 @@
-import type { Entry, Id, PoolView } from '@rockpool/client-core';
-import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
+import { type Entry, type Id, isMinorChange, type PoolView } from '@rockpool/client-core';
+import { Archive, BellOff, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
 import { type ComponentProps, type MouseEvent, memo, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
@@ -226,9 +226,8 @@ export function PoolItem(props: {
   const { isOwn } = props;
   const pool = withoutRequests(props.pool);
   const draft = props.draft.trim().slice(0, DRAFT_CHARACTERS_MAX);
-  // Ignore name changes, which appear in every pool and need no attention.
   const newest = pool.entries.findLast(
-    ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
+    (it) => !isMinorChange(it) && pool.ignored[it.author.userId]?.how !== 'blocked',
   );
   const unread = useLasting(unreadRows(pool), props.active);
   const live = useSlots()
@@ -261,6 +260,7 @@ export function PoolItem(props: {
             {mark && <span className="pool-rail-draft">{mark} </span>}
             {line}
           </span>
+          {poolTraits(pool).isMuted && <BellOff role="img" aria-label={t('muted')} />}
           {pool.listPlace === 'pinned' && <Pin role="img" aria-label={t('pinned')} />}
           <Unread count={unread} />
         </span>

@@ -82,3 +82,29 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
     </Dialog>
   );
 }
+
+/** Gives up the rights of an owner. The engine tells the only owner what to do first. */
+export function StepDownDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
+  const { pool, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const stepDown = async () => {
+    const userId = pool.members.find(({ isMe }) => isMe)?.userId ?? '';
+    if ((await run(() => rockpool.setRole(pool.id, userId, 'member'))).ok) onClose();
+  };
+  return (
+    <Dialog title={t('stepDown')} onClose={onClose}>
+      <p>{t('stepDown.effect')}</p>
+      {pool.invites.length > 0 && <p>{t('role.invitesEnd')}</p>}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button data-first onClick={onClose}>
+          {t('cancel')}
+        </Button>
+        <Button look="danger" busy={busy} onClick={stepDown}>
+          {t('stepDown.confirm')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

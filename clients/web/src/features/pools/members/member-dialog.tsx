@@ -1,6 +1,8 @@
-import type { MemberView, PoolView } from '@rockpool/client-core';
+import type { ActionResult, MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
+import type { DialogProps, PoolProps } from '../../../shell/feature.ts';
+import { isSilenced } from '../../../shell/rights.ts';
 import { Avatar } from '../../../ui/avatar.tsx';
 import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
@@ -9,19 +11,31 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { presenceOf } from '../../../ui/presence.ts';
 import { Step } from '../../../ui/step.tsx';
+import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { Choice as Checkbox } from '../create-pool.tsx';
+import { type Outcomes, OutcomesDialog, useAlsoIn } from './also-in.tsx';
 import { IgnorePerson } from './ignored-people.tsx';
 import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
 
-/** What this person can change about a member. */
-export function MemberDialog(props: {
+interface MemberProps {
   readonly pool: PoolView;
   readonly member: MemberView;
+  readonly onOutcomes: (outcomes: Outcomes) => void;
   readonly onClose: () => void;
-}) {
+}
+
+/** What this person can change about the member `id`. The outcomes are kept here, because they outlast the membership. */
+export function MemberDialog({ pool, id, onClose }: DialogProps & PoolProps) {
+  const [outcomes, setOutcomes] = useState<Outcomes>();
+  const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
+  if (outcomes) return <OutcomesDialog {...outcomes} onClose={onClose} />;
+  return member && <Member {...{ pool, member, onClose }} onOutcomes={setOutcomes} />;
+}
+
+function Member(props: MemberProps) {
   const { pool, member, onClose } = props;
   const keeps = alwaysOnInWords([member]);
   const presence = presenceOf(member);
@@ -50,37 +64,63 @@ export function MemberDialog(props: {
   );
 }
 
-function OwnerChoices(props: {
-  readonly pool: PoolView;
-  readonly member: MemberView;
-  readonly onClose: () => void;
-}) {
-  const { pool, member, onClose } = props;
+function Silence({ pool, member }: MemberProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const [removal, setRemoval] = useState<'asked' | 'cancelled'>();
-  const { userId, name, role, isRemovable } = member;
+  const isOn = isSilenced(pool, member);
+  return (
+    <div className="dialog-choice">
+      <Switch
+        label={t('silence')}
+        isOn={isOn}
+        busy={busy}
+        onChange={(wants) => run(() => rockpool.setSilenced(pool.id, member.userId, wants))}
+      >
+        {t('silence.effect', { name: member.name })}
+      </Switch>
+      {error !== undefined && <Failure error={error} />}
+    </div>
+  );
+}
+
+function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const { userId, name, role } = member;
+  const isOwner = role === 'owner';
+  const also = useAlsoIn(pool, member, (it) => it.role === role && (!isOwner || it.isRemovable));
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
-  const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
-  const change = async (to: 'owner' | 'member') => {
-    const changed = await run(() => rockpool.setRole(pool.id, userId, to));
-    if (changed.ok) onClose();
+  const invitesEnd = pool.invites.length > 0 ? t('role.invitesEnd') : '';
+  const label = t(isOwner ? 'role.makeMember' : 'role.makeOwner');
+  const changeIn = ({ id }: PoolView) => rockpool.setRole(id, userId, isOwner ? 'member' : 'owner');
+  const change = async () => {
+    if (also.changeAll) await also.changeAll(label, changeIn, onOutcomes);
+    else if ((await run(() => changeIn(pool))).ok) onClose();
   };
   return (
+    <Choice
+      title={t('role.title')}
+      text={isOwner ? `${t('role.staysMember', { name })} ${invitesEnd}` : t('role.ownerRights')}
+    >
+      {also.choices}
+      <Button busy={busy} onClick={change}>
+        {label}
+      </Button>
+      {error !== undefined && <Failure error={error} />}
+    </Choice>
+  );
+}
+
+function OwnerChoices(props: MemberProps) {
+  const [removal, setRemoval] = useState<'asked' | 'cancelled'>();
+  const { name, role, isRemovable, isDeleted } = props.member;
+  const isMember = role === 'member' && !isDeleted;
+  return (
     <>
-      {role === 'member' && !member.isDeleted && (
-        <Choice title={t('role.title')} text={t('role.ownerRights')}>
-          <Button busy={busy} onClick={() => change('owner')}>
-            {t('role.makeOwner')}
-          </Button>
-        </Choice>
-      )}
-      {role === 'owner' && isRemovable && (
-        <Choice title={t('role.title')} text={`${t('role.staysMember', { name })} ${invitesEnd}`}>
-          <Button busy={busy} onClick={() => change('member')}>
-            {t('role.makeMember')}
-          </Button>
-        </Choice>
+      {isMember && <Silence {...props} />}
+      {/* While a removal is asked, the role's pools would be taken for the removal's. */}
+      {(isMember || (role === 'owner' && isRemovable)) && removal !== 'asked' && (
+        <Role {...props} />
       )}
       {isRemovable ? (
         <Choice title={t('removal.title')} text={t('removal.effect', { name })}>
@@ -89,7 +129,6 @@ function OwnerChoices(props: {
           ) : (
             <Button
               look="danger"
-              busy={busy}
               autoFocus={removal === 'cancelled'}
               onClick={() => setRemoval('asked')}
             >
@@ -100,31 +139,38 @@ function OwnerChoices(props: {
       ) : (
         <p className="soft">{t('removal.senior', { name })}</p>
       )}
-      {error !== undefined && <Failure error={error} />}
     </>
   );
 }
 
-function Removal(props: {
-  readonly pool: PoolView;
-  readonly member: MemberView;
-  readonly onCancel: () => void;
-  readonly onClose: () => void;
-}) {
+/** A deleted account can use no invite, and an owner's removal ends them anyway. */
+function invitesFor({ invites }: PoolView, { role, isDeleted }: MemberView) {
+  return role === 'member' && !isDeleted ? invites : [];
+}
+
+function Removal(props: MemberProps & { readonly onCancel: () => void }) {
   const { pool, member, onClose } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [withdraws, setWithdraws] = useState(true);
   const { userId, role } = member;
-  // A deleted account can use no invite.
-  const invites = role === 'member' && !member.isDeleted ? pool.invites : [];
+  const [deletes, setDeletes] = useState(false);
+  const also = useAlsoIn(pool, member, (it) => it.isRemovable);
+  const invites = also.places.flatMap((it) => invitesFor(it.pool, it.member));
+  const removeFrom = async (from: PoolView, there: MemberView) => {
+    const removed = await (deletes
+      ? rockpool.removeWithMessages(from.id, userId)
+      : rockpool.endMembership(from.id, userId));
+    if (!removed.ok) return removed;
+    const withdrawn: ActionResult[] = [];
+    for (const { id } of withdraws ? invitesFor(from, there) : [])
+      withdrawn.push(await rockpool.withdrawInvite(from.id, id));
+    return withdrawn.find(({ ok }) => !ok) ?? removed;
+  };
   const remove = async () => {
-    const removed = await run(() => rockpool.endMembership(pool.id, userId));
-    if (!removed.ok) return;
-    for (const { id } of withdraws ? invites : []) {
-      await run(() => rockpool.withdrawInvite(pool.id, id));
-    }
-    onClose();
+    const title = t('removal.outcomes', { name: shownName(member) });
+    if (also.changeAll) await also.changeAll(title, removeFrom, props.onOutcomes);
+    else if ((await run(() => removeFrom(pool, member))).ok) onClose();
   };
   return (
     <Step>
@@ -132,6 +178,10 @@ function Removal(props: {
         {t('removal.question', { name: shownName(member), pool: poolName(pool) })}
       </p>
       {role === 'owner' && pool.invites.length > 0 && <p>{t('role.invitesEnd')}</p>}
+      {also.choices}
+      <Checkbox isChosen={deletes} onChange={setDeletes}>
+        {t('removal.delete')}
+      </Checkbox>
       {invites.length > 0 && (
         <Checkbox isChosen={withdraws} onChange={setWithdraws}>
           {t('removal.withdraw', { count: invites.length })}

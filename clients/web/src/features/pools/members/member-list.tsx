@@ -5,7 +5,7 @@ import { fromEngine } from '../../../platform/language/language.ts';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
 import type { PoolProps } from '../../../shell/feature.ts';
-import { isFullDevice } from '../../../shell/rights.ts';
+import { isFullDevice, isSilenced } from '../../../shell/rights.ts';
 import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
@@ -41,6 +41,7 @@ export function MemberList({ pool }: PoolProps) {
               hasDevices={hasDevices}
               isOwner={pool.role === 'owner' && pool.chat === undefined}
               hasRoles={pool.chat === undefined}
+              isSilenced={isSilenced(pool, member)}
               relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
             />
           ))}
@@ -62,16 +63,23 @@ export function MemberList({ pool }: PoolProps) {
   );
 }
 
-export function MembershipButtons({ pool: { chat, members } }: PoolProps) {
+export function MembershipButtons({ pool: { chat, members, role } }: PoolProps) {
   const mayLeave = isFullDevice(useView());
   return (
     <>
-      <Button look="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
-        {t(chat ? 'chat.addPeople' : 'rename')}
-      </Button>
+      {(chat || role === 'owner') && (
+        <Button look="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
+          {t(chat ? 'chat.addPeople' : 'rename')}
+        </Button>
+      )}
       {mayLeave && members.length > 2 && (
         <Button look="quiet" onClick={() => openDialog('anew')}>
-          {t('anew')}
+          {t('fromPool')}
+        </Button>
+      )}
+      {role === 'owner' && !chat && members.length > 1 && (
+        <Button look="quiet" onClick={() => openDialog('step-down')}>
+          {t('stepDown')}
         </Button>
       )}
       {mayLeave && (
@@ -90,12 +98,14 @@ const Member = memo(function Member({
   hasDevices,
   hasRoles,
   isOwner,
+  isSilenced,
   relays,
 }: {
   readonly poolId: Id;
   readonly member: MemberView;
   readonly hasDevices: boolean;
   readonly hasRoles: boolean;
+  readonly isSilenced: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
   /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
@@ -116,6 +126,7 @@ const Member = memo(function Member({
           {hasRoles && member.role === 'owner' && (
             <span className="details-role">{t('owner')}</span>
           )}
+          {isSilenced && <span className="details-role">{t('silenced')}</span>}
         </p>
         {/* Most members are offline most of the time, which only the lack of a dot shows. */}
         <p className={isPlainlyOffline && !hasDevices ? 'visually-hidden' : 'soft small'}>

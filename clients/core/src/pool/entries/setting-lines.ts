@@ -1,0 +1,77 @@
+// [CON-15] The lines that say who has changed a rule or the pool's name. They are made again from the changes that count.
+
+import { entryId } from '../../records/logs/entry-id.ts';
+import { markStored, type TimelineItem } from '../../records/timeline.ts';
+import type { PersonView, SettingEntry } from '../../view/entries.ts';
+import type { Keeping } from '../rules/keeping.ts';
+import type { Change, Rules } from '../rules/rules.ts';
+import type { EntryWindow } from './entry-window.ts';
+
+export type ToldChange = Pick<
+  Change,
+  'position' | 'poolSeq' | 'key' | 'setting' | 'author' | 'wasStored'
+>;
+
+interface SettingLinesHost {
+  /** This person (hex). */
+  readonly self: string;
+  readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
+  /** The newest `pool` record. */
+  naming(): ToldChange | undefined;
+  person(user: string): PersonView;
+}
+
+interface Sources {
+  readonly rules: Rules;
+  readonly keeping: Pick<Keeping, 'startMs'>;
+  changed(): void;
+}
+
+export class SettingLines {
+  readonly #host: SettingLinesHost & Sources;
+  #ids: ReadonlySet<string> = new Set();
+
+  constructor(host: SettingLinesHost, { rules, keeping, changed }: Sources) {
+    this.#host = { ...host, rules, keeping, changed };
+  }
+
+  update(): void {
+    const { window, rules, keeping, naming } = this.#host;
+    const changes = [(rules.name === undefined && naming()) || [], rules.changes].flat();
+    const { startMs } = keeping;
+    // What the founder sets before the first invite is no change for anybody.
+    const told = changes.filter(({ poolSeq, key }) => poolSeq > 0 && key.ms >= startMs);
+    const ids = new Set(told.map(({ position }) => entryId(...position)));
+    const gone = [...this.#ids].filter((id) => !ids.has(id));
+    for (const id of gone) window.timeline.remove(id);
+    this.#ids = ids;
+    const added = told.filter(({ position, setting }) => {
+      const id = entryId(...position);
+      const shown = window.timeline.find(id);
+      if (shown?.kind === 'setting' && shown.value === setting.value) return false;
+      // The full name of a `pool` record may arrive after the shortened one.
+      window.timeline.remove(id);
+      return true;
+    });
+    if (added.length + gone.length === 0) return;
+    window.insert(added.map((it) => this.#itemOf(it)));
+    this.#host.changed();
+  }
+
+  #itemOf({ position, key, setting, author, wasStored }: ToldChange): TimelineItem {
+    const { self, person } = this.#host;
+    const { whom, ...said } = setting;
+    const entry: SettingEntry = {
+      kind: 'setting',
+      ...said,
+      ...(whom !== undefined && { whom: { ...person(whom), isMe: whom === self } }),
+      id: entryId(...position),
+      author: person(author),
+      deviceId: key.device,
+      mine: author === self,
+      timeMs: key.ms,
+      heldByOthers: 0,
+    };
+    return wasStored ? markStored({ key, entry }) : { key, entry };
+  }
+}
