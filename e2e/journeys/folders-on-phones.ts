@@ -242,6 +242,11 @@ async function bringsBackAndPosts(ben: Person): Promise<void> {
   await ben.press('Post a link');
   await dialog.waitFor({ state: 'detached' });
   await ben.button('Crews (2).txt').waitFor();
+  await ben.page
+    .getByRole('main')
+    .getByText(/You brought back the folder .*Regatta/)
+    .first()
+    .waitFor();
   await check(ben, 'posted');
   await ben.press('Crews (2).txt');
   await dialog.getByText('Cleo').waitFor();
@@ -249,10 +254,10 @@ async function bringsBackAndPosts(ben: Person): Promise<void> {
   await dialog.waitFor({ state: 'detached' });
 
   await ben.press('Search this pool');
-  await dialog.getByRole('searchbox').fill('start');
-  await dialog.getByRole('link', { name: 'Start.heic' }).waitFor();
+  await dialog.getByRole('searchbox').fill('crews');
+  await dialog.getByRole('link', { name: 'Crews.txt' }).waitFor();
   await check(ben, 'found');
-  await dialog.getByRole('link', { name: 'Start.heic' }).click();
+  await dialog.getByRole('link', { name: 'Crews.txt' }).click();
   await ben.button('Save').waitFor();
   await ben.page.goBack();
   await dialog.waitFor({ state: 'detached' });

@@ -215,6 +215,7 @@ export {
 export type {
   Entry,
   FileEntry,
+  FolderTurn,
   Id,
   JoinEntry,
   MembershipEntry,

@@ -1,4 +1,5 @@
 // Who ends a folder and brings it back, and what a phone does with its files.
+import { changeInWords } from '@rockpool/client-core';
 import { folderIdOf } from '@rockpool/protocol/live';
 import t from 'tap';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
@@ -8,6 +9,11 @@ const DAY_MS = 86_400_000;
 const setBackup = ({ client }: Member, id: string, isOn: boolean) =>
   client.rockpool.setFolderBackup(client.pool.id, id, isOn);
 const endedOn = ({ client }: Member) => client.pool.endedFolders?.map(({ name }) => name);
+const linesOn = ({ client }: Member) =>
+  client.pool.entries.flatMap((it) =>
+    it.kind === 'setting' && it.key === 'folder' ? [[it.author.userId, it.value]] : [],
+  );
+const userOf = ({ client }: Member) => client.view.me?.userId;
 
 /** The first phone is the owner's, and the second one starts the folder. */
 async function club(test: Parameters<typeof FolderPool.of>[0], isReadOnly = false) {
@@ -92,12 +98,42 @@ t.test('[FOLD-23] commands end a folder and bring it back', async (t) => {
   await t.rejects(a.ask({ action: 'end', folder: 'Club' }), /UNUSABLE/);
 });
 
+t.test('[FOLD-27] lines say who has started, ended and brought back a folder', async (t) => {
+  const { pool, a, owner, starter, member, id } = await club(t);
+  const expected = [[userOf(starter), 'started']];
+  const turn = async (by: Member, isOn: boolean, value: string) => {
+    await by.client.succeeds(setBackup(by, id, isOn));
+    await by.client.succeeds(setBackup(by, id, isOn));
+    await pool.pass(5_000);
+    expected.push([userOf(by), value]);
+  };
+  await turn(owner, false, 'ended');
+  await turn(starter, true, 'broughtBack');
+  await a.join();
+  await pool.pass(5_000);
+  await turn(owner, false, 'takenOut');
+  await turn(owner, true, 'backedUp');
+  await turn(starter, false, 'takenOut');
+  await a.ask({ action: 'leave', folder: 'Club' });
+  expected.push([userOf(a), 'ended']);
+  await pool.pass(5_000);
+  for (const it of [member, a]) t.strictSame(linesOn(it), expected);
+  t.equal(member.client.pool.unread, 0);
+  const last = member.client.pool.entries.at(-1);
+  t.match(last?.kind === 'setting' && changeInWords(last), / ended the folder “Club”$/);
+  await pool.only();
+  await pool.only(member);
+  await pool.pass(5_000);
+  t.strictSame(linesOn(member), expected, 'also after a restart');
+});
+
 t.test('[FOLD-1] only the starter and the owners write in a read-only folder', async (t) => {
   const { owner, starter, member } = await club(t, true);
   t.strictSame(
     [owner, starter, member].map((it) => it.shown?.mayWrite),
     [true, true, false],
   );
+  t.strictSame(linesOn(member), [[userOf(starter), 'startedReadOnly']]);
   await t.rejects(member.add('Minutes.txt', 'forged', 'replace'), /FOLDER_READ_ONLY/);
   t.equal(String(await member.read('Minutes.txt')), 'first');
 });

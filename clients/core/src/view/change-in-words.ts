@@ -1,6 +1,7 @@
 import type {
   Entry,
   FileEntry,
+  FolderTurn,
   MembershipEntry,
   PersonView,
   SettingEntry,
@@ -35,12 +36,14 @@ export function changeInWords(
 
 /** What follows the name of whoever has changed a setting. */
 export function settingInWords(
-  { key, value }: Pick<SettingEntry, 'key' | 'value'>,
+  { key, value, folder }: Pick<SettingEntry, 'key' | 'value' | 'folder'>,
   whom = '',
 ): string {
   switch (key) {
     case 'name':
       return `renamed the pool to “${value}”`;
+    case 'folder':
+      return folderInWords(value as FolderTurn, `“${folder}”`);
     case 'silence':
       return value === 'on' ? `silenced ${whom}` : `let ${whom} write again`;
     case 'writers':
@@ -53,6 +56,17 @@ export function settingInWords(
       if (value === '0') return 'lifted the time limit for messages';
       return `set messages to be deleted after ${value === '1' ? 'a day' : `${value} days`}`;
   }
+}
+
+function folderInWords(turn: FolderTurn, name: string): string {
+  return {
+    started: `started the folder ${name}`,
+    startedReadOnly: `started the folder ${name}, which only some can change`,
+    ended: `ended the folder ${name}`,
+    broughtBack: `brought back the folder ${name}`,
+    takenOut: `took the folder ${name} out of the backup`,
+    backedUp: `put the folder ${name} into the backup again`,
+  }[turn];
 }
 
 function membershipInWords(

@@ -163,15 +163,32 @@ export interface MembershipEntry extends EntryBase {
   readonly by?: PersonView & { readonly isMe: boolean };
 }
 
-/** The author changed a rule or the pool's name, or whether a member is silenced. */
+/** The author changed a rule, the pool's name or a shared folder, or whether a member is silenced. */
 export interface SettingEntry extends EntryBase {
   readonly kind: 'setting';
-  readonly key: 'writers' | 'history' | 'confirmations' | 'keptDays' | 'name' | 'silence';
-  /** That of `silence` is `on` or `off`. */
+  readonly key:
+    | 'writers'
+    | 'history'
+    | 'confirmations'
+    | 'keptDays'
+    | 'name'
+    | 'silence'
+    | 'folder';
+  /** That of `silence` is `on` or `off`, and that of `folder` a `FolderTurn`. */
   readonly value: string;
+  /** Only with `folder`: its name. */
+  readonly folder?: string;
   /** Only with `silence`. */
   readonly whom?: PersonView & { readonly isMe: boolean };
 }
+
+export type FolderTurn =
+  | 'started'
+  | 'startedReadOnly'
+  | 'ended'
+  | 'broughtBack'
+  | 'takenOut'
+  | 'backedUp';
 
 /** A member wrote something of a kind that only a newer version can show. */
 export interface UnreadableEntry extends EntryBase {

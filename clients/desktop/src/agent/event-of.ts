@@ -45,8 +45,15 @@ export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent
     case 'membership':
       return { event: 'membership', ...facts, change: entry.change, ...by };
     case 'setting': {
-      const { key, value, whom } = entry;
-      return { event: 'setting', ...facts, key, value, ...(whom && { whom: named(pool, whom) }) };
+      const { key, value, whom, folder } = entry;
+      return {
+        event: 'setting',
+        ...facts,
+        key,
+        value,
+        ...(whom && { whom: named(pool, whom) }),
+        ...(folder && { folder }),
+      };
     }
     case 'renamed':
       return { event: 'renamed', ...facts, nameBefore: entry.nameBefore, name: entry.name };

@@ -115,12 +115,21 @@ export interface Renamed extends OtherFacts {
   readonly name: string;
 }
 
-/** An owner changed a rule or the pool's name, or whether a member is silenced. */
+/** An owner changed a rule or the pool's name, or whether a member is silenced. Or a member started or ended a shared folder. */
 export interface SettingChanged extends OtherFacts {
   readonly event: 'setting';
-  readonly key: 'writers' | 'history' | 'confirmations' | 'keptDays' | 'name' | 'silence';
-  /** That of `silence` is `on` or `off`. */
+  readonly key:
+    | 'writers'
+    | 'history'
+    | 'confirmations'
+    | 'keptDays'
+    | 'name'
+    | 'silence'
+    | 'folder';
+  /** That of `silence` is `on` or `off`. That of `folder` is `started`, `startedReadOnly`, `ended`, `broughtBack`, `takenOut` or `backedUp`. */
   readonly value: string;
+  /** Only with `folder`: its name. */
+  readonly folder?: string;
   /** Only with `silence`. */
   readonly whom?: Named;
 }

@@ -12,6 +12,7 @@ import type { NewestRecords } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { type EndedFolder, failed } from './api.ts';
 import { bytesOf } from './file-parts.ts';
+import { type FolderStep, showLines } from './folder-lines.ts';
 import { IN_BACKUP } from './limits.ts';
 
 /** The directory in which a computer keeps a folder. It gets another number whenever it begins anew. */
@@ -78,6 +79,7 @@ export class FolderRecords {
       },
       changed,
     });
+    showLines(room, (record) => this.#readStep(record));
   }
 
   /** [CHAT-7] False in a pool that is or was this person's private chat, because later members would get the records. */
@@ -229,6 +231,18 @@ export class FolderRecords {
 
   async setBackup(definition: FolderDefinition, isOn: boolean): Promise<void> {
     await this.#room.writeSecond('folderBackup', { v: 1, definition, on: isOn ? 1 : 0 });
+  }
+
+  #readStep(record: HeldRecord): FolderStep | undefined {
+    const [, told] = this.#readTold(record) ?? [];
+    if (told === undefined) return this.#readBackedUp(record)?.[1];
+    const { id, definition, device, copy } = told;
+    return {
+      id,
+      definition,
+      device: this.#room.members.newestId(device),
+      isOn: copy !== undefined,
+    };
   }
 
   #readBackedUp(record: HeldRecord): readonly [string, BackedUp] | undefined {

@@ -100,7 +100,7 @@ export class PoolEntries {
   readonly #host: PoolEntriesHost;
   readonly #selfUser: string;
   readonly #names: PoolNames;
-  readonly #settings: SettingLines;
+  readonly settingLines: SettingLines;
   readonly #records: RecordEntriesHost;
   readonly #timeline: Timeline;
   /** The file entries of the timeline. */
@@ -155,7 +155,7 @@ export class PoolEntries {
       isRetracted: (record) => logs().showsRetraction(record),
     };
     const naming = () => this.#names.poolNaming;
-    this.#settings = new SettingLines({ ...this.#records, window: this.window, naming }, host);
+    this.settingLines = new SettingLines({ ...this.#records, window: this.window, naming }, host);
     this.files = this.#createFiles();
     this.marks = this.#createMarks();
     this.stored = new StoredMessages({
@@ -379,12 +379,12 @@ export class PoolEntries {
         return key === logKey && seq >= length;
       }),
     );
-    this.#settings.update();
+    this.settingLines.update();
   }
 
   /** Removes expired messages at once, because deleting a long history takes minutes. */
   removeBefore(timeMs: number): readonly string[] {
-    this.#settings.update();
+    this.settingLines.update();
     const newer = this.#timeline.countSince(timeMs);
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
@@ -476,7 +476,7 @@ export class PoolEntries {
   }
 
   onRulesChanged(): void {
-    this.#settings.update();
+    this.settingLines.update();
     this.marks.outdateAll();
     this.#recountAll();
   }
@@ -538,7 +538,7 @@ export class PoolEntries {
     for (const record of records) this.#names.add(record, wasStored);
     this.#isAddingStored = false;
     if (records.some(({ header }) => ['pool', 'name'].includes(header.kind)))
-      this.#settings.update();
+      this.settingLines.update();
     this.#showNewNames();
   }
 

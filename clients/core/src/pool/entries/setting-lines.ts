@@ -1,4 +1,4 @@
-// [CON-15] The lines that say who has changed a rule or the pool's name. They are made again from the changes that count.
+// [CON-15] The lines that say who has changed a rule, the pool's name or a folder. They are made again from the changes that count.
 
 import { entryId } from '../../records/logs/entry-id.ts';
 import { markStored, type TimelineItem } from '../../records/timeline.ts';
@@ -30,14 +30,24 @@ interface Sources {
 export class SettingLines {
   readonly #host: SettingLinesHost & Sources;
   #ids: ReadonlySet<string> = new Set();
+  #ofFolders: readonly ToldChange[] = [];
 
   constructor(host: SettingLinesHost, { rules, keeping, changed }: Sources) {
     this.#host = { ...host, rules, keeping, changed };
   }
 
+  showFolders(changes: readonly ToldChange[]): void {
+    this.#ofFolders = changes;
+    this.update();
+  }
+
   update(): void {
     const { window, rules, keeping, naming } = this.#host;
-    const changes = [(rules.name === undefined && naming()) || [], rules.changes].flat();
+    const changes = [
+      (rules.name === undefined && naming()) || [],
+      rules.changes,
+      this.#ofFolders,
+    ].flat();
     const { startMs } = keeping;
     // What the founder sets before the first invite is no change for anybody.
     const told = changes.filter(({ poolSeq, key }) => poolSeq > 0 && key.ms >= startMs);

@@ -17,7 +17,7 @@ export const MAILBOX_SETTING = 'mailbox';
 export const BACKUP_SETTING = 'backup';
 
 /** What a `setting` says, if it is one of those that `Rules` reads. */
-export interface Setting extends Pick<SettingEntry, 'key' | 'value'> {
+export interface Setting extends Pick<SettingEntry, 'key' | 'value' | 'folder'> {
   /** The member (hex) whom `silence` is about. */
   readonly whom?: string;
 }

@@ -1,6 +1,7 @@
 import type {
   Entry,
   FileEntry,
+  FolderTurn,
   MembershipEntry,
   SettingEntry,
   TextEntry,
@@ -29,13 +30,14 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
   }
 }
 
-function settingInWords({ key, value, whom, mine, author }: SettingEntry): string {
+function settingInWords({ key, value, whom, folder = '', mine, author }: SettingEntry): string {
   const owner = shownName(author);
   if (key === 'silence') {
     const who = whom?.isMe ? 'toMe' : mine ? 'byMe' : 'other';
     const name = whom ? shownName(whom) : '';
     return t(value === 'on' ? 'byOwner.silenced' : 'byOwner.unsilenced', { who, name, owner });
   }
+  if (key === 'folder') return t(`folder.${value as FolderTurn}`, { mine, name: owner, folder });
   const values = { mine, owner, value };
   if (key === 'name' || key === 'writers' || key === 'history') return t(`setting.${key}`, values);
   return t(value === '0' ? 'setting.kept' : `setting.${key}`, { ...values, count: Number(value) });

@@ -1,0 +1,81 @@
+// [FOLD-27] The lines that say who has started, ended and brought back a folder. They follow from all records about it.
+
+import { toHex } from '@rockpool/protocol';
+import type { FolderDefinition } from '@rockpool/protocol/live';
+import { Soon } from '../../base/soon.ts';
+import type { ToldChange } from '../../pool/entries/setting-lines.ts';
+import type { Room } from '../../pool/room.ts';
+import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import type { NewestRecords } from '../../records/readers.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
+import type { FolderTurn } from '../../view/entries.ts';
+
+/** A computer has joined or left the folder or, without `device`, a person has turned its backup on or off. */
+export interface FolderStep {
+  readonly id: string;
+  readonly definition: FolderDefinition;
+  readonly device?: string;
+  readonly isOn: boolean;
+}
+
+type Step = FolderStep & Omit<ToldChange, 'setting' | 'wasStored'>;
+
+const GATHER_MS = 100;
+
+export function showLines(room: Room, stepIn: (record: HeldRecord) => FolderStep | undefined) {
+  const { members, host, authors } = room;
+  const arrived = new WeakSet<Step>();
+  const isInUse = (device: string) => !!members.deviceInUse(device, host.session.nowMs());
+  const showing = new Soon(room.scope, GATHER_MS, () => {
+    const all = steps.all().toSorted((a, b) => compareKeys(a.key, b.key));
+    const byFolder = [...Map.groupBy(all, ({ id }) => id).values()];
+    const turns = byFolder.flatMap((ofFolder) => turnsIn(ofFolder, isInUse));
+    room.entries.settingLines.showFolders(
+      turns.map(([step, value]) => ({
+        ...step,
+        setting: { key: 'folder', value, folder: step.definition.name },
+        wasStored: !arrived.has(step),
+      })),
+    );
+  });
+  const steps: NewestRecords<Step> = room.newestRecords({
+    read: (record) => {
+      const step = stepIn(record);
+      const author = step && authors.authorOf(record);
+      if (!step || !author) return undefined;
+      const place = { position: positionOf(record), poolSeq: record.header.poolSeq };
+      return [toHex(record.id), { ...step, ...place, author, key: keyOf(record) }];
+    },
+    changed: (step, _, isNew) => {
+      if (isNew) arrived.add(step);
+      showing.request();
+    },
+  });
+}
+
+/** The steps of one folder that change its state. A lost computer never says that it has left, so it must be in use to count. */
+function turnsIn(steps: readonly Step[], isInUse: (device: string) => boolean) {
+  const computers = new Set<string>();
+  let last: FolderTurn | undefined;
+  let isBackedUp = false;
+  const turnOn = ({ device, definition: { starter, writers }, author }: Step) => {
+    // The record of somebody who has joined may arrive before that of the starter.
+    if (last === undefined && starter && toHex(starter) !== author) return undefined;
+    if (last === undefined) return writers ? 'startedReadOnly' : 'started';
+    if (last === 'ended') return device && computers.has(device) ? undefined : 'broughtBack';
+    return device === undefined && last === 'takenOut' ? 'backedUp' : undefined;
+  };
+  const turnOff = ({ device }: Step) => {
+    const isLoss = device === undefined ? isBackedUp : !isBackedUp && computers.has(device);
+    if (!isLoss || last === 'ended') return undefined;
+    if (![...computers].some((it) => it !== device && isInUse(it))) return 'ended';
+    return device === undefined ? 'takenOut' : undefined;
+  };
+  return steps.flatMap((step): (readonly [Step, FolderTurn])[] => {
+    const turn = step.isOn ? turnOn(step) : turnOff(step);
+    if (step.device === undefined) isBackedUp = step.isOn;
+    else computers[step.isOn ? 'add' : 'delete'](step.device);
+    last = turn ?? last;
+    return turn ? [[step, turn]] : [];
+  });
+}
