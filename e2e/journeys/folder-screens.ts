@@ -329,7 +329,7 @@ async function backUp(scene: Scene): Promise<void> {
     await ada.press('Share');
     await says(ada, 'Up to date');
     await dialog.getByRole('button', { name: 'Settings' }).click();
-    await says(ada, 'erases them after 7 days');
+    await says(ada, 'erases them after 30 days');
     await check('backup-setting');
   });
   await test.step('Quit names a change that cannot leave', async () => {

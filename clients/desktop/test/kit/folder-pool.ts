@@ -217,7 +217,7 @@ export class Member {
     return result.value;
   }
 
-  list(listing: { readonly path?: string; readonly words?: string } = {}) {
+  list(listing: { readonly path?: string; readonly words?: string; readonly link?: string } = {}) {
     return this.act((it, ...folder) => it.listFolder(...folder, { count: 100, ...listing }));
   }
 
