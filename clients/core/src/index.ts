@@ -175,6 +175,7 @@ export type {
   GuestFolderView,
   GuestPage,
   GuestRow,
+  GuestVersion,
 } from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
 export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';
@@ -202,7 +203,7 @@ export type {
   PairingView as LinkingView,
   PasskeyView,
 } from './view/account.ts';
-export { changeInWords } from './view/change-in-words.ts';
+export { changeInWords, settingInWords } from './view/change-in-words.ts';
 export type { Arrival, ClientView, NodeView, Notice, ServerView, Stage } from './view/client.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';
@@ -214,6 +215,7 @@ export {
 export type {
   Entry,
   FileEntry,
+  FolderTurn,
   Id,
   JoinEntry,
   MembershipEntry,
@@ -222,11 +224,13 @@ export type {
   Quote,
   RenameEntry,
   RetractedEntry,
+  SettingEntry,
   TextEntry,
   TextVersion,
   TransferState,
   UnreadableEntry,
 } from './view/entries.ts';
+export { isMinorChange } from './view/is-minor-change.ts';
 export { isMentioned, mentionedIn } from './view/mentions.ts';
 export type {
   Alarm,
