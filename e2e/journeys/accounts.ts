@@ -34,7 +34,7 @@ async function runSteps(test: ClusterTest): Promise<void> {
   await test.step('a person finds the id of the account, and the operator finds it in the list', async () => {
     await ada.createAccount(await cluster.firstAdminLink());
     await ada.createPool(canary('Pool'));
-    await ben.joinAsNewcomer(await ada.invite());
+    await ben.joinAsNewcomer(await ada.invite(), 'Benedict');
     await Promise.all([ada.isConnectedTo(1), ben.isConnectedTo(1)]);
     await ben.openSetting('Account');
     id = (await ben.page.locator('.account-id code').textContent()) ?? '';
@@ -83,14 +83,27 @@ async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known):
     await ben.press('Close');
     await ada.openSetting('Administration');
     await page.getByText('3 accounts', { exact: true }).waitFor();
-    await page.getByLabel('Find by id or label').fill('Ben');
-    await page.getByText('No account has such an id or label.').waitFor();
-    await page.getByLabel('Find by id or label').fill(` ${id.toUpperCase()}`);
+    await page.getByLabel('Find by id, name or label').fill('Nobody at all');
+    await page.getByText('No account has such an id, name or label.').waitFor();
+    await page.getByLabel('Find by id, name or label').fill(` ${id.toUpperCase()}`);
     await page.getByText('1 account', { exact: true }).waitFor();
+    await ada.list('Accounts').getByText('Benedict').waitFor();
     await ada.press(`Suspend ${id}`);
     await ben.hearsOfServers(/Your account is suspended/);
     await ada.press(`Resume ${id}`);
     await page.getByRole('button', { name: `Suspend ${id}` }).waitFor();
+  });
+  await test.step('the administrator makes a link for an account, and appoints Ben', async () => {
+    await ada.press('Invite a person');
+    await expect(page.getByLabel('Link for a new account')).toHaveValue(/#admin=/);
+    await keepShot(ada, 'accounts-link');
+    await page.keyboard.press('Escape');
+    await ada.press(`Appoint ${id}`);
+    await keepShot(ada, 'accounts-appoint');
+    await ada.press('Make an administrator');
+    await ada.list('Accounts').getByText('Administrator').waitFor();
+    await accounts('demote', id);
+    await ada.button(`Appoint ${id}`).waitFor();
   });
   await test.step('the administrator changes a limit, and keeps what the operator set meanwhile', async () => {
     await page.getByLabel('Pools for each account').fill('7');
@@ -119,7 +132,7 @@ async function deleteAccount(test: ClusterTest, { ada, ben, id, accounts }: Know
     await page.getByRole('textbox', { name: 'Label' }).fill('Ben from the choir');
     await ada.press('Save label');
     await ada.button('Save label').waitFor({ state: 'detached' });
-    await page.getByLabel('Find by id or label').fill('Choir');
+    await page.getByLabel('Find by id, name or label').fill('Choir');
     await ada.press(`Show ${id}`);
     await ada.button(`Delete ${id}`).scrollIntoViewIfNeeded();
     await keepShot(ada, 'accounts-label');
@@ -128,7 +141,7 @@ async function deleteAccount(test: ClusterTest, { ada, ben, id, accounts }: Know
     await ada.press(`Delete ${id}`);
     await keepShot(ada, 'accounts-delete');
     await ada.press('Delete for good');
-    await page.getByText('No account has such an id or label.').waitFor();
+    await page.getByText('No account has such an id, name or label.').waitFor();
     assert.doesNotMatch(await accounts(), new RegExp(id));
     await ben.hearsOfServers(/Your account is deleted/);
     await ben.page.getByRole('link', contact).waitFor();

@@ -73,8 +73,8 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await afterLosses(scene);
   await test.step('a pool is muted in its details', async () => {
     await choosePool(ben, 'Harbour');
-    await chooseLevel(ben, 'Nothing');
-    await expect(ben.page.getByRole('combobox', { name: 'Notify me of' })).toHaveValue('none');
+    await ben.page.getByRole('combobox', { name: 'Notify me of' }).selectOption('none');
+    await ben.page.getByRole('img', { name: 'Muted' }).waitFor();
     await chooseLevel(ben, 'Mentions');
     await browser.shows();
   });

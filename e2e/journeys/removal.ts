@@ -1,5 +1,6 @@
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
+import { act } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember } from '../kit/pools/membership.ts';
@@ -51,6 +52,7 @@ journey(
       await note.waitFor({ state: 'detached' });
       await cam.button('New pool').waitFor();
     });
+    await takeCharge(test, { ada, ben, pool });
   },
 );
 
@@ -86,6 +88,57 @@ journey(
     });
   },
 );
+
+async function takeCharge(
+  test: ClusterTest,
+  { ada, ben, pool }: { readonly ada: Person; readonly ben: Person; readonly pool: string },
+) {
+  await test.step('Ben is silenced and told so, and can still report a message', async () => {
+    await ada.press('Change the membership of Ben');
+    await ada.page.getByRole('switch', { name: 'Silence for everybody' }).click();
+    await ben.page.getByText(/^An owner has silenced you/).waitFor();
+    await ben
+      .list('Messages')
+      .getByText(/silenced you/)
+      .waitFor();
+    await ada.press('Close');
+    await ada.leavesDialog();
+    await act(ben, TEXT, 'Report');
+    await ben.page
+      .getByRole('dialog', { name: 'Report this message?' })
+      .getByRole('button', { name: 'Report' })
+      .click();
+    await ada.reads('I report this message.');
+    await ben.page.setViewportSize(PHONE);
+    await keepShot(ben, 'removal-silenced');
+  });
+  await test.step('Ben is removed from two pools at once, with his messages', async () => {
+    await ada.createPool('Committee', { declinesMailbox: true });
+    await ben.joinAsMember(await ada.invite());
+    await ada.button('Change the membership of Ben').waitFor();
+    await ada.open(pool);
+    await ada.reads('Hello from Ben');
+    await ada.press('Change the membership of Ben');
+    await ada.page.setViewportSize(PHONE);
+    await ada.page.getByRole('checkbox', { name: /^Also in .*Committee/ }).waitFor();
+    await keepShot(ada, 'removal-member');
+    await ada.press('Remove from this pool');
+    await ada.page.getByRole('checkbox', { name: /^Also delete their messages/ }).check();
+    await ada.page.getByRole('checkbox', { name: /^Also in .*Committee/ }).check();
+    await keepShot(ada, 'removal-also-in');
+    await ada.press('Remove');
+    await expect(ada.page.getByRole('dialog').getByText('Done.')).toHaveCount(2);
+    await keepShot(ada, 'removal-outcomes');
+    await ada.press('OK');
+    await ada
+      .list('Messages')
+      .getByText(/deleted a message of .?Ben/)
+      .waitFor();
+    await expect(
+      ben.page.getByLabel('Pools', { exact: true }).getByText(/removed you from/),
+    ).toHaveCount(2);
+  });
+}
 
 async function writeWhileOwnerIsAway(test: ClusterTest, hasMailbox: boolean) {
   const [ada, ben, cam] = [

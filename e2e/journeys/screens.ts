@@ -150,6 +150,11 @@ const DIALOGS: readonly DialogCase[] = [
     title: /in this pool$/,
     buttons: ['Members and files', 'Appear differently in this pool'],
   },
+  {
+    name: 'step-down',
+    title: 'Step down as owner',
+    buttons: ['Members and files', 'Step down as owner'],
+  },
   { name: 'leave', title: /^Leave/, buttons: ['Members and files', 'Leave'] },
   {
     name: 'paper-key-use',

@@ -97,6 +97,13 @@ function openAlone(kept: rare.KeptDevice) {
 for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday, extended } = forms.devices;
 
+  const { silenced } = forms.devices;
+  if (silenced)
+    t.test(`${commit}: an owner's settings name the pool and silence a member`, async (t) => {
+      const member = await openAlone(silenced);
+      t.has(member.pool, { name: 'Reef', rules: { silenced: [member.view.me?.userId] } });
+      await member.stop();
+    });
   const { standby, restoredRows } = forms;
   if (restoredRows)
     t.test(`${commit}: a restored cluster has its keys for pushes`, async (t) => {

@@ -52,11 +52,25 @@ t.test('a pool is made, filled and emptied by commands', async (t) => {
   t.match(shown, /Ben +[0-9a-f]{8} +member/);
   t.match(shown, /open invite +people left +ends\n[0-9a-f]{8} +1 /);
 
+  t.match(await run('pools', 'silence', 'book', 'ben'), /Ben only reads/);
+  t.match(await run('pools', 'show', 'book'), /Ben +[0-9a-f]{8} +silenced/);
+  await ada.rockpool.setRules(ada.rockpool.view().pools[0]?.id ?? '', { confirmations: 2 });
+  t.match(await agent.event('setting', ({ key }) => key === 'confirmations'), {
+    value: '2',
+    from: { name: 'Ada' },
+  });
+  t.match(await run('pools', 'unsilence', 'book', 'ben'), /Ben is not silenced/);
   t.match(await run('pools', 'owner', 'book', 'ben'), /Ben can invite and remove people now/);
   t.match(await run('pools', 'member', 'book', 'ben'), /Ben can invite and remove nobody/);
   t.notMatch(await run('pools', 'show', 'book'), /open invite/, 'Ben knew them');
   await run('pools', 'invite', 'book');
-  t.match(await run('pools', 'remove', 'book', 'cem'), /Cem gets nothing new.*1 open invite was/);
+  await people[2]?.rockpool.sendText(ada.rockpool.view().pools[0]?.id ?? '', 'spam');
+  await agent.event('message', ({ text }) => text === 'spam');
+  t.match(
+    await run('pools', 'remove', 'book', 'cem', '--with-messages'),
+    /Cem gets nothing new.*1 open invite was/,
+  );
+  t.match(await agent.event('retracted'), { from: { name: 'Cem' }, by: { name: 'Ada' } });
   await people[2]?.until('Cem is out', ({ pools }) => pools.length === 0);
   t.match(await run('pools', 'rename', 'book', 'Film club'), /Book club is now called Film club/);
   t.notMatch(await run('pools', 'show', 'film'), /open invite|Cem/);

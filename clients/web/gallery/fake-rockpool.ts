@@ -137,6 +137,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       const value = adminAnswer(request, !view().server.mayLackMajority);
       return value === undefined ? refused : { ok: true, value };
     },
+    accountNames: async () => ({ ok: true, value: {} }),
     ...ignoredActions,
     search: fakeSearch(view),
     showFrom: showFirstUnread(() => view().pools),

@@ -33,6 +33,7 @@ t.test('the pool with the newest entry comes first', async (t) => {
     entries: [
       { kind: 'text', timeMs: 2 },
       { kind: 'renamed', timeMs: 9 },
+      { kind: 'setting', timeMs: 10 },
     ],
   } as const;
   const empty = { entries: [], createdMs: 2.5 };

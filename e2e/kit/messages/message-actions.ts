@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright-core';
 import type { Person } from '../person.ts';
 
 const LONG_PRESS_MS = 700;
-const RARE_ACTIONS = /^(Whisper|Copy link|Link for|Keep on|Delete from)|important$/;
+const RARE_ACTIONS = /^(Report|Whisper|Copy link|Link for|Keep on|Delete from)|important$/;
 
 /** The newest message with these words in its own text and not in a quote, or with a picture of this name. */
 export function message(person: Person, words: string): Locator {

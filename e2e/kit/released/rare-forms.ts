@@ -29,6 +29,8 @@ export interface RareForms {
     everyday?: KeptDevice;
     /** Not in 819604aa. Ben's device after it has extended its sign-in. */
     extended?: KeptDevice;
+    /** Not in 819604aa. A silenced member of another cluster, whose pool has its name from a setting. */
+    silenced?: KeptDevice;
   };
   /** The devices of a second cluster, since 08f46f77. */
   readonly later?: Record<

@@ -13,6 +13,7 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
+import { silencedDevice } from './write-settings.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
@@ -69,6 +70,7 @@ await session([ben], async (b) => {
   await b.succeeds(b.rockpool.setListPlace(cove.poolId, 'archived'));
 });
 devices.everyday = await ben.keep();
+devices.silenced = await silencedDevice();
 
 /** Runs Ada's device, and keeps it as if it had lost power right after writing this row. */
 async function interrupt(row: string, as: keyof typeof devices) {

@@ -75,6 +75,8 @@ t.test('one node', async (t) => {
       { op: 'settings', pools: 1 },
       { op: 'delete', account: ben.id },
       { op: 'operator', contact: '', notice: '' },
+      { op: 'promote', account: ben.id },
+      { op: 'invite' },
     ];
     for (const request of requests) {
       t.match(await ask(ben.client, request), NOT_ADMIN, 'a second link made no administrator');
@@ -141,6 +143,19 @@ t.test('one node', async (t) => {
     const left = ids.filter((id) => !deleted.includes(id));
     t.same(await page(''), [left.slice(0, 20), left[20]], 'deleted ones leave no gaps');
   });
+});
+
+t.test('[ADM-1] an administrator invites a person, and appoints them', async (t) => {
+  const { open, anna } = await start(t, 1);
+  const answer = await ask(anna.client, { op: 'invite' });
+  const link = answer.type === 'accountInvite' ? answer.link : '';
+  const token = new Uint8Array(Buffer.from(link.split('#admin=')[1] ?? '', 'base64url'));
+  const [person, client] = [createTestPerson(HERE), await open()];
+  await client.register(person, { token });
+  await client.auth(person);
+  t.match(await ask(client, OVERVIEW), NOT_ADMIN, 'the link makes an ordinary account');
+  t.match(await ask(anna.client, { op: 'promote', account: accountId(person.ref) }), OK);
+  t.match(await ask(client, OVERVIEW), { type: 'overview' });
 });
 
 t.test('[ADM-2] every node is shown, also without a majority', async (t) => {

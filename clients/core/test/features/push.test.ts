@@ -156,6 +156,19 @@ async function newestPush({ room, world }: TestClient, device: string): Promise<
   return all.sort((x, y) => compareKeys(x.key, y.key)).at(-1)!;
 }
 
+t.test('[CON-13] a member’s browser wants no pushes of somebody who is silenced', async (t) => {
+  const { world, a, notify, benLeaves, says, settle } = await subscribed();
+  const c = await join(a, world.device());
+  await settle(PUSH_PAUSE_MS);
+  await act(a, (it, pool) => it.setSilenced(pool, userOf(c), true));
+  await settle(PUSH_PAUSE_MS);
+  await benLeaves();
+  await says('High tide');
+  await settle(PUSH_PAUSE_MS + MOMENT_MS);
+  t.same(notify.pushes.at(-1)?.rules.ignored.map(toHex), [userOf(c).slice(0, 16)]);
+  await stopAll(a, c);
+});
+
 t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is muted', async (t) => {
   const { a, b, ben, notify, subscription, benLeaves, says } = await subscribed();
   const before = await newestPush(a, ben.deviceId);

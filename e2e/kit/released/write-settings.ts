@@ -1,0 +1,22 @@
+// Makes a member's device on which an owner's settings have renamed the pool and silenced that member.
+
+import type * as Testing from '@rockpool/client-core/testing';
+import { keptDevice, load } from './kept-device.ts';
+import type { KeptDevice } from './rare-forms.ts';
+
+export async function silencedDevice(): Promise<KeptDevice> {
+  const { TestWorld, stopAll }: typeof Testing = await load('clients/core/testing/index');
+  const world = new TestWorld();
+  const owner = world.device().open(world.adminFragment);
+  await owner.succeeds(owner.rockpool.createAccount());
+  const { poolId } = await owner.succeeds(owner.rockpool.createPool('Harbour'));
+  const device = keptDevice(world.device());
+  const member = device.open(await owner.inviteFragment());
+  await member.succeeds(member.rockpool.createAccount());
+  await world.time.pass(5_000);
+  await owner.succeeds(owner.rockpool.renamePool(poolId, 'Reef'));
+  await owner.succeeds(owner.rockpool.setSilenced(poolId, member.view.me?.userId ?? '', true));
+  await world.time.pass(5_000);
+  await stopAll(owner, member);
+  return device.keep();
+}
