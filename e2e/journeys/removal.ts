@@ -95,7 +95,7 @@ async function takeCharge(
 ) {
   await test.step('Ben is silenced and told so, and can still report a message', async () => {
     await ada.press('Change the membership of Ben');
-    await ada.page.getByRole('switch', { name: 'Silence for everybody' }).click();
+    await ada.press('Silence');
     await ben.page.getByText(/^An owner has silenced you/).waitFor();
     await ben
       .list('Messages')

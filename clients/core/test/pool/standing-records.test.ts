@@ -21,7 +21,7 @@ t.test('[WEL-2] standing records show a pool, also those of an owner who has lef
     const signed = decodeAnyRecord(record);
     return signed.ok && body ? [signed.value.header.kind] : [];
   });
-  t.same(kinds.slice(0, 4), ['setting', 'pool', 'profile', 'program']);
+  t.same(kinds.slice(0, 5), ['setting', 'setting', 'pool', 'profile', 'program']);
   t.notOk(kinds.includes('text'));
   for (const client of [a, b]) await client.stop();
 

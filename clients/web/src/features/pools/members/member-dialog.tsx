@@ -11,7 +11,6 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { presenceOf } from '../../../ui/presence.ts';
 import { Step } from '../../../ui/step.tsx';
-import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { Choice as Checkbox } from '../create-pool.tsx';
@@ -69,17 +68,15 @@ function Silence({ pool, member }: MemberProps) {
   const { busy, error, run } = useAction();
   const isOn = isSilenced(pool, member);
   return (
-    <div className="dialog-choice">
-      <Switch
-        label={t('silence')}
-        isOn={isOn}
+    <Choice title={t('silence.title')} text={t('silence.effect', { name: member.name })}>
+      <Button
         busy={busy}
-        onChange={(wants) => run(() => rockpool.setSilenced(pool.id, member.userId, wants))}
+        onClick={() => run(() => rockpool.setSilenced(pool.id, member.userId, !isOn))}
       >
-        {t('silence.effect', { name: member.name })}
-      </Switch>
+        {t(isOn ? 'silence.end' : 'silence')}
+      </Button>
       {error !== undefined && <Failure error={error} />}
-    </div>
+    </Choice>
   );
 }
 
