@@ -160,13 +160,13 @@ t.test('[CON-13] a member’s browser wants no pushes of somebody who is silence
   const { world, a, notify, benLeaves, says, settle } = await subscribed();
   const c = await join(a, world.device());
   await settle(PUSH_PAUSE_MS);
-  await act(a, (it, pool) => it.setSilenced(pool, userOf(c), true));
-  await settle(PUSH_PAUSE_MS);
+  const silenced = userOf(c);
+  await c.stop();
+  await act(a, (it, pool) => it.setSilenced(pool, silenced, true));
   await benLeaves();
   await says('High tide');
-  await settle(PUSH_PAUSE_MS + MOMENT_MS);
-  t.same(notify.pushes.at(-1)?.rules.ignored.map(toHex), [userOf(c).slice(0, 16)]);
-  await stopAll(a, c);
+  t.same(notify.pushes.at(-1)?.rules.ignored.map(toHex), [silenced.slice(0, 16)]);
+  await a.stop();
 });
 
 t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is muted', async (t) => {

@@ -45,7 +45,7 @@ t.test('[CON-13] a silenced member only votes and whispers to owners', async (t)
     reaction: () => b.rockpool.react(id, poll, '👎', true),
   };
   for (const [name, action] of Object.entries(refused))
-    t.equal(await b.failureOf<unknown>(action()), 'POOL_SILENCED', name);
+    t.equal(await b.failureOf(action()), 'POOL_SILENCED', name);
   await act(b, (it) => it.vote(id, poll, [1]));
   t.equal(messageAt(c, poll).poll?.voterCount, 1);
   const report = await say(b, 'Look', { replyTo: await say(c, 'rude'), whisperTo: userOf(a) });
