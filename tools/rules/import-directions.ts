@@ -32,7 +32,6 @@ const WEB_PACKAGES = [
   '@noble/ciphers',
   '@tanstack/react-virtual',
   '@zip.js/zip.js',
-  'ical-generator',
   'idb',
   'intl-messageformat',
   'libheif-js',

@@ -12,6 +12,7 @@ import { broadcasts } from './features/broadcasts/api.ts';
 import { calls } from './features/calls/api.ts';
 import { chats } from './features/chats/api.ts';
 import { doctor } from './features/doctor/api.ts';
+import { events } from './features/events/api.ts';
 import { fileLinks } from './features/file-links/api.ts';
 import { files } from './features/files/api.ts';
 import { forwarding } from './features/forwarding/api.ts';
@@ -50,6 +51,7 @@ export const FEATURES = [
   withAccount(pins, () => import('./features/pins/pins.ts')),
   withAccount(receipts, () => import('./features/receipts/receipts.ts')),
   withAccount(polls, () => import('./features/polls/polls.ts')),
+  withAccount(events, () => import('./features/events/events.ts')),
   withAccount(whispers, () => import('./features/whispers/whispers.ts')),
   withAccount(lateChanges, () => import('./features/late-changes/late-changes.ts')),
   withAccount(profiles, () => import('./features/profiles/profiles.ts')),

@@ -143,6 +143,16 @@ export {
   type MeasuredPeer,
   type PeerFinding,
 } from './features/doctor/peer-findings.ts';
+export type {
+  Attendance,
+  DateChange,
+  DateList,
+  EventAnswer,
+  EventPlan,
+  ListedDate,
+  PlannedEvent,
+  Times,
+} from './features/events/api.ts';
 export type { FileLinkOptions, FileLinkView } from './features/file-links/api.ts';
 export { FILE_LINK_LIFE_MAX_MS } from './features/file-links/limits.ts';
 export { type LinkedFile, openFileLink } from './features/file-links/open-file-link.ts';

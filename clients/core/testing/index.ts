@@ -29,5 +29,6 @@ export { writtenConversation, writtenPeriod } from './written-conversation.ts';
 export { recordIn, writtenHistory } from './written-history.ts';
 export { signInAs, writtenMembers } from './written-members.ts';
 export { writtenPool } from './written-pool.ts';
+export { writtenSeries } from './written-series.ts';
 export { Club, ROUNDS_PER_YEAR } from './years/club.ts';
 export { type Figures, figuresOf } from './years/figures.ts';

@@ -81,7 +81,7 @@ export function* writtenPeriod(
 
 type Sign = (device: Bytes, message: Bytes) => Bytes;
 
-class WrittenLog {
+export class WrittenLog {
   readonly #sign: Sign;
   readonly #keys;
   readonly #index: RecordIndex;

@@ -209,15 +209,13 @@ t.test('a text whose chat never opened gets its chat, or goes as a whisper', asy
 t.test('no other code sends a message, or names its audience by itself', async (t) => {
   const cwd = new URL('../src/', import.meta.url);
   const sends =
-    /(rockpool|engine)\s*\.(sendText|offerFile|createPoll|sendPoll|forward)\(|whisperTo: undefined/;
+    /(rockpool|engine)\s*\.(sendText|offerFile|createPoll|sendPoll|planEvent|sendEvent|forward)\(|whisperTo: undefined/;
   const found = globSync('**/*.ts{,x}', { cwd }).filter((path) =>
     sends.test(readFileSync(new URL(path, cwd), 'utf8')),
   );
   t.same(found.sort(), [
     // The recording of a broadcast goes to those who could listen.
     'features/broadcasts/broadcast-dialog.tsx',
-    // The cancelling of an event is a reply to it.
-    'features/events/event-dialogs.tsx',
     // These two have forms that are about nothing but their audience.
     'features/hand-over/hand-over-dialog.tsx',
     'features/moving-in/import-form.tsx',

@@ -54,7 +54,15 @@ export function newOutbox() {
       void writer.write({ name, args, ...answer });
       return answer.promise;
     };
-  const names = ['sendText', 'offerFile', 'sendPoll', 'forward', 'editText', 'retract'];
+  const names = [
+    'sendText',
+    'offerFile',
+    'sendPoll',
+    'sendEvent',
+    'forward',
+    'editText',
+    'retract',
+  ];
   const engine = Object.fromEntries(names.map((name) => [name, action(name)]));
   const queue = new SendQueue(engine as unknown as Rockpool);
   return {

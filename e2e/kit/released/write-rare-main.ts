@@ -13,6 +13,7 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
+import { writeSeries } from './write-series.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
@@ -143,6 +144,7 @@ await session([ann, bob], async (a, b) => {
   await act(b, (it, pool) => it.vote(pool, entryId, [1]));
   await act(a, (it, pool) => it.closePoll(pool, entryId));
   await act(a, (it, pool) => it.markEntry(pool, hello, 'confirm', true));
+  await writeSeries(a, b);
   await say(a, 'psst', { whisperTo: userOf(b) });
   // A full page of each log gets a summary.
   for (let count = 0; count < 100; count++) {

@@ -6,6 +6,7 @@ import { accept, type Result } from '../encoding/result.ts';
 import { map, type Shape, type ShapeType, uint } from '../encoding/shape.ts';
 import { RECORD_BODY_BYTES_MAX } from '../limits.ts';
 import { BOARD_KINDS } from './kinds/board.ts';
+import { EVENTS_KINDS } from './kinds/events.ts';
 import { FOLDERS_KINDS } from './kinds/folders.ts';
 import type { SecondKindRules } from './kinds/kind.ts';
 import { MESSAGES_KINDS } from './kinds/messages.ts';
@@ -25,6 +26,7 @@ const KINDS = {
   ...REACTIONS_KINDS,
   ...PINS_KINDS,
   ...POLLS_KINDS,
+  ...EVENTS_KINDS,
   ...RINGING_KINDS,
   ...PREVIEWS_KINDS,
   ...RECEIPTS_KINDS,

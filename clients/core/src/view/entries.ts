@@ -52,6 +52,8 @@ export interface MessageMarks {
   readonly whisperTo?: PersonView;
   /** Its text cannot be edited, because others answer it as it is. */
   readonly isFixed?: true;
+  /** Stands for its text in quotes, copies and notifications, because notes have changed what it says. */
+  readonly shortText?: string;
   /** Only owners were allowed to write, and the author was none. It is not counted as unread. */
   readonly isUnpermitted?: true;
   /** It, or its newest edit, came here before its author was removed, but the remover lacked it. Others may not see it. */

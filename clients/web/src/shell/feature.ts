@@ -18,7 +18,7 @@ import type { Draft } from './composer/draft.ts';
 import type { Outbox } from './composer/outbox.ts';
 import type { PoolNote } from './notes/ranked-notes.ts';
 import type { Message, PoolRights } from './rights.ts';
-import type { MessageTraitsOf, PoolTraitsOf } from './traits.ts';
+import type { MessageTraitsOf, PoolTraitsOf, TextWordsOf } from './traits.ts';
 
 export interface Feature {
   /** By the name in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type an address, so each checks its conditions. */
@@ -27,6 +27,8 @@ export interface Feature {
   /** How the shell must treat a pool or a message. If two features name the same trait, the later one counts. */
   readonly poolTraits?: readonly PoolTraitsOf[];
   readonly messageTraits?: readonly MessageTraitsOf[];
+  /** The first answer replaces a text wherever it is quoted, listed or announced. */
+  readonly textWords?: readonly TextWordsOf[];
 
   /** Lines about the device or the account, in whichever pane is shown. */
   readonly pageBars?: readonly FunctionComponent[];
@@ -259,6 +261,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     dialogs: Object.fromEntries(dialogs),
     poolTraits: all('poolTraits'),
     messageTraits: all('messageTraits'),
+    textWords: all('textWords'),
     pageBars: all('pageBars'),
     pageParts: all('pageParts'),
     panels: all('panels'),

@@ -45,10 +45,12 @@ type SomePool = {
 
 export type PoolTraitsOf = (pool: SomePool) => PoolTraits | undefined;
 export type MessageTraitsOf = (entry: TextEntry | FileEntry) => MessageTraits | undefined;
+export type TextWordsOf = (text: string) => string | undefined;
 
 interface Sources {
   readonly poolTraits: readonly PoolTraitsOf[];
   readonly messageTraits: readonly MessageTraitsOf[];
+  readonly textWords?: readonly TextWordsOf[];
 }
 
 let sources: Sources = { poolTraits: [], messageTraits: [] };
@@ -62,6 +64,14 @@ export function poolTraits(pool: SomePool): PoolTraits {
   return Object.assign({}, ...sources.poolTraits.map((of) => of(pool)));
 }
 
+export function textWords(text: string): string | undefined {
+  return sources.textWords?.map((of) => of(text)).find((words) => words !== undefined);
+}
+
 export function messageTraits(entry: TextEntry | FileEntry): MessageTraits {
-  return Object.assign({}, ...sources.messageTraits.map((of) => of(entry)));
+  const words = entry.kind === 'text' ? textWords(entry.shortText ?? entry.text) : undefined;
+  return Object.assign(
+    words === undefined ? {} : { words },
+    ...sources.messageTraits.map((of) => of(entry)),
+  );
 }

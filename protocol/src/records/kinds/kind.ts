@@ -7,6 +7,8 @@ export interface SecondKindRules extends Meaning {
   readonly body: Shape<object>;
   /** It says something about the message that its `of` names, and expires with that message. */
   readonly isNote?: true;
+  /** It is a note about the day in its `date`. Such notes pile up, so they are read by the month, and not with their message. */
+  readonly isDated?: true;
   /** It has words, files or drawings of a person. It expires, and a pool may hide it from newcomers. */
   readonly isContent?: true;
   /** Records of this kind stay in force however old they are, so a device reads them at each start. */

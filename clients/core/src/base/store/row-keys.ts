@@ -34,7 +34,8 @@ export interface LogKeys {
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
   /** Key of the row that has the position of a note on a message. Listing the key without `note` finds all. */
-  noteOn(message: Bytes, note?: Bytes): string;
+  notesOn(message: Bytes): string;
+  noteOn(message: Bytes, month?: string, note?: Bytes): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
@@ -61,8 +62,9 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,
     indexed: `${named('indexed')}/`,
     byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
-    noteOn: (message, note) =>
-      `${notes}/${short(message)}/${note === undefined ? '' : short(note)}`,
+    notesOn: (message) => `${notes}/${short(message)}`,
+    noteOn: (message, month, note) =>
+      `${notes}/${short(message)}${month === undefined ? '' : `@${month}`}/${note === undefined ? '' : short(note)}`,
     marks,
     mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
     summary: (logKey, page) => `${summaries}/${logKey}/${digits(page)}`,

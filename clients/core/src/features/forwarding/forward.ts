@@ -13,7 +13,7 @@ import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import { note } from '../../records/logs/record-batch.ts';
-import type { FileEntry, Id } from '../../view/entries.ts';
+import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import type { AlbumPlace } from '../files/api.ts';
 import { openFile, writeOffer } from '../files/offer-file.ts';
 import { previewToSend, readPreview } from '../files/previews.ts';
@@ -63,7 +63,9 @@ export async function forward(
     const copy = await (entry.kind === 'file'
       ? offerAgain(engine, { entry, room }, target.value, albums.get(entry.id), captionId)
       : target.value.write({
-          text: isToOwn ? withSource(sourceOf(engine, poolId, entry), entry.text) : entry.text,
+          text: isToOwn
+            ? withSource(sourceOf(engine, poolId, entry), textOf(entry))
+            : textOf(entry),
         }));
     if (!copy.ok) return copy;
     copies.set(entry.id, copy.value.entryId);
@@ -134,6 +136,8 @@ async function findTarget(
     prepared.value(content, (of) => (isMarked ? [note('forwarded', { v: 1, of })] : []));
   return succeeded({ room, whisperTo: options.whisperTo, write });
 }
+
+const textOf = ({ shortText, text }: TextEntry) => shortText ?? text;
 
 function sourceOf(engine: FeatureContext, poolId: Id, { author }: Message): string {
   const pool = engine.view().pools.find(({ id }) => id === poolId);

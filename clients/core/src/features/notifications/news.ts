@@ -12,6 +12,7 @@ import type { ClientView } from '../../view/client.ts';
 import type { Entry, FileEntry, Id, PersonView, TextEntry } from '../../view/entries.ts';
 import { isMentioned } from '../../view/mentions.ts';
 import type { PoolView } from '../../view/pool.ts';
+import { isReminderText } from '../events/event-line.ts';
 
 /** The keys under which a page keeps its choices. The agent keeps them for its windows, and reads these for its tray. */
 export const NOTIFICATION_CHOICES = {
@@ -41,6 +42,17 @@ export function levelOf(pool: PoolView): NotifyLevel {
 /** [PUSH-1] Whether a person who wants only mentions is told of a message. */
 export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): boolean {
   return isMentioned(entry, reader) || entry.replyTo?.author?.userId === reader.userId;
+}
+
+/** [PUSH-1] Whether a person is told of a message. The reminder of an event is only for those whom it mentions. */
+export function isWantedBy(
+  level: NotifyLevel,
+  entry: TextEntry | FileEntry,
+  reader: PersonView,
+): boolean {
+  const isReminder = entry.kind === 'text' && entry.replyTo && isReminderText(entry.text);
+  if (isReminder) return level !== 'none' && isMentioned(entry, reader);
+  return isWanted(level, isMeantFor(entry, reader));
 }
 
 /** [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows. */
@@ -76,7 +88,8 @@ export function summaryOf(
   entry: TextEntry | FileEntry,
   entries: readonly Entry[],
 ): { readonly entryId: Id; readonly text: string; readonly subject?: PushSubject } {
-  if (entry.kind === 'text') return { entryId: entry.id, text: entry.text.trim() };
+  if (entry.kind === 'text')
+    return { entryId: entry.id, text: (entry.shortText ?? entry.text).trim() };
   const { album, preview, mediaType } = entry;
   const plain = { entryId: entry.id, text: entry.folder?.name ?? entry.name };
   if (preview?.waveform) return { ...plain, subject: { is: 'voice', count: 1 } };
@@ -194,7 +207,7 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
   const counts = (entry: TextEntry | FileEntry) =>
     !(entry.mine || entry.isUnpermitted) && pool.ignored[entry.author.userId] === undefined;
   const isTold = (entry: TextEntry | FileEntry) =>
-    counts(entry) && isWanted(levelOf(pool), isMeantFor(entry, reader));
+    counts(entry) && isWantedBy(levelOf(pool), entry, reader);
   const known = new Map(before.entries.map((entry) => [entry.id, entry]));
   return pool.entries.filter(isMessage).findLast((entry) => {
     if (entry.wasStored || entry.timeMs < fromMs) return false;

@@ -18,6 +18,9 @@ const PIN = noteKind('pin', { read, fetchesMessage });
 const IMPORTANT = noteKind('important', { read, fetchesMessage });
 const CONFIRM = noteKind('confirm', { read });
 
+const keeps = ({ isPinned, importance }: MessageMarks) =>
+  isPinned === true || importance !== undefined;
+
 export function start(): PartOf<typeof pins> {
   return {
     pool: (room) => ({
@@ -25,10 +28,10 @@ export function start(): PartOf<typeof pins> {
         notes: [PIN, IMPORTANT, CONFIRM],
         fields: ['isPinned', 'importance'],
         mark: (message) => mark(room, message),
-        keeps: ({ isPinned, importance }) => isPinned === true || importance !== undefined,
+        keeps,
       },
       view: () => {
-        const marked = room.entries.marks.kept();
+        const marked = room.entries.marks.kept(keeps);
         return marked.length > 0 ? { marked } : {};
       },
       summary: () => ({ shorten: ({ marked: _, ...view }) => view }),

@@ -20,7 +20,7 @@ import {
   quoteOf,
   RETRACT,
 } from './marked-entry.ts';
-import { Notes, type NotesHost } from './notes.ts';
+import { type Note, Notes, type NotesHost } from './notes.ts';
 
 export interface EntryMarksHost
   extends NotesHost,
@@ -71,7 +71,7 @@ export class EntryMarks {
   readonly #unreached = new Set<string>();
   /** By entry id of an edited text of this person: where its newest edit is. */
   readonly #edits = new Map<string, Position>();
-  #keptEntries: readonly Message[] = [];
+  readonly #keptEntries = new Map<Marker['keeps'], readonly Message[]>();
 
   constructor(host: EntryMarksHost) {
     this.#host = host;
@@ -224,16 +224,22 @@ export class EntryMarks {
     return isTextOrFile(entry) && this.#markers.some((marker) => marker.keeps?.(entry));
   }
 
-  /** The entries that are kept in memory, oldest first. Returns the same array until they change. */
-  kept(): readonly Message[] {
+  /** The notes in memory about a record id (hex), oldest first. */
+  notesAbout(id: string): readonly Note[] {
+    return this.#notes.about(id);
+  }
+
+  /** The entries that are kept in memory, all or those of one marker, oldest first. Returns the same array until they change. */
+  kept(keeps?: Marker['keeps']): readonly Message[] {
     const entries = [...this.#kept]
       .map((id) => this.#host.window.timeline.find(id))
-      .filter(isTextOrFile);
+      .filter(isTextOrFile)
+      .filter((entry) => keeps?.(entry) ?? true);
     entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
-    const before = this.#keptEntries;
+    const before = this.#keptEntries.get(keeps) ?? [];
     const isSame = entries.length === before.length && entries.every((it, at) => it === before[at]);
-    if (!isSame) this.#keptEntries = entries;
-    return this.#keptEntries;
+    this.#keptEntries.set(keeps, isSame ? before : entries);
+    return isSame ? before : entries;
   }
 
   #mark<E extends Entry>(before: E, origin: Origin): E {

@@ -48,6 +48,8 @@ export interface NotedMessage {
   readonly lastEdit: Note<string> | undefined;
   /** The marks that the message has so far, including those from earlier markers. */
   readonly marks: MessageMarks;
+  /** Whether the rules let the writer of a note write at its time. */
+  mayWrite(note: Note): boolean;
 }
 
 /** A feature's part in each text and file: the notes that it reads, and the marks that it makes of them. */
@@ -170,7 +172,8 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     ...(!isPermitted && { isUnpermitted: true as const }),
     ...(isUnconfirmed && { isUnconfirmed }),
   };
-  const message = { entry, origin, notes, lastEdit, marks };
+  const mayWrite = (note: Note) => context.mayWrite(note.user, note.key);
+  const message = { entry, origin, notes, lastEdit, marks, mayWrite };
   for (const marker of context.markers) Object.assign(marks, marker.mark(message));
   return marks;
 }
@@ -192,7 +195,8 @@ export function quoteOf(entry: Entry): Quote {
   const { id: entryId, author, kind } = entry;
   if (kind === 'retracted') return { entryId, author, kind };
   if (!isTextOrFile(entry)) return {};
-  const whole = entry.kind === 'text' ? entry.text : (entry.folder?.name ?? entry.name);
+  const whole =
+    entry.kind === 'text' ? (entry.shortText ?? entry.text) : (entry.folder?.name ?? entry.name);
   // The quote must not end with half of a surrogate pair.
   const start = whole.slice(0, QUOTE_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
   return { entryId, author, kind: entry.kind, text: start === whole ? whole : `${start}…` };

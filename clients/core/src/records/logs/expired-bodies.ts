@@ -62,7 +62,10 @@ export class ExpiredBodies {
     const gone = records.filter((record) => this.#goesWith(record, 'edit'));
     if (gone.length === 0) return;
     const byId = new Map(gone.map((record) => [toHex(record.id), record]));
-    const notes = await this.#second.notesOn(gone.map(({ id }) => id));
+    const notes = await this.#second.notesOn(
+      gone.map(({ id }) => id),
+      'all',
+    );
     await this.#second.deleteBodies(notes, undefined, (note) => {
       const id = messageOf(note);
       return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);

@@ -16,6 +16,12 @@ export function messageOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | 
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
 }
 
+/** The month that a dated note is about, as `2027-03`. */
+export function monthOf(record: Pick<HeldRecord, 'header' | 'wire'>): string | undefined {
+  const body = SECOND_KINDS.get(record.header.kind)?.isDated ? secondBodyOf(record) : undefined;
+  return body !== undefined && 'date' in body ? body.date.slice(0, '2027-03'.length) : undefined;
+}
+
 /** Whether notes of this kind have content of their message, as edits and previews do. They are deleted and withheld with it. */
 export function isPartOfMessage(kind: string): boolean {
   const { isNote, isContent } = SECOND_KINDS.get(kind) ?? {};

@@ -130,10 +130,10 @@ export class PoolLog {
   }
 
   /** The positions of the notes on these messages. An outdated index may yield other positions. */
-  notesOn(ids: readonly Bytes[]): Promise<readonly Position[]> {
+  notesOn(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
     const { index } = this.#held;
     return this.#enqueue(async () => [
-      ...(await Promise.all(ids.map((id) => index.notesOn(id)))).flat(),
+      ...(await Promise.all(ids.map((id) => index.notesOn(id, month)))).flat(),
       ...this.loose.notesOn(ids),
     ]);
   }

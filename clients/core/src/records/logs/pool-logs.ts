@@ -349,9 +349,9 @@ export class PoolLogs {
     return found.filter((record) => equalBytes(wholeOf(record) ?? new Uint8Array(0), id));
   }
 
-  /** All stored notes about the message with this record id. */
-  async notesOn(id: Bytes): Promise<readonly HeldRecord[]> {
-    return this.reader.readAt(await this.#second.notesOn([id]));
+  /** The stored notes about the message with this record id: those without a date, or those of a month. */
+  async notesOn(id: Bytes, month?: string): Promise<readonly HeldRecord[]> {
+    return this.reader.readAt(await this.#second.notesOn([id], month));
   }
 
   /** To be called when the pool's chain has grown. */

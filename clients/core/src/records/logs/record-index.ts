@@ -16,16 +16,17 @@ import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
-import { isPartOfMessage, messageOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf, monthOf } from './expiring-notes.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
- * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
+ * Why a record is read, however old it is: `board` when the whiteboard is opened, `poll` when events are listed, the others at
+ * each start.
  * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
  * - `file`: it offers a file or a parcel, or is a whisper or a grant of keys to whispers.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
-export type Mark = 'state' | 'file' | 'open' | 'board';
+export type Mark = 'state' | 'file' | 'open' | 'board' | 'poll';
 
 /** A change of an existing kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
@@ -89,7 +90,8 @@ export class RecordIndex {
     const position = encodeCbor([header.device, header.incarnation, header.seq]);
     const rows: Row[] = [[this.#keys.byId(id), position]];
     const message = messageOf(record);
-    if (message !== undefined) rows.push([this.#keys.noteOn(message, id), position]);
+    if (message !== undefined)
+      rows.push([this.#keys.noteOn(message, monthOf(record), id), position]);
     if (message !== undefined && isPartOfMessage(header.kind))
       rows.push([this.#keys.byId(message, id), position]);
     const mark = markOf(record);
@@ -120,9 +122,11 @@ export class RecordIndex {
     return this.#positionsAt(this.#keys.byId(id));
   }
 
-  /** The notes that expire with the message with this id. */
-  notesOn(id: Bytes): Promise<readonly Position[]> {
-    return this.#positionsAt(this.#keys.noteOn(id));
+  /** The notes that expire with the message with this id: those without a date, those of a month, or `all`. */
+  notesOn(id: Bytes, month?: string): Promise<readonly Position[]> {
+    return this.#positionsAt(
+      month === 'all' ? this.#keys.notesOn(id) : this.#keys.noteOn(id, month),
+    );
   }
 
   async #positionsAt(prefix: string): Promise<readonly Position[]> {

@@ -1,81 +1,172 @@
-// The coming events of a pool. They are searched for, because the view has only the newest messages.
+// The coming dates of a pool's events, each with the person's answer.
 
-import type { ActionResult, Id, Rockpool, SearchResult } from '@rockpool/client-core';
-import { useEffect, useState } from 'react';
+import type { DateChange, EventAnswer, ListedDate } from '@rockpool/client-core';
+import { areTimes, DATES_LISTED, overMsOf } from '@rockpool/client-core/events';
+import { Pencil } from 'lucide-react';
+import { type FormEvent, useId, useState } from 'react';
 import { openDialog, openEntry } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { hasAllFeatures, maySend, mayWrite } from '../../shell/rights.ts';
-import { Button } from '../../ui/button.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { failedUnexpectedly } from '../../ui/own-error.ts';
+import { useAction } from '../../ui/use-action.ts';
 import { EventFacts } from './event-card.tsx';
-import { EVENT_MARK } from './event-text.ts';
 import { inMenu } from './menu-texts.ts';
-import { comingEvents } from './plan.ts';
-import { t } from './texts.ts';
-
-/** This many of the newest events are looked at. */
-const EVENTS_MAX = 500;
+import { ANSWERS, t, timesInWords } from './texts.ts';
+import { TimesFields, timesIn, typedTimes } from './times-fields.tsx';
+import { useAsked } from './use-asked.ts';
 
 export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
-  const found = useFound(useServices().rockpool, pool.id);
-  const { hits = [], progress = 0 } = found?.ok ? found.value : {};
-  // What the view has is newer than what was found.
-  const shown = pool.entries.filter((it) => it.kind === 'text');
-  const older = hits.filter(({ entry }) => !pool.entries.some(({ id }) => id === entry.id));
-  const messages = [...older.map(({ entry }) => entry), ...shown];
-  const coming = comingEvents(
-    messages.filter(({ author }) => pool.ignored[author.userId]?.how !== 'blocked'),
-    Date.now(),
-  );
+  const { rockpool } = useServices();
+  const [limit, setLimit] = useState(DATES_LISTED);
+  const [changed, setChanged] = useState<ListedDate>();
+  const { events = [] } = pool;
+  const basis = events.map(({ id, event }) => [id, event?.revision, event?.next.date]).join();
+  const list = useAsked(() => rockpool.listEvents(pool.id, limit), `${limit} ${basis}`);
+  const mayPlan = mayWrite(pool) && maySend(pool) && hasAllFeatures(pool);
+  const mayChange = ({ entryId }: ListedDate) =>
+    mayPlan &&
+    events.some(({ id, event }) => id === entryId && event?.mayChange && event.plan.repeat);
+  const { dates = [], hasMore = false } = list?.ok ? list.value : {};
   return (
     <Dialog title={inMenu('coming')} onClose={onClose}>
-      {coming.length > 0 && (
+      {dates.length > 0 && (
         <ul className="coming-events">
-          {coming.map((event) => (
-            <li key={event.entryId}>
-              <button type="button" onClick={() => openEntry(pool.id, event.entryId)}>
-                <strong dir="auto">{event.title}</strong>
-                <ErrorBoundary fallback={`${event.start.replace('T', ' ')} (${event.zone})`}>
-                  <EventFacts event={event} />
-                </ErrorBoundary>
-              </button>
-            </li>
+          {dates.map((date) => (
+            <DateRow
+              key={`${date.entryId}/${date.date}`}
+              {...{ pool, date }}
+              onChange={mayChange(date) ? () => setChanged(date) : undefined}
+            />
           ))}
         </ul>
       )}
-      {found?.ok === false ? (
-        <Failure error={found.error} />
+      {list?.ok === false ? (
+        <Failure error={list.error} />
       ) : (
-        (progress < 1 || coming.length === 0) && (
+        dates.length === 0 && (
           <p className="soft" role="status">
-            {t(progress < 1 ? 'searching' : 'none')}
+            {t(list === undefined ? 'searching' : 'none')}
           </p>
         )
       )}
-      {mayWrite(pool) && maySend(pool) && hasAllFeatures(pool) && (
-        <Button onClick={() => openDialog('event')}>{inMenu('plan')}</Button>
-      )}
+      {hasMore && <Button onClick={() => setLimit(limit + DATES_LISTED)}>{t('later')}</Button>}
+      {mayPlan && <Button onClick={() => openDialog('event')}>{inMenu('plan')}</Button>}
+      {changed && <DateDialog pool={pool} date={changed} onClose={() => setChanged(undefined)} />}
     </Dialog>
   );
 }
 
-/** Each search reads a further part of the history. */
-function useFound(rockpool: Rockpool, poolId: Id) {
-  const [found, setFound] = useState<ActionResult<SearchResult>>();
-  useEffect(() => {
-    if (found !== undefined && (!found.ok || found.value.progress >= 1)) return;
-    let isWanted = true;
-    void rockpool
-      .search({ poolId, words: EVENT_MARK, kind: 'text', limit: EVENTS_MAX })
-      .catch(failedUnexpectedly)
-      .then((next) => isWanted && setFound(next));
-    return () => {
-      isWanted = false;
-    };
-  }, [rockpool, poolId, found]);
-  return found;
+function DateRow(
+  props: PoolProps & { readonly date: ListedDate; readonly onChange: (() => void) | undefined },
+) {
+  const { pool, date, onChange } = props;
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  const id = useId();
+  // The answer is shown at once. A second tap repeats it, so that a double tap takes nothing back.
+  const [unsent, setUnsent] = useState<EventAnswer>();
+  if (unsent !== undefined && unsent === date.answer) setUnsent(undefined);
+  const answer = async (given: EventAnswer) => {
+    if (given === (unsent ?? date.answer)) return;
+    setUnsent(given);
+    const sent = await run(() => rockpool.answerEvent(pool.id, date.entryId, given, date.date));
+    if (!sent.ok) setUnsent(undefined);
+  };
+  return (
+    <li data-cancelled={date.isCancelled}>
+      <button
+        id={id}
+        type="button"
+        className="coming-date"
+        onClick={() => openEntry(pool.id, date.entryId)}
+      >
+        <strong dir="auto">{date.title}</strong> <time>{timesInWords(date, date.zone)}</time>{' '}
+        <span className="soft small">
+          {date.isCancelled ? t('cancelled') : t('counts', date.counts)}
+        </span>
+      </button>
+      {onChange && (
+        <IconButton
+          label={t('date.change')}
+          aria-describedby={id}
+          icon={<Pencil />}
+          onClick={onChange}
+        />
+      )}
+      {!date.isCancelled && (
+        <fieldset aria-labelledby={id} disabled={!maySend(pool)}>
+          {ANSWERS.map((it) => {
+            const isChosen = it === (unsent ?? date.answer);
+            return (
+              <Button
+                key={it}
+                look={isChosen ? 'primary' : 'plain'}
+                aria-pressed={isChosen}
+                onClick={() => answer(it)}
+              >
+                {t(it)}
+              </Button>
+            );
+          })}
+        </fieldset>
+      )}
+      {error !== undefined && <Failure error={error} />}
+    </li>
+  );
+}
+
+/** Moves or cancels one date of a series. Saving a cancelled date brings it back. */
+function DateDialog(
+  props: PoolProps & { readonly date: ListedDate; readonly onClose: () => void },
+) {
+  const { pool, date, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [typed, setTyped] = useState(typedTimes(date));
+  const times = timesIn(typed);
+  const isPast = areTimes(times) && overMsOf(times, date.zone) <= Date.now();
+  const send = async (change: DateChange) => {
+    const sent = await run(() =>
+      rockpool.changeEventDate(pool.id, date.entryId, date.date, change),
+    );
+    if (sent.ok) onClose();
+  };
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    void send(times);
+  };
+  return (
+    <Dialog title={t('date.change')} onClose={onClose}>
+      <p>
+        <strong dir="auto">{date.title}</strong>
+        <EventFacts plan={{ zone: date.zone }} date={date} />
+      </p>
+      <form className="dialog-form" onSubmit={submit}>
+        <TimesFields
+          {...{ typed, isPast }}
+          zone={date.zone}
+          change={(part) => setTyped({ ...typed, ...part })}
+        />
+        <p className="soft">{t('edit.effect')}</p>
+        {error !== undefined && <Failure error={error} />}
+        <div className="dialog-actions">
+          {!date.isCancelled && (
+            <Button
+              look="danger"
+              busy={busy}
+              onClick={() => send({ ...timesIn(typedTimes(date)), isCancelled: true })}
+            >
+              {t('date.cancel')}
+            </Button>
+          )}
+          <Button look="primary" type="submit" busy={busy} disabled={!areTimes(times) || isPast}>
+            {t(date.isCancelled ? 'date.restore' : 'date.move')}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
 }

@@ -1,74 +1,186 @@
-// Planning, repeating and cancelling an event.
+// Planning, editing, repeating and cancelling an event.
 
-import type { Id, PoolView } from '@rockpool/client-core';
-import { toCleanLine } from '@rockpool/protocol';
-import type { FormEvent } from 'react';
+import type { EventPlan, PlannedEvent, PoolView } from '@rockpool/client-core';
+import {
+  areTimes,
+  cleanPlan,
+  DAY_MS,
+  dayOf,
+  isClock,
+  isComing,
+  lastDayOf,
+  movedTo,
+  NOTES_BYTES_MAX,
+  nextWeek,
+  overMsOf,
+  PLACE_BYTES_MAX,
+  plannedSlots,
+  TITLE_BYTES_MAX,
+  timeMsOf,
+} from '@rockpool/client-core/events';
+import { type FormEvent, useId } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
 import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
 import { useSendApart } from '../../shell/composer/use-outbox.ts';
 import type { PoolProps, PopupProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { SelectField } from '../../ui/select-field.tsx';
+import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { EventFacts } from './event-card.tsx';
-import { eventOf, type Plan } from './event-text.ts';
 import { inMenu } from './menu-texts.ts';
-import { DAY_MS, nextWeek, pollOfPlan, startMsOf } from './plan.ts';
-import { answersInWords, dayInWords, ownZone, t, zoneInWords } from './texts.ts';
+import { dayInWords, ownZone, t } from './texts.ts';
+import { TimesFields, timesIn, typedTimes } from './times-fields.tsx';
 
-/** Two of these, the time and the zone fit into the question of a poll. */
-const LENGTH_MAX = 120;
-/** The text of an event has a year of four digits. */
-const START = /^\d{4}-\d\d-\d\dT\d\d:\d\d$/;
+const REPEATS = ['once', 'weekly', 'monthly'] as const;
 
-export function PlanDialog(
-  props: PoolProps & { readonly first?: Plan; readonly repeats?: Id; readonly onClose: () => void },
+type Form = ReturnType<typeof formOf>;
+
+function formOf(plan: EventPlan) {
+  const { title, place = '', notes = '', until = '' } = plan;
+  const repeat: (typeof REPEATS)[number] = plan.repeat ?? 'once';
+  return { title, place, notes, repeat, until, ...typedTimes(plan) };
+}
+
+function planIn(form: Form, zone: string): EventPlan | undefined {
+  const { title, place, notes, repeat, until } = form;
+  const series = repeat !== 'once' && { repeat, until };
+  return cleanPlan({ title, place, notes, zone, ...timesIn(form), ...series });
+}
+
+function PlanForm(
+  props: PoolProps & {
+    readonly first: EventPlan;
+    readonly draftName: string;
+    /** The time from which the pool's time limit counts. */
+    readonly writtenMs: number;
+    readonly button: string;
+    readonly busy?: boolean;
+    readonly onSubmit: (plan: EventPlan, forgetDraft: () => void) => void;
+  },
 ) {
-  const { pool, first, onClose } = props;
-  const sendPoll = useSendApart(pool, 'public');
-  const { zone = ownZone(), ...empty } = first ?? { title: '', start: '', place: '' };
-  const { form, change, clear } = useFormDraft(pool.id, `event/${props.repeats ?? 'new'}`, empty);
-  const plan = { ...form, zone };
-  const field = (name: keyof typeof form) => ({
+  const { pool, first, writtenMs } = props;
+  const { zone } = first;
+  const { form, change, clear } = useFormDraft(pool.id, `event/${props.draftName}`, formOf(first));
+  const field = (name: 'title' | 'place') => ({
     value: form[name],
     onChange: ({ target }: { target: HTMLInputElement }) => change({ [name]: target.value }),
   });
-  const leftMs = START.test(plan.start) ? startMsOf(plan) - Date.now() : Number.NaN;
+  const plan = planIn(form, zone);
+  const single = form.repeat === 'once' && areTimes(timesIn(form)) ? timesIn(form) : undefined;
+  const last = (plan && plannedSlots({ plan, firstDay: dayOf(plan.start) }).at(-1)) ?? single;
+  const isPast = last !== undefined && overMsOf(last, zone) <= Date.now();
   const keptDays = pool.rules?.keptDays ?? 0;
-  const send = (event: FormEvent) => {
+  const lastDay = lastDayOf(zone, writtenMs, keptDays);
+  const isTooLate = lastDay !== undefined && form.repeat !== 'once' && form.until > lastDay;
+  const expires =
+    single && keptDays > 0 && timeMsOf(single.start, zone) > writtenMs + keptDays * DAY_MS;
+  const isReady = plan !== undefined && !isPast && !isTooLate;
+  const submit = (event: FormEvent) => {
     event.preventDefault();
-    const poll = pollOfPlan(plan, answersInWords());
-    sendPoll({ text: plan.title, newPoll: poll }, () => {
-      clear();
-      onClose();
-    });
+    if (isReady) props.onSubmit(plan, clear);
   };
   return (
-    <Dialog title={inMenu(first ? 'repeat' : 'plan')} onClose={onClose}>
-      <form className="dialog-form" onSubmit={send}>
-        <TextField label={t('title')} dir="auto" maxLength={LENGTH_MAX} {...field('title')} />
+    <form className="dialog-form" onSubmit={submit}>
+      <TextField label={t('title')} dir="auto" bytesMax={TITLE_BYTES_MAX} {...field('title')} />
+      <TimesFields typed={form} {...{ zone, isPast, change }} />
+      <RepeatFields {...{ form, lastDay, change }} />
+      <TextField label={t('place')} dir="auto" bytesMax={PLACE_BYTES_MAX} {...field('place')} />
+      <NotesField notes={form.notes} change={change} />
+      {expires && <Caution>{t('expires')}</Caution>}
+      <Button look="primary" type="submit" busy={props.busy === true} disabled={!isReady}>
+        {props.button}
+      </Button>
+    </form>
+  );
+}
+
+function RepeatFields(props: {
+  readonly form: Form;
+  readonly lastDay: string | undefined;
+  readonly change: (part: Partial<Form>) => void;
+}) {
+  const { form, lastDay, change } = props;
+  const dates = { ...form, title: t('title'), place: '', notes: '', end: '' };
+  const isWrong = isClock(form.start) && form.until !== '' && planIn(dates, 'UTC') === undefined;
+  const limitHint = lastDay && t('until.limit', { day: dayInWords(lastDay) });
+  return (
+    <>
+      <SelectField
+        label={t('repeat')}
+        value={form.repeat}
+        options={REPEATS.map((value) => ({ value, text: t(`repeat.${value}`) }))}
+        onChoose={(repeat) => change({ repeat })}
+      />
+      {form.repeat !== 'once' && (
         <TextField
-          label={t('start')}
-          type="datetime-local"
-          max="9999-12-31T23:59"
-          hint={leftMs <= 0 ? t('past') : t('zone', { zone: zoneInWords(plan.zone) })}
-          {...field('start')}
+          label={t('until')}
+          type="date"
+          max={lastDay ?? '2999-12-31'}
+          hint={isWrong ? t('until.wrong') : limitHint}
+          value={form.until}
+          onChange={({ target }) => change({ until: target.value })}
         />
-        <TextField label={t('place')} dir="auto" maxLength={LENGTH_MAX} {...field('place')} />
-        {keptDays > 0 && leftMs > keptDays * DAY_MS && <Caution>{t('expires')}</Caution>}
-        <Button
-          look="primary"
-          type="submit"
-          disabled={toCleanLine(plan.title) === '' || !(leftMs > 0)}
-        >
-          {t('send')}
-        </Button>
-      </form>
+      )}
+    </>
+  );
+}
+
+function NotesField(props: {
+  readonly notes: string;
+  readonly change: (part: Partial<Form>) => void;
+}) {
+  const id = useId();
+  const tooLong = tooLongInWords(props.notes, NOTES_BYTES_MAX);
+  return (
+    <div className="field event-notes-field">
+      <label htmlFor={id}>{t('notes')}</label>
+      <textarea
+        id={id}
+        dir="auto"
+        rows={2}
+        value={props.notes}
+        aria-invalid={tooLong !== undefined}
+        aria-describedby={tooLong && `${id}-hint`}
+        onChange={({ target }) => props.change({ notes: target.value })}
+      />
+      {tooLong && (
+        <p id={`${id}-hint`} className="field-wrong small">
+          {tooLong}
+        </p>
+      )}
+    </div>
+  );
+}
+
+export function PlanDialog(
+  props: PoolProps & {
+    readonly copy?: { readonly title: string; readonly of: string; readonly plan: EventPlan };
+    readonly onClose: () => void;
+  },
+) {
+  const { pool, copy, onClose } = props;
+  const send = useSendApart(pool, 'public');
+  return (
+    <Dialog title={copy?.title ?? inMenu('plan')} onClose={onClose}>
+      <PlanForm
+        pool={pool}
+        first={copy?.plan ?? { title: '', start: '', zone: ownZone() }}
+        draftName={copy?.of ?? 'new'}
+        writtenMs={Date.now()}
+        button={t('send')}
+        onSubmit={(plan, forgetDraft) =>
+          send({ text: plan.title, newEvent: plan }, () => {
+            forgetDraft();
+            onClose();
+          })
+        }
+      />
     </Dialog>
   );
 }
@@ -78,52 +190,76 @@ function usePool(): PoolView | undefined {
   return useView().pools.find(({ id }) => id === poolId);
 }
 
+export function EditDialog({ entry, onClose }: PopupProps) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const pool = usePool();
+  const { event } = entry;
+  if (pool === undefined || event === undefined) return null;
+  const save = async (plan: EventPlan, forgetDraft: () => void) => {
+    if (!(await run(() => rockpool.editEvent(pool.id, entry.id, plan))).ok) return;
+    forgetDraft();
+    onClose();
+  };
+  return (
+    <Dialog title={inMenu('edit')} onClose={onClose}>
+      <p className="soft">{t('edit.effect')}</p>
+      <PlanForm
+        {...{ pool, busy }}
+        first={event.plan}
+        draftName={`edit/${entry.id}/${event.sequence}`}
+        writtenMs={entry.timeMs}
+        button={t('edit.save')}
+        onSubmit={save}
+      />
+      {error !== undefined && <Failure error={error} />}
+    </Dialog>
+  );
+}
+
 export function RepeatDialog({ entry, onClose }: PopupProps) {
   const pool = usePool();
-  const event = eventOf(entry);
-  return (
-    pool &&
-    event && (
-      <PlanDialog {...{ pool, onClose }} repeats={entry.id} first={nextWeek(event, Date.now())} />
-    )
-  );
+  const { event } = entry;
+  if (pool === undefined || event === undefined) return null;
+  const isForNewcomers = event.hiddenFrom > 0 && event.overMs > Date.now();
+  const copy =
+    event.plan.repeat || isForNewcomers
+      ? { title: inMenu('postAgain'), plan: restOf(event) }
+      : { title: inMenu('repeat'), plan: nextWeek(event.plan, Date.now()) };
+  return <PlanDialog {...{ pool, onClose }} copy={{ ...copy, of: entry.id }} />;
+}
+
+/** The plan from its next date on. */
+function restOf(event: PlannedEvent): EventPlan {
+  const { plan } = event;
+  const next = plannedSlots(event).find((it) => isComing(it, plan.zone, Date.now()));
+  return { ...plan, ...(next && movedTo(next.start, plan)) };
 }
 
 /** It shows the date, because repeated events have the same title. */
 export function CancelDialog({ entry, onClose }: PopupProps) {
   const { rockpool } = useServices();
+  const { poolId } = useMessageContext();
   const { busy, error, run } = useAction();
-  const pool = usePool();
-  const event = eventOf(entry);
-  if (pool === undefined || event === undefined) return null;
+  const { event } = entry;
+  if (event === undefined) return null;
   const cancel = async () => {
-    // Closing a poll notifies nobody, so a reply does. It goes first: if the page stops in between, people know, and the
-    // event can be cancelled again, without a second reply.
-    if (mayWrite(pool)) {
-      const text = `${t('cancel.said')} ${event.title} · ${dayInWords(event)}`;
-      const said = await rockpool.sendText(pool.id, text, {
-        replyTo: entry.id,
-        sendId: `cancel-${entry.id}`,
-      });
-      if (!said.ok) return said;
-    }
-    const closed = await rockpool.closePoll(pool.id, entry.id);
-    if (closed.ok) onClose();
-    return closed;
+    if ((await run(() => rockpool.cancelEvent(poolId, entry.id))).ok) onClose();
   };
   return (
     <Dialog title={t('cancel.title')} onClose={onClose}>
       <p>
-        <strong dir="auto">{event.title}</strong>
-        <EventFacts event={event} />
+        <strong dir="auto">{event.plan.title}</strong>
+        <EventFacts plan={event.plan} date={event.next} />
       </p>
+      {event.plan.repeat && <Caution>{t('cancel.series')}</Caution>}
       <p>{t('cancel.effect')}</p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button data-first onClick={onClose}>
           {t('cancel.keep')}
         </Button>
-        <Button look="danger" busy={busy} onClick={() => run(cancel)}>
+        <Button look="danger" busy={busy} onClick={cancel}>
           {inMenu('cancel')}
         </Button>
       </div>

@@ -1,15 +1,24 @@
-// Events: polls with a title, a time and a place, whose answers are yes, maybe and no.
+// Events and series: polls with a title, times and a place, whose answers are yes, maybe and no.
 
-import { CalendarPlus, CalendarSync, CalendarX } from 'lucide-react';
+import { lineInText, lineInWords, startInWords } from '@rockpool/client-core/events';
+import {
+  CalendarCog,
+  CalendarDays,
+  CalendarPlus,
+  CalendarSync,
+  CalendarX,
+  ClipboardList,
+} from 'lucide-react';
+import { language } from '../../platform/language/language.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inSharedPool } from '../../shell/dialogs.tsx';
-import type { Feature } from '../../shell/feature.ts';
-import { maySend, mayWrite, type PoolRights } from '../../shell/rights.ts';
+import type { Feature, PoolProps } from '../../shell/feature.ts';
+import { type Message, maySend, mayWrite, type PoolRights } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse, onUse } from '../../ui/on-use.tsx';
-import { EVENT_MARK, eventOf } from './event-text.ts';
-import { inMenu } from './menu-texts.ts';
+import { inMenu, lineWords } from './menu-texts.ts';
+import './next-date.css';
 
 const card = () => import('./event-card.tsx');
 const dialogs = () => import('./event-dialogs.tsx');
@@ -17,12 +26,21 @@ const Card = onUse(
   loadedSoon(async () => (await card()).EventCard),
   ({ text }) => text,
 );
+const Line = onUse(
+  loadedSoon(async () => (await card()).EventLine),
+  ({ text }) => text,
+);
 const PlanDialog = dialogOnUse(async () => (await dialogs()).PlanDialog);
+const EditDialog = dialogOnUse(async () => (await dialogs()).EditDialog);
 const RepeatDialog = dialogOnUse(async () => (await dialogs()).RepeatDialog);
 const CancelDialog = dialogOnUse(async () => (await dialogs()).CancelDialog);
 const ComingDialog = dialogOnUse(async () => (await import('./coming-dialog.tsx')).ComingDialog);
+const AttendanceDialog = dialogOnUse(
+  async () => (await import('./attendance-dialog.tsx')).AttendanceDialog,
+);
 
 const mayPlan = (pool: PoolRights) => mayWrite(pool) && maySend(pool);
+const isLine = (entry: Message) => entry.kind === 'text' && lineInText(entry.text) !== undefined;
 
 export const events: Feature = {
   dialogs: {
@@ -35,6 +53,7 @@ export const events: Feature = {
         ? { text: inMenu('plan'), Icon: CalendarPlus, choose: () => openDialog('event') }
         : undefined,
   ],
+  poolBars: [NextDate],
   detailButtons: [
     () => (
       <Button look="quiet" onClick={() => openDialog('events')}>
@@ -42,27 +61,60 @@ export const events: Feature = {
       </Button>
     ),
   ],
-  messageTraits: [
-    (entry) => {
-      const event = eventOf(entry);
-      return event && { words: `${EVENT_MARK} ${event.title}`, hasOwnClosing: true };
-    },
+  textWords: [(text) => lineInText(text) && lineInWords(text, lineWords())],
+  messageTraits: [({ event }) => event && { hasOwnClosing: true }],
+  messageBodies: [
+    { takes: ({ event }) => event !== undefined, Body: Card },
+    { takes: isLine, Body: Line },
   ],
-  messageBodies: [{ takes: (entry) => eventOf(entry) !== undefined, Body: Card }],
   messageActions: [
+    {
+      name: 'editEvent',
+      Icon: CalendarCog,
+      label: () => inMenu('edit'),
+      isAllowed: ({ event }, rights) => event?.mayChange === true && mayPlan(rights),
+      run: (_entry, { open }) => open(EditDialog),
+    },
     {
       name: 'repeatEvent',
       Icon: CalendarSync,
-      label: () => inMenu('repeat'),
-      isAllowed: (entry, rights) => eventOf(entry) !== undefined && mayPlan(rights),
+      label: ({ event }) => inMenu(event?.plan.repeat ? 'postAgain' : 'repeat'),
+      isAllowed: ({ event }, rights) => event !== undefined && mayPlan(rights),
       run: (_entry, { open }) => open(RepeatDialog),
+    },
+    {
+      name: 'attendance',
+      Icon: ClipboardList,
+      label: () => inMenu('attendance'),
+      isAllowed: ({ event }, { role }) => event !== undefined && role === 'owner',
+      run: (_entry, { open }) => open(AttendanceDialog),
     },
     {
       name: 'cancelEvent',
       Icon: CalendarX,
       label: () => inMenu('cancel'),
-      isAllowed: (entry, rights) => eventOf(entry)?.poll.mayClose === true && maySend(rights),
+      isAllowed: ({ event }, rights) => event?.mayChange === true && maySend(rights),
       run: (_entry, { open }) => open(CancelDialog),
     },
   ],
 };
+
+/** Shows the next date that takes place, and leads to the list of all. */
+function NextDate({ pool }: PoolProps) {
+  const [event] = (pool.events ?? [])
+    .filter(({ author }) => pool.ignored[author.userId]?.how !== 'blocked')
+    .flatMap(({ event }) => (event && !event.next.isCancelled ? event : []))
+    .sort((a, b) => a.next.startMs - b.next.startMs);
+  if (event === undefined) return null;
+  const { plan, next } = event;
+  return (
+    <section className="next-date small" aria-label={inMenu('next')}>
+      <button type="button" aria-haspopup="dialog" onClick={() => openDialog('events')}>
+        <CalendarDays aria-hidden="true" />
+        <strong>{startInWords({ start: next.start, zone: plan.zone }, language().locale)}</strong>{' '}
+        <bdi>{plan.title}</bdi>{' '}
+        <span className="soft">{inMenu('ownAnswer', { answer: next.answer ?? 'none' })}</span>
+      </button>
+    </section>
+  );
+}

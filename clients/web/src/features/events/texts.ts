@@ -1,13 +1,14 @@
+import type { EventAnswer, Times } from '@rockpool/client-core';
+import { clockMs, isDay, offsetMs, timeMsOf } from '@rockpool/client-core/events';
 import { timeZone } from '@rockpool/client-core/news';
 import english from '../../../messages/en/events.json' with { type: 'json' };
 import { formatter } from '../../platform/language/formatter.ts';
 import { texts } from '../../platform/language/texts.ts';
-import type { Plan } from './event-text.ts';
-import { offsetMs, startMsOf } from './plan.ts';
 
 export const t = texts('events', english);
 
-export const answersInWords = () => [t('yes'), t('maybe'), t('no')];
+/** In the order of the poll's options. */
+export const ANSWERS: readonly EventAnswer[] = ['yes', 'maybe', 'no'];
 
 const timeFormat = formatter(
   (locale, timeZone: string) =>
@@ -18,10 +19,7 @@ const dayFormat = formatter(
   (locale, timeZone: string) => new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone }),
 );
 
-/** In the event's zone, for a text that everybody reads. */
-export function dayInWords(plan: Plan): string {
-  return dayFormat(plan.zone).format(startMsOf(plan));
-}
+export const dayInWords = (day: string) => dayFormat('UTC').format(clockMs(day));
 
 export const ownZone = () => timeZone();
 
@@ -39,13 +37,16 @@ export function zoneInWords(zone: string): string {
   );
 }
 
-export function startInWords(plan: Plan): string {
-  return timeFormat(ownZone()).format(startMsOf(plan));
+/** In the reader's zone, except that a whole day is the same day everywhere. */
+export function timesInWords({ start, end = start }: Times, zone: string): string {
+  return isDay(start)
+    ? dayFormat('UTC').formatRange(clockMs(start), clockMs(end))
+    : timeFormat(ownZone()).formatRange(timeMsOf(start, zone), timeMsOf(end, zone));
 }
 
 /** Undefined if the clocks of this device show the same as those of the event's zone. */
-export function startThereInWords(plan: Plan): string | undefined {
-  const startMs = startMsOf(plan);
-  if (offsetMs(startMs, plan.zone) === offsetMs(startMs, ownZone())) return undefined;
-  return t('there', { zone: zoneInWords(plan.zone), time: timeFormat(plan.zone).format(startMs) });
+export function startThereInWords({ start }: Times, zone: string): string | undefined {
+  const startMs = timeMsOf(start, zone);
+  if (isDay(start) || offsetMs(startMs, zone) === offsetMs(startMs, ownZone())) return undefined;
+  return t('there', { zone: zoneInWords(zone), time: timeFormat(zone).format(startMs) });
 }

@@ -47,6 +47,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
+import { lineWords } from '../events/menu-texts.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
 import { mayJoinYet, takePushed } from './pushed-records.ts';
 import {
@@ -149,6 +150,7 @@ function preferences(showsText: boolean): Preferences {
       anew: t('says.anew'),
     },
     ...answers,
+    eventLines: lineWords(),
     paused: t('pushPaused'),
     unsent: t('unsent'),
   };

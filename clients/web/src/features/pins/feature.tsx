@@ -22,6 +22,7 @@ import { useMessageContext } from '../../shell/message/message-context.ts';
 import { namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
 import { t as ofMessages } from '../../shell/message/texts.ts';
 import { mayModerate } from '../../shell/rights.ts';
+import { messageTraits } from '../../shell/traits.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { MarkedDialog } from './marked-dialog.tsx';
@@ -161,7 +162,9 @@ function MarkedBar({ pool }: { readonly pool: PoolView }) {
   const newest = shown[0] ?? unconfirmed[0];
   if (newest === undefined) return null;
   const mark = isImportant(newest) ? 'important' : newest.isPinned ? 'pinned' : 'unconfirmed';
-  const text = newest.kind === 'text' ? withoutMarks(newest.text) : fileName(newest);
+  const text =
+    messageTraits(newest).words ??
+    (newest.kind === 'text' ? withoutMarks(newest.text) : fileName(newest));
   const openList = () => openDialog('marked');
   return (
     <section className="marked-bar small" aria-label={t('title')} data-mark={mark}>

@@ -1,7 +1,7 @@
 // A poll in the conversation. A tap on an answer votes for it, and another one takes the vote back. All answers are
 // checkboxes, because the arrow keys would vote for each radio button that they pass.
 
-import type { Id, TextEntry } from '@rockpool/client-core';
+import type { ActionResult, TextEntry } from '@rockpool/client-core';
 import { type ReactNode, useId, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
@@ -18,11 +18,14 @@ type Poll = NonNullable<TextEntry['poll']>;
 const NAMES_SHOWN = 4;
 
 export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
+  const { rockpool } = useServices();
+  const { poolId } = useMessageContext();
+  const vote = (places: readonly number[]) => rockpool.vote(poolId, entry.id, places);
   const poll = entry.kind === 'text' ? entry.poll : undefined;
   return (
     poll && (
       <>
-        <Voting entryId={entry.id} poll={poll} tabIndex={tabIndex} />
+        <Voting {...{ poll, vote, tabIndex }} />
         {mark}
       </>
     )
@@ -30,15 +33,13 @@ export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
 }
 
 export function Voting(props: {
-  readonly entryId: Id;
   readonly poll: Poll;
+  readonly vote: (places: readonly number[]) => Promise<ActionResult>;
   readonly tabIndex: number;
   /** Replaces the line below the question. */
   readonly about?: ReactNode;
 }) {
   const { poll, tabIndex } = props;
-  const { rockpool } = useServices();
-  const { poolId } = useMessageContext();
   const { error, run } = useAction();
   const id = useId();
   // The vote is shown at once, and a quick second tap builds on it.
@@ -52,7 +53,7 @@ export function Voting(props: {
     const others = poll.isMultiple ? chosen.filter((it) => it !== place) : [];
     const places = isOn ? [...others, place].sort((a, b) => a - b) : others;
     setUnsent(places);
-    if (!(await run(() => rockpool.vote(poolId, props.entryId, places))).ok) setUnsent(undefined);
+    if (!(await run(() => props.vote(places))).ok) setUnsent(undefined);
   };
   const rule = poll.isClosed ? 'closed' : poll.isMultiple ? 'chooseSeveral' : 'chooseOne';
   return (

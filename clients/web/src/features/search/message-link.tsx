@@ -6,6 +6,7 @@ import { openEntry } from '../../platform/place/use-place.ts';
 import { setFoundWords } from '../../shell/conversation/found-words.ts';
 import { withoutMarks } from '../../shell/message/markdown.ts';
 import { PlainMessage } from '../../shell/message/plain-message.tsx';
+import { textWords } from '../../shell/traits.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { fileName } from '../../ui/file-name.ts';
@@ -34,13 +35,15 @@ export function MessageLink(props: LinkProps) {
   );
 }
 
+function textOf(entry: TextEntry | FileEntry): string {
+  if (entry.kind === 'file') return fileName(entry);
+  return textWords(entry.shortText ?? entry.text) ?? withoutMarks(entry.text);
+}
+
 function Link(props: LinkProps) {
   const { pool, entry, note, words = '' } = props;
   const { author, timeMs, whisperTo } = entry;
-  const parts = useMemo(
-    () => excerpt(entry.kind === 'text' ? withoutMarks(entry.text) : fileName(entry), words),
-    [entry, words],
-  );
+  const parts = useMemo(() => excerpt(textOf(entry), words), [entry, words]);
   const picture = pool.members.find(({ userId }) => userId === author.userId)?.picture;
   const isThisYear = new Date(timeMs).getFullYear() === new Date().getFullYear();
   return (

@@ -1,6 +1,7 @@
 // Shows notifications, for pages and for the worker, and keeps what the worker must know while no page is open.
 
 import type { Id } from '@rockpool/client-core';
+import { type LineWords, lineInWords } from '@rockpool/client-core/events';
 import type { WireRecord } from '@rockpool/protocol';
 import type { PushedCall, PushPayload, PushSubject } from '@rockpool/protocol/push';
 import { openIndexedDb } from '../indexed-db.ts';
@@ -57,6 +58,8 @@ export interface Preferences {
   readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
   /** [PUSH-17] The fixed sentences by their names. */
   readonly sayings?: Readonly<Record<string, string>>;
+  /** What the lines about events are called. */
+  readonly eventLines?: LineWords;
   /** Says that pushes have ended. */
   readonly paused?: string;
   /** Says that something may not have been sent. */
@@ -144,11 +147,11 @@ export function showMessage(
 function bodyOf(
   message: NotifiedMessage,
   call: string | undefined,
-  { words, subjects, sayings = {} }: Preferences,
+  { words, subjects, sayings = {}, eventLines }: Preferences,
 ) {
   const { kind, poolName, author, subject } = message;
   const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
-  const own = (said ?? message.text)
+  const own = (said ?? (eventLines && lineInWords(message.text, eventLines)) ?? message.text)
     .replace(LINK_SECRET, '')
     .slice(0, TEXT_CHARACTERS_MAX)
     .toWellFormed();

@@ -127,7 +127,7 @@ export function isLasting({ kind, error }: Outgoing): boolean {
 
 type Engine = Pick<
   Rockpool,
-  'sendText' | 'sendPoll' | 'forward' | 'editText' | 'offerFile' | 'retract' | 'view'
+  'sendText' | 'sendPoll' | 'sendEvent' | 'forward' | 'editText' | 'offerFile' | 'retract' | 'view'
 >;
 
 let lastId = 0;
@@ -311,9 +311,10 @@ export class SendQueue {
     return { ...sent, item };
   }
 
-  async #write({ poolId, options, text, newPoll, forward, edits }: OutgoingText) {
+  async #write({ poolId, options, text, newPoll, newEvent, forward, edits }: OutgoingText) {
     const engine = this.#rockpool;
     if (newPoll) return engine.sendPoll(poolId, newPoll, options);
+    if (newEvent) return engine.sendEvent(poolId, newEvent, options);
     if (!(forward || edits)) return engine.sendText(poolId, text, options);
     const done = await (forward
       ? engine.forward(forward.poolId, forward.entryIds, poolId, options)

@@ -1,7 +1,7 @@
 // Notes the texts that are not in their pool yet, so that the next page sends them. They are noted at once, because phones end a
 // page without an event.
 
-import type { ActionError, Id, NewPoll, SendOptions } from '@rockpool/client-core';
+import type { ActionError, EventPlan, Id, NewPoll, SendOptions } from '@rockpool/client-core';
 import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../platform/log.ts';
 
@@ -9,6 +9,7 @@ import { logged } from '../../platform/log.ts';
 export interface TextContent {
   readonly text: string;
   readonly newPoll?: NewPoll;
+  readonly newEvent?: EventPlan;
   readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
   /** The entry whose text it replaces. */
   readonly edits?: Id;

@@ -8,7 +8,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
-import { messageTraits } from '../traits.ts';
+import { messageTraits, textWords } from '../traits.ts';
 import { isAlbum } from './albums.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
@@ -73,7 +73,7 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
           <span>
             <bdi className="entry-quote-author">{shownName(author)}</bdi>:
           </span>{' '}
-          <bdi>{kind === 'text' ? withoutMarks(text) : text}</bdi>
+          <bdi>{kind === 'text' ? (textWords(text) ?? withoutMarks(text)) : text}</bdi>
         </span>
       )}
     </a>

@@ -1,0 +1,129 @@
+// An event as an iCalendar file (RFC 5545). Pure.
+
+import { utf8 } from '@rockpool/protocol';
+import type { PlannedEvent, Schedule, Times } from './api.ts';
+import { endOf, plannedSlots, type Slot, withChange } from './schedule.ts';
+import { clockAt, clockMs, DAY_MS, isDay, offsetMs, timeMsOf } from './zones.ts';
+
+const LINE_BYTES_MAX = 75;
+const MINUTE_MS = 60_000;
+
+type Event = Schedule & Pick<PlannedEvent, 'isCancelled' | 'sequence'>;
+
+/** A calendar that has the `uid` replaces its event by one with a higher `sequence`. */
+export function calendarFile(event: Event, uid: string, nowMs: number): string {
+  const { plan, changes } = event;
+  const slots = plannedSlots(event);
+  const changed = slots.flatMap((slot) => {
+    const change = plan.repeat && changes[slot.date];
+    return change ? { slot, now: withChange(slot, change) } : [];
+  });
+  const moved = changed.filter(({ now }) => !now.isCancelled);
+  const time = (name: string, clock: string) => timeLine(name, clock, event);
+  const component = (times: Times, more: readonly string[]) => {
+    const end = endOf(times);
+    return [
+      ...['BEGIN:VEVENT', `UID:${uid}`, `DTSTAMP:${utc(nowMs)}`, `SEQUENCE:${event.sequence}`],
+      time('DTSTART', times.start),
+      // Calendars draw an event without an end as a line.
+      end === undefined ? 'DURATION:PT1H' : time('DTEND', end),
+      ...more,
+      ...textLines({ SUMMARY: plan.title, LOCATION: plan.place, DESCRIPTION: plan.notes }),
+      ...(event.isCancelled ? ['STATUS:CANCELLED'] : alarm(plan.title, times)),
+      'END:VEVENT',
+    ];
+  };
+  const starts = [...slots, ...moved.map(({ now }) => now)].map(({ start }) => start);
+  const lines = [
+    ...['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//Rockpool//Rockpool//EN'],
+    ...(plan.repeat && !starts.every(isDay) ? zoneLines(plan.zone, starts.sort()) : []),
+    ...component(plan, [
+      ...ruleLines(event, slots),
+      ...changed.flatMap(({ slot, now }) => (now.isCancelled ? time('EXDATE', slot.start) : [])),
+    ]),
+    ...moved.flatMap(({ slot, now }) => component(now, [time('RECURRENCE-ID', slot.start)])),
+    'END:VCALENDAR',
+  ];
+  return lines.map((line) => `${folded(line)}\r\n`).join('');
+}
+
+const digits = (clock: string) => clock.replace(/[-:]/g, '');
+const utc = (timeMs: number) => `${digits(new Date(timeMs).toISOString().slice(0, 19))}Z`;
+/** A colon would end the parameter. */
+const zoneId = (zone: string) => zone.replace(':', '');
+
+/** Only a series needs its zone, to keep its hour when the clocks change. */
+function timeLine(name: string, clock: string, { plan: { zone, repeat } }: Event): string {
+  if (isDay(clock)) return `${name};VALUE=DATE:${digits(clock)}`;
+  if (repeat === undefined) return `${name}:${utc(timeMsOf(clock, zone))}`;
+  return `${name};TZID=${zoneId(zone)}:${digits(clock)}00`;
+}
+
+/** A monthly rule skips the months that lack its day, so their dates are added singly. */
+function ruleLines(event: Event, slots: readonly Slot[]): string[] {
+  const { repeat, start, zone } = event.plan;
+  if (repeat === undefined) return [];
+  const last = slots.at(-1)?.start ?? start;
+  const until = isDay(last) ? digits(last) : utc(timeMsOf(`${last.slice(0, 10)}T23:59`, zone));
+  const rule = `RRULE:FREQ=${repeat.toUpperCase()};UNTIL=${until}`;
+  const dayInMonth = (clock: string) => clock.slice(8, 10);
+  if (repeat === 'weekly') return [rule];
+  if (dayInMonth(start) === '31') return [`${rule};BYMONTHDAY=-1`];
+  const early = slots.filter((it) => dayInMonth(it.start) !== dayInMonth(start));
+  return [rule, ...early.map((it) => timeLine('RDATE', it.start, event))];
+}
+
+/** The alarm rings an hour before, or at six in the evening before a whole day. */
+function alarm(title: string, { start }: Times): string[] {
+  const trigger = `TRIGGER:-PT${isDay(start) ? 6 : 1}H`;
+  const text = textLines({ DESCRIPTION: title });
+  return ['BEGIN:VALARM', 'ACTION:DISPLAY', trigger, ...text, 'END:VALARM'];
+}
+
+/** Lists each change of the zone's offset around the ordered `starts`, because `Intl` does not tell the rules. */
+function zoneLines(zone: string, starts: readonly string[]): string[] {
+  const offset = (ms: number) =>
+    (ms < 0 ? '-' : '+') + digits(clockAt(Math.abs(ms)).slice(-'00:00'.length));
+  const observance = (atMs: number, from: number, to: number) => {
+    const name = to > from ? 'DAYLIGHT' : 'STANDARD';
+    return [
+      ...[`BEGIN:${name}`, `DTSTART:${digits(clockAt(atMs + from))}00`],
+      ...[`TZOFFSETFROM:${offset(from)}`, `TZOFFSETTO:${offset(to)}`, `END:${name}`],
+    ];
+  };
+  const stepMs = 7 * DAY_MS;
+  const firstMs = clockMs(starts[0] ?? '') - stepMs;
+  const lastMs = clockMs(starts.at(-1) ?? '') + stepMs;
+  let from = offsetMs(firstMs, zone);
+  const lines = observance(firstMs, from, from);
+  for (let ms = firstMs; ms < lastMs; ms += stepMs) {
+    const to = offsetMs(ms + stepMs, zone);
+    if (to !== from) lines.push(...observance(changeBetween(ms, ms + stepMs, zone), from, to));
+    from = to;
+  }
+  return ['BEGIN:VTIMEZONE', `TZID:${zoneId(zone)}`, ...lines, 'END:VTIMEZONE'];
+}
+
+function changeBetween(beforeMs: number, afterMs: number, zone: string): number {
+  const halfMs = Math.floor((afterMs - beforeMs) / 2 / MINUTE_MS) * MINUTE_MS;
+  if (halfMs === 0) return afterMs;
+  return offsetMs(beforeMs + halfMs, zone) === offsetMs(beforeMs, zone)
+    ? changeBetween(beforeMs + halfMs, afterMs, zone)
+    : changeBetween(beforeMs, beforeMs + halfMs, zone);
+}
+
+function textLines(fields: Readonly<Record<string, string | undefined>>): string[] {
+  return Object.entries(fields).flatMap(([name, text]) =>
+    text ? `${name}:${text.replace(/[\\;,]/g, '\\$&').replace(/\r\n?|\n/g, '\\n')}` : [],
+  );
+}
+
+function folded(line: string): string {
+  let [text, bytes] = ['', 0];
+  for (const character of line) {
+    const size = utf8(character).length;
+    if (bytes + size > LINE_BYTES_MAX) [text, bytes] = [`${text}\r\n `, 1];
+    [text, bytes] = [text + character, bytes + size];
+  }
+  return text;
+}

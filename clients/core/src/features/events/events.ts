@@ -1,0 +1,215 @@
+import { toHex } from '@rockpool/protocol';
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Room } from '../../pool/room.ts';
+import { prepareMessage } from '../../pool/write-message.ts';
+import type { RecordContent } from '../../records/logs/compose-records.ts';
+import { note } from '../../records/logs/record-batch.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PollOptions } from '../polls/api.ts';
+import { textOfPoll } from '../polls/poll-text.ts';
+import type { DateChange, EventAnswer, EventPlan, events } from './api.ts';
+import { ANSWERS, failed } from './api.ts';
+import { calendarFile } from './calendar-file.ts';
+import { type EventLine, textOfLine } from './event-line.ts';
+import { DATES_LISTED, REMINDER_PAUSE_MS } from './limits.ts';
+import { attendanceOf, listDates } from './listing.ts';
+import { type EventEntry, OPTIONS, PoolEvents } from './pool-events.ts';
+import {
+  areTimes,
+  cleanPlan,
+  isComing,
+  plannedSlots,
+  type Slot,
+  slotsOf,
+  withChange,
+} from './schedule.ts';
+import { dayOf } from './zones.ts';
+
+interface Pool {
+  readonly room: Room;
+  readonly events: PoolEvents;
+}
+
+interface Found extends Pool {
+  readonly entry: EventEntry;
+  /** The id of its record. */
+  readonly of: Uint8Array;
+}
+
+export function start(): PartOf<typeof events> {
+  return {
+    pool(room) {
+      const pool = { room, events: new PoolEvents(room) };
+      // The second of two taps must see what the first has written.
+      const turns = room.scope.turns();
+      const at = <T>(entryId: Id, run: (found: Found) => Acted<T>) => withEvent(pool, entryId, run);
+      const organize = (entryId: Id, run: (found: Found) => Acted) =>
+        turns.run(() =>
+          at(entryId, async (found) =>
+            found.entry.mine || room.isOwner ? run(found) : failed('EVENT_NOT_OWN'),
+          ),
+        );
+      return {
+        marker: pool.events.marker,
+        view() {
+          const events = pool.events.coming();
+          return events.length > 0 ? { events } : {};
+        },
+        summary: () => ({ shorten: ({ events: _, ...view }) => view }),
+        actions: {
+          planEvent: (plan) => planEvent(pool, plan),
+          sendEvent: (plan, options) => planEvent(pool, plan, options),
+          editEvent: (entryId, plan) => organize(entryId, (it) => edit(it, plan)),
+          changeEventDate: (entryId, date, change) =>
+            organize(entryId, (it) => changeDate(it, date, change)),
+          cancelEvent: (entryId) => organize(entryId, cancel),
+          remindOfEvent: (entryId) => organize(entryId, remind),
+          answerEvent: (entryId, given, date) =>
+            turns.run(() => at(entryId, (it) => answer(it, given, date))),
+          listEvents: async (limit = DATES_LISTED) =>
+            succeeded(await listDates(room, pool.events, limit)),
+          eventAttendance: (entryId) =>
+            at(entryId, async ({ events, entry, of }) =>
+              succeeded(await attendanceOf(room, events, entry, of)),
+            ),
+          eventCalendar: (entryId) =>
+            at(entryId, async ({ events, entry }) =>
+              succeeded(calendarFile(entry.event, `${entry.id}@rockpool`, events.nowMs)),
+            ),
+        },
+      };
+    },
+  };
+}
+
+async function withEvent<T>(pool: Pool, entryId: Id, run: (found: Found) => Acted<T>): Acted<T> {
+  const { entry, record } = await pool.room.message(entryId);
+  if (entry?.kind !== 'text' || !entry.event || !record) return failed('EVENT_UNKNOWN');
+  return run({ ...pool, entry: entry as EventEntry, of: record.id });
+}
+
+function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): ActionResult<EventPlan> {
+  const plan = cleanPlan(typed);
+  if (plan === undefined) return failed('EVENT_INVALID');
+  const lastDay = events.lastDayOf(plan.zone, writtenMs);
+  const isTooLate = plan.until !== undefined && lastDay !== undefined && plan.until > lastDay;
+  return isTooLate ? failed('EVENT_TOO_LATE') : succeeded(plan);
+}
+
+async function planEvent({ room, events }: Pool, typed: EventPlan, options?: PollOptions) {
+  const plan = checked(events, typed, events.nowMs);
+  if (!plan.ok) return plan;
+  const textWith = (place: string | undefined) =>
+    textOfPoll({
+      question: textOfLine({ ...plan.value, place, kind: 'planned' }),
+      options: OPTIONS,
+    });
+  // A place that does not fit into the question is only in the note, because a part of a link is worse than none.
+  const text = textWith(plan.value.place) ?? textWith(undefined);
+  if (text === undefined) return failed('EVENT_INVALID');
+  const write = await prepareMessage(room, { ...options, whisperTo: undefined });
+  if (!write.ok) return write;
+  return write.value({ text }, (of) => [
+    note('poll', { v: 1, of, multiple: 0 }),
+    note('event', { v: 1, of, ...plan.value }),
+  ]);
+}
+
+async function answer(found: Found, given: EventAnswer | 'none', chosen?: string): Acted {
+  const { room, events, entry, of } = found;
+  const { event } = entry;
+  const date = chosen ?? event.next.date;
+  const slot = events.slots(entry.id, event).find((it) => it.date === date);
+  if (slot === undefined) return failed('EVENT_UNKNOWN');
+  if (slot.isCancelled || event.isCancelled) return failed('EVENT_CANCELLED');
+  const answer = given === 'none' ? undefined : given;
+  await (date === event.firstDay
+    ? room.writeSecond('vote', { v: 1, of, choices: answer ? [ANSWERS.indexOf(answer)] : [] })
+    : room.writeSecond('eventAnswer', { v: 1, of, date, ...(answer && { answer }) }));
+  return succeeded();
+}
+
+/** Stores a change in one batch with the reply that tells of it, so that a page that stops cannot leave one without the other. */
+async function announce(
+  { room, events, entry, of }: Found,
+  line: EventLine,
+  slots: readonly Slot[],
+  change: RecordContent,
+): Acted {
+  const byDate = await events.answers(entry, of, slots);
+  const mentions = slots.flatMap(({ date }) => [...(byDate.get(date)?.keys() ?? [])]);
+  const write = await prepareMessage(room, { replyTo: entry.id, mentions, whisperTo: undefined });
+  const sent = write.ok ? await write.value({ text: textOfLine(line) }, () => [change]) : write;
+  return sent.ok ? succeeded() : sent;
+}
+
+function comingSlots({ events, entry: { id, event } }: Found): readonly Slot[] {
+  const isOpen = (it: Slot) =>
+    it.date === event.next.date || isComing(it, event.plan.zone, events.nowMs);
+  return events.slots(id, event).filter(isOpen);
+}
+
+async function edit(found: Found, typed: EventPlan): Acted {
+  const { events, entry, of } = found;
+  if (entry.event.isCancelled) return failed('EVENT_CANCELLED');
+  const result = checked(events, typed, entry.timeMs);
+  if (!result.ok) return result;
+  const plan = result.value;
+  if (JSON.stringify(plan) === JSON.stringify(cleanPlan(entry.event.plan))) return succeeded();
+  const { start } =
+    slotsOf({ ...entry.event, plan }).find(
+      (it) => !it.isCancelled && isComing(it, plan.zone, events.nowMs),
+    ) ?? plan;
+  const change = note('event', { v: 1, of, ...plan });
+  return announce(found, { ...plan, start, kind: 'changed' }, comingSlots(found), change);
+}
+
+async function changeDate(found: Found, date: string, given: DateChange): Acted {
+  const { events, entry, of } = found;
+  const { plan, changes, isCancelled } = entry.event;
+  if (isCancelled) return failed('EVENT_CANCELLED');
+  const planned = plan.repeat && plannedSlots(entry.event).find((it) => it.date === date);
+  if (planned === undefined) return failed('EVENT_UNKNOWN');
+  const { start, end } = given;
+  const times = start === undefined ? undefined : { start, ...(end && { end }) };
+  if (times ? !areTimes(times) : end) return failed('EVENT_INVALID');
+  const lastDay = events.lastDayOf(plan.zone, entry.timeMs);
+  if (start && lastDay && dayOf(start) > lastDay) return failed('EVENT_TOO_LATE');
+  const [before, slot] = [withChange(planned, changes[date] ?? {}), withChange(planned, given)];
+  if (JSON.stringify(before) === JSON.stringify(slot)) return succeeded();
+  const line: EventLine = slot.isCancelled
+    ? { ...plan, start: before.start, kind: 'cancelled' }
+    : { ...plan, start: slot.start, kind: 'changed' };
+  const cancelled = slot.isCancelled ? 1 : 0;
+  return announce(found, line, [slot], note('eventDate', { v: 1, of, date, cancelled, ...times }));
+}
+
+async function cancel(found: Found): Acted {
+  const { room, entry, of } = found;
+  const { plan, next, isCancelled } = entry.event;
+  if (isCancelled) return succeeded();
+  const line = { ...plan, start: next.start, kind: 'cancelled' } as const;
+  const said = await announce(found, line, comingSlots(found), note('pollEnd', { v: 1, of }));
+  // An author who may no longer write can still call off their event.
+  if (!said.ok) await room.writeSecond('pollEnd', { v: 1, of });
+  return succeeded();
+}
+
+async function remind({ room, events, entry, of }: Found): Acted {
+  const { plan, next } = entry.event;
+  if (next.isCancelled) return failed('EVENT_CANCELLED');
+  // The answers in the entry may not have been read yet.
+  const answers = (await events.answers(entry, of, [next])).get(next.date);
+  const mentions = next.unanswered.filter((user) => user !== room.userId && !answers?.has(user));
+  const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
+  const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
+  // Two taps may fall on both sides of a period's end.
+  const wasSent = (await room.host.sent.find(idIn(period - 1))) !== undefined;
+  if (mentions.length === 0 || wasSent) return succeeded();
+  const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };
+  const write = await prepareMessage(room, options);
+  const text = textOfLine({ ...plan, start: next.start, kind: 'reminder' });
+  const sent = write.ok ? await write.value({ text }) : write;
+  return sent.ok ? succeeded() : sent;
+}

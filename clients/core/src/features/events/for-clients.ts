@@ -1,0 +1,15 @@
+// What a client needs to show and edit events, without the engine.
+
+export { type LineWords, lineInText, lineInWords, startInWords } from './event-line.ts';
+export { DATES_LISTED, NOTES_BYTES_MAX, PLACE_BYTES_MAX, TITLE_BYTES_MAX } from './limits.ts';
+export {
+  areTimes,
+  cleanPlan,
+  isComing,
+  lastDayOf,
+  movedTo,
+  nextWeek,
+  overMsOf,
+  plannedSlots,
+} from './schedule.ts';
+export { clockIn, clockMs, DAY_MS, dayOf, isClock, isDay, offsetMs, timeMsOf } from './zones.ts';

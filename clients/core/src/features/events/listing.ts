@@ -1,0 +1,69 @@
+// The lists that follow from events and their answers: the coming dates, and who has answered what.
+
+import type { Room } from '../../pool/room.ts';
+import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
+import type { EventEntry, PoolEvents } from './pool-events.ts';
+import { isComing } from './schedule.ts';
+import { timeMsOf } from './zones.ts';
+
+export async function listDates(room: Room, events: PoolEvents, limit: number): Promise<DateList> {
+  await events.readStoredPolls();
+  const shown = events.coming().filter(({ author }) => !room.ignored.isBlocked(author.userId));
+  const all = shown.flatMap((entry) => {
+    const { plan, isCancelled } = entry.event;
+    const slots = events.slots(entry.id, entry.event);
+    // A cancelled series keeps one line, so that nobody wonders where it is.
+    return slots
+      .filter((slot) => isComing(slot, plan.zone, events.nowMs))
+      .slice(0, isCancelled ? 1 : limit + 1)
+      .map((slot) => ({ entry, slot, startMs: timeMsOf(slot.start, plan.zone) }));
+  });
+  const listed = all.sort((a, b) => a.startMs - b.startMs).slice(0, limit);
+  const byEvent = [...Map.groupBy(listed, ({ entry }) => entry)].map(async ([entry, own]) => {
+    const record = await room.record(entry.id);
+    if (record === undefined) return [];
+    const slots = own.map(({ slot }) => slot);
+    const byDate = await events.answers(entry, record.id, slots);
+    const readers = events.readers(record.header);
+    const { title, zone, place } = entry.event.plan;
+    return slots.map((slot): ListedDate => {
+      const answers = byDate.get(slot.date);
+      const given = [...(answers?.values() ?? [])];
+      const count = (answer: EventAnswer) => given.filter((it) => it === answer).length;
+      const unanswered = readers.filter((user) => !answers?.has(user)).length;
+      return {
+        ...{ entryId: entry.id, title, zone, ...(place && { place }) },
+        ...events.dateOf(slot, entry.event.plan, entry.poll, answers),
+        counts: { yes: count('yes'), maybe: count('maybe'), no: count('no'), unanswered },
+      };
+    });
+  });
+  const dates = (await Promise.all(byEvent)).flat().sort((a, b) => a.startMs - b.startMs);
+  return { dates, hasMore: all.length > limit };
+}
+
+export async function attendanceOf(
+  room: Room,
+  events: PoolEvents,
+  entry: EventEntry,
+  of: Uint8Array,
+): Promise<Attendance> {
+  const { event, poll } = entry;
+  const slots = events
+    .slots(entry.id, event)
+    .filter(({ start, isCancelled }) => !isCancelled && start <= event.next.start);
+  const byDate = await events.answers(entry, of, slots);
+  const columns = slots.map(({ date }) => byDate.get(date));
+  const users = new Set([
+    ...room.members.all().keys(),
+    ...columns.flatMap((answers) => [...(answers?.keys() ?? [])]),
+  ]);
+  const people = [...users].map((user) => ({
+    person: room.people.person(user),
+    answers: columns.map((answers) => answers?.get(user) ?? null),
+  }));
+  return {
+    dates: slots.map((slot, at) => events.dateOf(slot, event.plan, poll, columns[at])),
+    people: people.sort((a, b) => a.person.name.localeCompare(b.person.name)),
+  };
+}

@@ -1,0 +1,284 @@
+// Reads the events of one pool from their notes. A series gathers answers for years, so those are read by the month, on demand.
+
+import { fromHex, toHex } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import type { Marker, NotedMessage, Origin } from '../../pool/notes/marked-entry.ts';
+import type { Note } from '../../pool/notes/notes.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { Room } from '../../pool/room.ts';
+import { messageOf } from '../../records/logs/expiring-notes.ts';
+import type { Id, MessageMarks, TextEntry } from '../../view/entries.ts';
+import type { Poll } from '../polls/api.ts';
+import type { DateChange, EventAnswer, EventDate, EventPlan, PlannedEvent } from './api.ts';
+import { ANSWERS, type Schedule } from './api.ts';
+import { lineInText, textOfLine } from './event-line.ts';
+import { DATES_MAX, END_CHECK_MS } from './limits.ts';
+import {
+  areTimes,
+  cleanPlan,
+  isComing,
+  lastDayOf,
+  overMsOf,
+  type Slot,
+  slotsOf,
+} from './schedule.ts';
+import { clockMs, DAY_MS, dayOf, timeMsOf } from './zones.ts';
+
+/** The words after these marks may be in any language. */
+export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
+
+export type EventEntry = TextEntry & { readonly event: PlannedEvent; readonly poll: Poll };
+/** By user (hex). */
+export type Answers = ReadonlyMap<Id, EventAnswer>;
+
+const monthOf = (date: string) => date.slice(0, '2027-03'.length);
+
+export class PoolEvents {
+  readonly #room: Room;
+  readonly #kinds = noteKinds(
+    () => this.nowMs,
+    (id, date) => this.#months.has(`${id}/${monthOf(date)}`),
+  );
+  /** The months whose answers are in memory or being read, by the id (hex) of their event and the month. */
+  readonly #months = new Map<string, Promise<void>>();
+  /** Each answer marks its event again, and the dates of a long series take a millisecond. */
+  readonly #slots = new Map<Id, { readonly basis: string; readonly slots: readonly Slot[] }>();
+  #storedPolls: Promise<void> | undefined;
+  #cancelCheck: (() => void) | undefined;
+  #checked: readonly EventEntry[] | undefined;
+
+  constructor(room: Room) {
+    this.#room = room;
+  }
+
+  get nowMs(): number {
+    return this.#room.host.session.nowMs();
+  }
+
+  readonly #isKept = ({ event, isUnpermitted }: MessageMarks) =>
+    event !== undefined && !isUnpermitted && event.overMs > this.nowMs;
+
+  get marker(): Marker {
+    return {
+      notes: Object.values(this.#kinds),
+      fields: ['event', 'shortText'],
+      followsMembers: true,
+      mark: (message) => this.#mark(message),
+      keeps: this.#isKept,
+    };
+  }
+
+  /** The events that are not over. Returns the same array until they change. */
+  coming(): readonly EventEntry[] {
+    this.#room.entries.marks.refresh();
+    const coming = this.#room.entries.marks.kept(this.#isKept) as readonly EventEntry[];
+    if (coming !== this.#checked) this.#awaitEnd(coming);
+    return coming;
+  }
+
+  /** No record says that a date is over, so a timer makes the following one the next. */
+  #awaitEnd(coming: readonly EventEntry[]): void {
+    const { scope, entries, changed } = this.#room;
+    this.#checked = coming;
+    this.#cancelCheck?.();
+    if (coming.length === 0) return;
+    const endMs = Math.min(...coming.map(({ event }) => overMsOf(event.next, event.plan.zone)));
+    this.#cancelCheck = scope.after(Math.min(endMs - this.nowMs, END_CHECK_MS), () => {
+      if (endMs > this.nowMs) return this.#awaitEnd(coming);
+      entries.marks.outdateAll();
+      changed();
+    });
+  }
+
+  /** [CON-13] */
+  #mark({ entry, origin, notes, marks: { poll }, mayWrite }: NotedMessage): MessageMarks {
+    const asked = poll && planInPoll(poll);
+    if (asked === undefined || poll === undefined) return {};
+    const byOrganizers = notes.filter((it) => it.isByOwner || it.user === entry.author.userId);
+    const edits = byOrganizers.filter(this.#kinds.plan.has).filter(mayWrite);
+    const changes = byOrganizers.filter(this.#kinds.change.has).filter(mayWrite);
+    const schedule = {
+      plan: this.#withinTimeLimit(edits.at(-1)?.value ?? asked, entry.timeMs),
+      firstDay: dayOf(asked.start),
+      changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
+    };
+    const { plan } = schedule;
+    const slots = this.slots(entry.id, schedule);
+    const coming = slots.filter((it) => isComing(it, plan.zone, this.nowMs));
+    const slot = coming.find((it) => !it.isCancelled) ?? coming[0] ?? slots.at(-1);
+    if (slot === undefined) return {};
+    if (slot.date !== schedule.firstDay) this.#readSoon(origin.id, slot.date);
+    const answers = this.#answersIn(notes, poll, schedule).get(slot.date) ?? new Map();
+    const readers = this.readers(origin.written);
+    const ends = byOrganizers.filter(({ kind }) => kind === 'pollEnd');
+    const changedMs = Math.max(...[...edits, ...changes, ...ends].map(({ key }) => key.ms));
+    const event: PlannedEvent = {
+      ...schedule,
+      next: {
+        ...this.dateOf(slot, plan, poll, answers),
+        people: this.#peopleIn(answers),
+        unanswered: readers.filter((user) => !answers.has(user)),
+      },
+      overMs: overMsOf(coming.at(-1) ?? slot, plan.zone),
+      isCancelled: poll.isClosed,
+      hiddenFrom: this.#room.members.all().size - readers.length,
+      mayChange: poll.mayClose,
+      sequence: Math.max(0, Math.floor((changedMs - origin.key.ms) / 1_000)),
+      revision: `${notes.length}/${notes.reduce((sum, { key }) => sum + key.seq, 0)}`,
+    };
+    const kind = event.next.isCancelled ? 'cancelled' : 'planned';
+    return { event, shortText: textOfLine({ ...plan, start: slot.start, kind }) };
+  }
+
+  lastDayOf(zone: string, writtenMs: number): string | undefined {
+    return lastDayOf(zone, writtenMs, this.#room.rules.current.keptDays);
+  }
+
+  #withinTimeLimit(plan: EventPlan, writtenMs: number): EventPlan {
+    const until = this.lastDayOf(plan.zone, writtenMs);
+    return until && plan.until && until < plan.until ? { ...plan, until } : plan;
+  }
+
+  slots(entryId: Id, schedule: Schedule): readonly Slot[] {
+    if (schedule.plan.repeat === undefined) return slotsOf(schedule);
+    const basis = JSON.stringify([schedule.plan, schedule.changes]);
+    const known = this.#slots.get(entryId);
+    const slots = known?.basis === basis ? known.slots : slotsOf(schedule);
+    this.#slots.set(entryId, { basis, slots });
+    return slots;
+  }
+
+  dateOf(slot: Slot, { zone }: EventPlan, { isClosed }: Poll, answers?: Answers): EventDate {
+    const answer = answers?.get(this.#room.userId);
+    return {
+      ...slot,
+      startMs: timeMsOf(slot.start, zone),
+      isCancelled: slot.isCancelled || isClosed,
+      ...(answer && { answer }),
+    };
+  }
+
+  /** The members from whom a message is not hidden. */
+  readers(written: Origin['written'] | undefined): readonly Id[] {
+    const { members, authors, keeping } = this.#room;
+    return [...members.all().keys()].filter(
+      (user) => !written || !keeping.isHiddenFrom(authors.deviceOf(user) ?? '', written),
+    );
+  }
+
+  #peopleIn(answers: Answers): PlannedEvent['next']['people'] {
+    const who = (answer: EventAnswer) =>
+      [...answers].flatMap(([user, it]) => (it === answer ? this.#room.people.person(user) : []));
+    return { yes: who('yes'), maybe: who('maybe'), no: who('no') };
+  }
+
+  /** [CON-15] By `date`. The votes in the poll are the answers for the first one. */
+  #answersIn(notes: readonly Note[], poll: Poll, { firstDay }: Schedule) {
+    const byDate = new Map<string, Map<Id, EventAnswer>>();
+    for (const { user, value } of notes.filter(this.#kinds.answer.has)) {
+      const answers = byDate.get(value.date) ?? new Map<Id, EventAnswer>();
+      byDate.set(value.date, answers);
+      if (value.answer !== undefined) answers.set(user, value.answer);
+    }
+    const votes = ANSWERS.flatMap((answer, at) =>
+      (poll.options[at]?.voters ?? []).map(({ userId }) => [userId, answer] as const),
+    );
+    return byDate.set(firstDay, new Map(votes));
+  }
+
+  /** Reads the answers for these dates of the event with the record id `of`. The result has them by `date`. */
+  async answers(
+    { event, poll }: EventEntry,
+    of: Uint8Array,
+    slots: readonly Slot[],
+  ): Promise<ReadonlyMap<string, Answers>> {
+    const id = toHex(of);
+    const later = slots.filter(({ date }) => date !== event.firstDay);
+    await Promise.all(later.map(({ date }) => this.#read(id, date)));
+    return this.#answersIn(this.#room.entries.marks.notesAbout(id), poll, event);
+  }
+
+  #readSoon(id: string, date: string): void {
+    if (this.#months.has(`${id}/${monthOf(date)}`)) return;
+    const log = logOf(this.#room.host.platform, 'events');
+    log.spawn(this.#read(id, date), 'The answers to an event were not read.');
+  }
+
+  #read(id: string, date: string): Promise<void> {
+    const key = `${id}/${monthOf(date)}`;
+    const read = async () => {
+      // The month must count as wanted before the store is asked, or an answer that arrives in between would be lost.
+      await Promise.resolve();
+      const { logs, entries, scope, changed } = this.#room;
+      if (scope.isClosed) return;
+      const records = await logs.notesOn(fromHex(id) ?? new Uint8Array(0), monthOf(date));
+      for (const record of records) entries.marks.addRecord(record);
+      if (records.length > 0) changed();
+    };
+    const reading =
+      this.#months.get(key) ??
+      read().catch((cause: unknown) => {
+        this.#months.delete(key);
+        throw cause;
+      });
+    this.#months.set(key, reading);
+    return reading;
+  }
+
+  /** Adds the older events that are only polls. They have no note that is read at each start. */
+  readStoredPolls(): Promise<void> {
+    const read = async () => {
+      const { logs, entries } = this.#room;
+      const polls = await logs.reader.readAt(await logs.reader.positionsOf('poll'));
+      const ids = polls.flatMap((it) => messageOf(it) ?? []).map(toHex);
+      const show = async (id: string) => {
+        const entry = await entries.stored.withId(id);
+        const line = entry?.kind === 'text' && lineInText(entry.text.split('\n')[0] ?? '');
+        const isLacking = line && entries.find(entry.id) === undefined;
+        if (isLacking && isComing(line, line.zone, this.nowMs)) await entries.stored.show(id);
+      };
+      await Promise.all(ids.map(show));
+    };
+    this.#storedPolls ??= read().catch((cause: unknown) => {
+      this.#storedPolls = undefined;
+      throw cause;
+    });
+    return this.#storedPolls;
+  }
+}
+
+function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => boolean) {
+  // Three days cover every zone, the hour of the last date and the length of a whole day.
+  const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
+  return {
+    plan: noteKind('event', {
+      read: (body): EventPlan | undefined => cleanPlan(body),
+      fetchesMessage: ({ value: { start, end = start, until } }) =>
+        isAhead(clockMs(until ?? start) + clockMs(end) - clockMs(start)),
+    }),
+    change: noteKind('eventDate', {
+      read({ date, cancelled, start, end }): { date: string; change: DateChange } | undefined {
+        const times = start === undefined ? undefined : { start, ...(end && { end }) };
+        const change = { ...times, ...(cancelled === 1 && { isCancelled: true }) };
+        return times === undefined || areTimes(times) ? { date, change } : undefined;
+      },
+      kept: DATES_MAX,
+      subjectOf: ({ date }) => date,
+      fetchesMessage: ({ value: { change } }) => isAhead(clockMs(change.end ?? change.start ?? '')),
+    }),
+    answer: noteKind('eventAnswer', {
+      read: ({ of, date, answer }) => (isWanted(toHex(of), date) ? { date, answer } : undefined),
+      kept: DATES_MAX,
+      subjectOf: ({ date }) => date,
+    }),
+  };
+}
+
+/** Undefined for any other poll. */
+function planInPoll({ question, options, isMultiple }: Poll): EventPlan | undefined {
+  const hasAnswers = options.map(({ text }) => text[0]).join() === OPTIONS.map(([it]) => it).join();
+  const line = hasAnswers && !isMultiple ? lineInText(question) : undefined;
+  if (line?.kind !== 'planned') return undefined;
+  const { title, start, zone, place } = line;
+  return { title, start, zone, ...(place && { place }) };
+}

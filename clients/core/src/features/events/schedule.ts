@@ -1,0 +1,154 @@
+// [CON-14] The dates of an event. They are reckoned on the clocks of its zone, so that a series keeps its hour all year. Pure.
+
+import { toCleanLine, utf8 } from '@rockpool/protocol';
+import { cleanLines } from '../../base/text/clean-text.ts';
+import type { DateChange, EventPlan, Schedule, Times } from './api.ts';
+import {
+  DATES_MAX,
+  LENGTH_MAX_MS,
+  LISTED_WITHOUT_END_MS,
+  NOTES_BYTES_MAX,
+  PLACE_BYTES_MAX,
+  TITLE_BYTES_MAX,
+} from './limits.ts';
+import {
+  clockAt,
+  clockIn,
+  clockMs,
+  DAY_MS,
+  dayOf,
+  isClock,
+  isDay,
+  isZone,
+  timeMsOf,
+} from './zones.ts';
+
+const WEEK_MS = 7 * DAY_MS;
+
+/** One date, with the day under which its answers and changes are kept. */
+export interface Slot extends Times {
+  readonly date: string;
+  readonly isCancelled: boolean;
+}
+
+export function areTimes({ start, end }: Times): boolean {
+  if (end === undefined) return isClock(start);
+  const lengthMs = clockMs(end) - clockMs(start);
+  const isInOrder = isDay(start) ? isDay(end) && lengthMs >= 0 : !isDay(end) && lengthMs > 0;
+  return isClock(start) && isClock(end) && isInOrder && lengthMs <= LENGTH_MAX_MS;
+}
+
+/** Undefined unless the plan is valid after cleaning. Empty fields are left out. */
+export function cleanPlan(typed: EventPlan): EventPlan | undefined {
+  const { start, zone, end, repeat, until } = typed;
+  const title = toCleanLine(typed.title);
+  const place = toCleanLine(typed.place ?? '');
+  const notes = cleanLines(typed.notes ?? '').trim();
+  const plan = {
+    ...{ title, start, zone, ...(end && { end }) },
+    ...{ ...(place && { place }), ...(notes && { notes }) },
+    ...(repeat && { repeat, until: until ?? '' }),
+  };
+  const fits = (text: string, bytesMax: number) => utf8(text).length <= bytesMax;
+  const isValid =
+    title !== '' &&
+    fits(title, TITLE_BYTES_MAX) &&
+    fits(place, PLACE_BYTES_MAX) &&
+    fits(notes, NOTES_BYTES_MAX) &&
+    areTimes(plan) &&
+    isZone(zone) &&
+    (repeat === undefined ? !until : endsInTime(plan));
+  return isValid ? plan : undefined;
+}
+
+function endsInTime(plan: EventPlan): boolean {
+  const { start, until = '' } = plan;
+  const isBetween = dayOf(start) <= until && until < dayOf(nthStart(plan, DATES_MAX));
+  return isDay(until) && isClock(until) && isBetween;
+}
+
+/** The last day on which a series may have a date, because its pool then deletes its message. */
+export function lastDayOf(zone: string, writtenMs: number, keptDays: number): string | undefined {
+  return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
+}
+
+/** A month that lacks the day has the date on its last one. */
+function monthsLater(clock: string, months: number): string {
+  const from = new Date(clockMs(clock));
+  const [year, month] = [from.getUTCFullYear(), from.getUTCMonth() + months];
+  const lastDay = new Date(Date.UTC(year, month + 1, 0)).getUTCDate();
+  return clockAt(from.setUTCFullYear(year, month, Math.min(from.getUTCDate(), lastDay)), clock);
+}
+
+function nthStart({ start, repeat }: EventPlan, n: number): string {
+  return repeat === 'monthly'
+    ? monthsLater(start, n)
+    : clockAt(clockMs(start) + n * WEEK_MS, start);
+}
+
+/** How many weeks from Monday to Sunday, or how many months, the plan starts after the day that was first planned. */
+function periodsAfter(firstDay: string, { start, repeat }: EventPlan): number {
+  const periodOf = (clock: string) =>
+    repeat === 'monthly'
+      ? 12 * Number(clock.slice(0, 4)) + Number(clock.slice(5, 7))
+      : Math.floor((clockMs(clock) - clockMs('1970-01-05')) / WEEK_MS);
+  return repeat === undefined ? 0 : periodOf(start) - periodOf(firstDay);
+}
+
+/** The dates as the plan has them, without changes. After an edit, each keeps the `date` of its week or month. */
+export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstDay'>): Slot[] {
+  const first = { ...plan, start: firstDay };
+  const skipped = periodsAfter(firstDay, plan);
+  const slots: Slot[] = [];
+  for (let n = 0; n < (plan.repeat ? DATES_MAX : 1); n++) {
+    const start = nthStart(plan, n);
+    if (n > 0 && dayOf(start) > (plan.until ?? '')) break;
+    slots.push({ date: nthStart(first, skipped + n), ...movedTo(start, plan), isCancelled: false });
+  }
+  return slots;
+}
+
+/** The times with another start, and the same length on the clock. */
+export function movedTo(start: string, from: Times): Times {
+  if (from.end === undefined) return { start };
+  return { start, end: clockAt(clockMs(start) + clockMs(from.end) - clockMs(from.start), start) };
+}
+
+/** All dates with their changes, in the order of time. There is at least one. */
+export function slotsOf(schedule: Schedule): readonly Slot[] {
+  const changed = plannedSlots(schedule).map((slot) => {
+    const change = schedule.plan.repeat && schedule.changes[slot.date];
+    return change ? withChange(slot, change) : slot;
+  });
+  return changed.sort((a, b) => (a.start < b.start ? -1 : Number(a.start > b.start)));
+}
+
+export function withChange(slot: Slot, { start, end, isCancelled = false }: DateChange): Slot {
+  if (start === undefined) return { ...slot, isCancelled };
+  return { date: slot.date, start, ...(end && { end }), isCancelled };
+}
+
+/** The clock at which a date ends. A whole day ends at the midnight after it. */
+export function endOf({ start, end }: Times): string | undefined {
+  return isDay(start) ? clockAt(clockMs(end ?? start) + DAY_MS, start) : end;
+}
+
+/** From this time on, a date is no longer among the coming ones. */
+export function overMsOf(times: Times, zone: string): number {
+  const end = endOf(times);
+  return end ? timeMsOf(end, zone) : timeMsOf(times.start, zone) + LISTED_WITHOUT_END_MS;
+}
+
+export function isComing(times: Times, zone: string, nowMs: number): boolean {
+  // Asking for a zone's offset is slow, and matters only near the end.
+  const leftMs = clockMs(times.end ?? times.start) - nowMs;
+  return Math.abs(leftMs) > 2 * DAY_MS ? leftMs > 0 : overMsOf(times, zone) > nowMs;
+}
+
+/** The plan on the same weekday and hour, in the first later week in which that has not passed. */
+export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
+  const later = (weeks: number) => nthStart({ ...plan, repeat: 'weekly' }, weeks);
+  let weeks = Math.max(1, Math.floor((nowMs - timeMsOf(plan.start, plan.zone)) / WEEK_MS));
+  while (timeMsOf(later(weeks), plan.zone) <= nowMs) weeks++;
+  return { ...plan, ...movedTo(later(weeks), plan) };
+}

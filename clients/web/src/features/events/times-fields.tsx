@@ -1,0 +1,67 @@
+import { areTimes, dayOf, isClock, isDay, movedTo } from '@rockpool/client-core/events';
+import { TextField } from '../../ui/field.tsx';
+import { t, zoneInWords } from './texts.ts';
+
+export interface TypedTimes {
+  readonly start: string;
+  /** May be empty. */
+  readonly end: string;
+  readonly isAllDay: boolean;
+}
+
+export function typedTimes({ start, end = '' }: { start: string; end?: string }): TypedTimes {
+  return { start, end, isAllDay: isDay(start) };
+}
+
+export function timesIn({ start, end }: TypedTimes) {
+  return { start, ...(end && { end }) };
+}
+
+export function TimesFields(props: {
+  readonly typed: TypedTimes;
+  readonly zone: string;
+  readonly isPast: boolean;
+  readonly change: (part: Partial<TypedTimes>) => void;
+}) {
+  const { typed, change } = props;
+  const { start, end, isAllDay } = typed;
+  const type = isAllDay ? 'date' : 'datetime-local';
+  const max = isAllDay ? '2999-12-31' : '2999-12-31T23:59';
+  const isInOrder = areTimes(timesIn(typed));
+  const zoneHint = isAllDay ? undefined : t('zone', { zone: zoneInWords(props.zone) });
+  const setAllDay = (isOn: boolean) =>
+    change({
+      isAllDay: isOn,
+      start: start && (isOn ? dayOf(start) : `${start}T12:00`),
+      end: isOn ? dayOf(end) : '',
+    });
+  // The end follows the start, so that moving an event takes one field.
+  const setStart = (to: string) =>
+    change(isInOrder && isClock(to) ? movedTo(to, timesIn(typed)) : { start: to });
+  return (
+    <>
+      <TextField
+        label={t(isAllDay ? 'day' : 'start')}
+        {...{ type, max }}
+        hint={props.isPast ? t('past') : zoneHint}
+        value={start}
+        onChange={({ target }) => setStart(target.value)}
+      />
+      <TextField
+        label={t('end')}
+        {...{ type, max }}
+        hint={isClock(start) && !isInOrder ? t('endsEarly') : undefined}
+        value={end}
+        onChange={({ target }) => change({ end: target.value })}
+      />
+      <label className="event-all-day">
+        <input
+          type="checkbox"
+          checked={isAllDay}
+          onChange={({ target }) => setAllDay(target.checked)}
+        />
+        {t('allDay')}
+      </label>
+    </>
+  );
+}

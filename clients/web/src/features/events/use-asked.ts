@@ -1,0 +1,17 @@
+import type { ActionResult } from '@rockpool/client-core';
+import { useEffect, useEffectEvent, useState } from 'react';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
+
+/** Asks the engine again whenever `basis` changes, and keeps the last result meanwhile. */
+export function useAsked<Value>(ask: () => Promise<ActionResult<Value>>, basis: string) {
+  const [result, setResult] = useState<ActionResult<Value>>();
+  const askNow = useEffectEvent((_basis: string) => ask().catch(failedUnexpectedly));
+  useEffect(() => {
+    let isWanted = true;
+    void askNow(basis).then((next) => isWanted && setResult(next));
+    return () => {
+      isWanted = false;
+    };
+  }, [basis]);
+  return result;
+}
