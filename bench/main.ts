@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { conversationBench } from './src/conversation/conversation-bench.ts';
 import { desktopBench } from './src/desktop/desktop-bench.ts';
+import { eventsBench } from './src/events/events-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
 import { editsBench } from './src/folder/edits-bench.ts';
 import { folderBench } from './src/folder/folder-bench.ts';
@@ -53,6 +54,7 @@ const BENCHES: readonly Bench[] = [
   raftBench,
   conversationBench,
   desktopBench,
+  eventsBench,
   failoverBench,
   folderBench,
   listingBench,

@@ -5,7 +5,6 @@ import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { journey, tags } from '../kit/journey.ts';
-import { planAnEvent } from '../kit/messages/events.ts';
 import { act } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
@@ -25,8 +24,8 @@ const CHAT = [
 ].join('\n');
 
 journey(
-  'a group moves in with its WhatsApp chat, and plans an event',
-  tags({ tier: 'ci', features: ['moving-in', 'events'] }),
+  'a group moves in with its WhatsApp chat',
+  tags({ tier: 'ci', features: ['moving-in'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', {
       ...CALM,
@@ -110,8 +109,6 @@ journey(
       await history.waitFor({ state: 'detached' });
       await expect(ben.page.locator('.entry', { hasText: 'WhatsApp Chat with' })).toHaveCount(0);
     });
-    await test.step('an event is planned, answered in another zone, repeated and cancelled', () =>
-      planAnEvent(ada, ben));
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
 );

@@ -206,7 +206,15 @@ for (const [commit, forms] of rare.rareSamples()) {
     );
   }
 
-  const { later, directory } = forms;
+  const { series, later, directory } = forms;
+  if (series !== undefined) {
+    t.test(`${commit}: a series stays, with its answers and cancelled dates`, async (t) => {
+      const coach = await openAlone(series);
+      const { dates } = await coach.succeeds(coach.rockpool.listEvents(coach.pool.id));
+      t.has(dates, [{ title: 'Training' }, { answer: 'yes' }, { isCancelled: true }]);
+      await coach.stop();
+    });
+  }
   if (later !== undefined) {
     t.test(`${commit}: a poll, notes, rulings and the order of arrival stay`, async (t) => {
       const b = await openAlone(later.ruled);

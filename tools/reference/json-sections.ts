@@ -168,6 +168,14 @@ export const SECTIONS: readonly Section[] = [
     },
   },
   {
+    title: 'rockpool events',
+    files: /events\/events-command/,
+    events: {
+      date: 'A coming date, from `list`.',
+      planned: 'The message of the event after any other action.',
+    },
+  },
+  {
     title: 'rockpool send',
     files: /files\/file-sender/,
     about: '`file` is the path that you have given.',

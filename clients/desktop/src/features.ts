@@ -17,6 +17,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/pools/index.ts'),
     import('./features/paid-access/index.ts'),
     import('./features/messages/index.ts'),
+    import('./features/events/index.ts'),
     import('./features/polls/index.ts'),
     import('./features/files/index.ts'),
     import('./features/mailbox/index.ts'),

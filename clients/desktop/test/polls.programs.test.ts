@@ -1,4 +1,4 @@
-// Polls between two agents, through commands and the library.
+// Polls and events between two agents, through commands and the library.
 
 import { join } from 'node:path';
 import { until } from '@rockpool/system/testing';
@@ -110,4 +110,34 @@ t.test('a program asks, votes and hears of votes', async (t) => {
     message: /people/,
   });
   await ofAda.closePoll('book', sent.shortId);
+});
+
+t.test('a series is planned, listed and answered, by commands and the library', async (t) => {
+  const events = ({ data }: AgentProcess, ...args: string[]) => runHere(data, ['events', ...args]);
+  const planned = await events(
+    ...[a, 'plan', 'Training', '2099-03-24T19:00', '--to', 'book', '--zone', 'Europe/Berlin'],
+    ...['--repeat', 'weekly', '--until', '2099-04-07', '--place', 'Hall', '--json'],
+  );
+  const [{ shortId, plan }] = planned.events;
+  t.match(plan, { title: 'Training', repeat: 'weekly', place: 'Hall', isCancelled: false });
+  const datesOn = async (agent: AgentProcess) =>
+    (await events(agent, 'list', '--to', 'book', '--json')).events;
+  await until(async () => (await datesOn(b)).length === 3);
+  t.equal((await events(b, 'answer', shortId, 'yes', '--date', '2099-03-31')).code, 0);
+  t.match(await datesOn(b), [
+    { startMs: Date.parse('2099-03-24T18:00Z'), counts: { yes: 0, unanswered: 2 } },
+    { startMs: Date.parse('2099-03-31T17:00Z'), answer: 'yes', counts: { yes: 1 } },
+  ]);
+  t.match((await events(b, 'list', '--to', 'book')).out, /2099-03-31 .* Training +yes +1 +0 +0 +1/);
+  t.equal((await events(b, 'answer', shortId, 'perhaps')).code, 2);
+  t.match((await events(b, 'cancel', shortId)).errors, /Only the person who has planned/);
+
+  const agent = await connect({ data: a.data });
+  t.teardown(() => agent.close());
+  const day = { title: 'Regatta', start: '2099-03-25', zone: 'UTC' };
+  const regatta = await agent.planEvent('Book club', day);
+  await agent.answerEvent(regatta.pool, regatta, 'maybe');
+  const { dates } = await agent.listEvents('Book club');
+  t.match(dates[1], { ...day, entryId: regatta.entry, answer: 'maybe' });
+  t.match(await agent.eventCalendar(regatta.pool, regatta), 'DTSTART;VALUE=DATE:20990325');
 });

@@ -13,7 +13,7 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
-import { writeSeries } from './write-series.ts';
+import { keptSeries } from './write-series.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
@@ -144,7 +144,6 @@ await session([ann, bob], async (a, b) => {
   await act(b, (it, pool) => it.vote(pool, entryId, [1]));
   await act(a, (it, pool) => it.closePoll(pool, entryId));
   await act(a, (it, pool) => it.markEntry(pool, hello, 'confirm', true));
-  await writeSeries(a, b);
   await say(a, 'psst', { whisperTo: userOf(b) });
   // A full page of each log gets a summary.
   for (let count = 0; count < 100; count++) {
@@ -557,6 +556,7 @@ const standbyRows = Object.fromEntries(
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
   devices,
+  series: await keptSeries(),
   later,
   directory: restored,
   standby: { timeMs: time.nowMs(), rows: standbyRows },

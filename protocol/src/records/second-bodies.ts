@@ -56,12 +56,12 @@ export type SecondBody =
 const withVersion = map({ v: uint() });
 
 export function decodeSecondBody(kind: string, body: Bytes): Result<SecondBody> {
+  const shape: Shape<object> | undefined = isSecondKind(kind) ? secondBodyShapes[kind] : undefined;
+  const decoded = shape && decodeCbor(body, shape, RECORD_BODY_BYTES_MAX);
+  if (decoded?.ok) return accept({ kind, ...decoded.value } as SecondBody);
   const version = decodeKnownFields(body, withVersion, RECORD_BODY_BYTES_MAX);
   if (!version.ok) return version;
-  if (!isSecondKind(kind) || version.value.v !== 1) return accept({ kind: 'unknown' });
-  const shape: Shape<object> = secondBodyShapes[kind];
-  const decoded = decodeCbor(body, shape, RECORD_BODY_BYTES_MAX);
-  return decoded.ok ? accept({ kind, ...decoded.value } as SecondBody) : decoded;
+  return decoded === undefined || version.value.v !== 1 ? accept({ kind: 'unknown' }) : decoded;
 }
 
 function isSecondKind(kind: string): kind is SecondKind {

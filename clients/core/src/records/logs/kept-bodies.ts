@@ -13,6 +13,9 @@ import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
 
+/** Other bodies are not decoded here, because an opening reads thousands of them. */
+const APPLIED_KINDS = ['retract', 'moved'];
+
 export interface KeptBodiesHost extends MissingBodiesHost {
   readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
@@ -61,7 +64,7 @@ export class KeptBodies {
 
   /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
   add(record: HeldRecord, isNew = false): boolean {
-    const body = secondBodyOf(record);
+    const body = APPLIED_KINDS.includes(record.header.kind) ? secondBodyOf(record) : undefined;
     if (body !== undefined) this.#apply(record, body);
     const isDeleted = this.dropIfDeleted(record);
     const position = positionOf(record);
