@@ -58,7 +58,7 @@ journey(
         .getByText(/^Cancelled: Training · Tue, Apr 7, 1:00\sPM$/)
         .waitFor();
       await nextDateOf(ben).getByRole('button').tap();
-      await expect(datesOf(ben)).toHaveText([/Yes: 1/, /April 1.*No: 1/, /cancelled/, /April 14/]);
+      await expect(datesOf(ben)).toHaveText([/Yes: 1/, /Apr 1,.*No: 1/, /cancelled/, /Apr 14/]);
       await looksRight(ben, 'changed');
       await datesOf(ben).first().getByRole('button', { name: TITLE }).tap();
       await closes(ben);
@@ -104,17 +104,15 @@ async function plan(coach: Person): Promise<void> {
 }
 
 async function answer(member: Person): Promise<void> {
-  await expect(cardOf(member).getByRole('link', { name: LINK })).toHaveAttribute('href', LINK);
+  await expect(cardOf(member).getByRole('link', { name: 'meet.example/…' })).toHaveAttribute(
+    'href',
+    LINK,
+  );
   await cardOf(member).getByRole('checkbox', { name: 'Yes' }).tap();
   await expect(nextDateOf(member)).toContainText(/Mar 24, 2:00\sPM.*You: yes/);
   await looksRight(member, 'card');
   await nextDateOf(member).getByRole('button').tap();
-  await expect(datesOf(member)).toHaveText([
-    /March 24.*2:00/,
-    /March 31.*1:00/,
-    /April 7/,
-    /April 14/,
-  ]);
+  await expect(datesOf(member)).toHaveText([/Mar 24.*2:00/, /Mar 31.*1:00/, /Apr 7/, /Apr 14/]);
   await datesOf(member).nth(1).getByRole('button', { name: 'No', exact: true }).tap();
   await expect(datesOf(member).nth(1)).toContainText('No: 1');
   await looksRight(member, 'dates');
@@ -146,12 +144,7 @@ async function organize(coach: Person): Promise<void> {
   await change(2);
   await coach.press('Cancel this date');
   await form.waitFor({ state: 'detached' });
-  await expect(datesOf(coach)).toHaveText([
-    /March 24/,
-    /April 1.*6:00.*7:30/,
-    /cancelled/,
-    /April 14/,
-  ]);
+  await expect(datesOf(coach)).toHaveText([/Mar 24/, /Apr 1,.*6:00.*7:30/, /cancelled/, /Apr 14/]);
   await looksRight(coach, 'dates');
   await coach.page.keyboard.press('Escape');
   await closes(coach);

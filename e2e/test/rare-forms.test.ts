@@ -206,7 +206,8 @@ for (const [commit, forms] of rare.rareSamples()) {
     );
   }
 
-  const { series, later, directory } = forms;
+  const { later, directory } = forms;
+  const { series } = forms.devices;
   if (series !== undefined) {
     t.test(`${commit}: a series stays, with its answers and cancelled dates`, async (t) => {
       const coach = await openAlone(series);

@@ -172,7 +172,7 @@ export const SECTIONS: readonly Section[] = [
     files: /events\/events-command/,
     events: {
       date: 'A coming date, from `list`.',
-      planned: 'The message of the event after any other action.',
+      planned: 'The event after any other action.',
     },
   },
   {

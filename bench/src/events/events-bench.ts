@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import {
+  type MemoryStore,
   recordIn,
   TestWorld,
   writtenMembers,
@@ -41,27 +42,43 @@ async function prepare(series: number, weeks = WEEKS): Promise<Contestant['measu
   const headers = (await store.list('record/')).map(([, row]) => recordIn(row).header);
   await store.write([...writtenPeriod(headers, WEEKS * MESSAGES_PER_WEEK, WEEKS * WEEK_MS)]);
   if (series > 0) await store.write([...writtenSeries(headers, series, weeks)]);
+  const rowsRead = countRows(store);
   return async (): Promise<Sample> => {
+    rowsRead();
     const sinceOpening = cpuClock();
     const client = device.open();
     try {
-      let openCpuMs = 0;
-      client.rockpool.subscribe(() => {
-        if (client.view.pools[0]?.entries.length) openCpuMs ||= sinceOpening();
+      await client.until('it is read', () => {
+        const [pool] = client.view.pools;
+        return pool !== undefined && !pool.isReading && (pool.events?.length ?? 0) === series;
       });
-      await client.until('it shows messages', () => openCpuMs > 0);
-      const eventCount = () => client.pool.events?.length ?? 0;
-      await client.until('it is read', () => !client.pool.isReading && eventCount() === series);
-      const readCpuMs = sinceOpening();
+      const [openCpuMs, openRows] = [sinceOpening(), rowsRead()];
       const sinceListing = cpuClock();
       const { dates } = await client.succeeds(client.rockpool.listEvents(client.pool.id));
       const listCpuMs = sinceListing();
       const answered = dates.filter(({ counts }) => counts.unanswered === 0).length;
       assert.ok(answered >= 7 * series, 'the list has the answers for the coming weeks');
-      return { openCpuMs, readCpuMs, listCpuMs };
+      return { openCpuMs, openRows, listCpuMs, listRows: rowsRead() };
     } finally {
       await client.stop();
     }
+  };
+}
+
+/** The returned function says how many rows were read since its last call. */
+function countRows(store: MemoryStore): () => number {
+  const [get, list] = [store.get.bind(store), store.list.bind(store)];
+  let count = 0;
+  store.get = (key) => get(key).finally(() => count++);
+  store.list = async (prefix) => {
+    const rows = await list(prefix);
+    count += rows.length;
+    return rows;
+  };
+  return () => {
+    const read = count;
+    count = 0;
+    return read;
   };
 }
 

@@ -139,6 +139,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     },
     ...ignoredActions,
     search: fakeSearch(view),
+    listEvents: async () => ({ ok: true, value: { dates: [], hasMore: false } }),
     showFrom: showFirstUnread(() => view().pools),
     stop: async () => {},
   };

@@ -29,9 +29,9 @@ export interface RareForms {
     everyday?: KeptDevice;
     /** Not in 819604aa. Ben's device after it has extended its sign-in. */
     extended?: KeptDevice;
+    /** Not in 819604aa. It has a series of three dates, of which the second is answered and the third cancelled. */
+    series?: KeptDevice;
   };
-  /** Not in 819604aa. A device with a series of three dates, of which the second is answered and the third cancelled. */
-  readonly series?: KeptDevice;
   /** The devices of a second cluster, since 08f46f77. */
   readonly later?: Record<
     'invited' | 'fresh' | 'talked' | 'ruled' | 'suspended' | 'catchingUp' | 'behind' | 'mailing',

@@ -555,8 +555,7 @@ const standbyRows = Object.fromEntries(
 
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
-  devices,
-  series: await keptSeries(),
+  devices: { ...devices, series: await keptSeries() },
   later,
   directory: restored,
   standby: { timeMs: time.nowMs(), rows: standbyRows },

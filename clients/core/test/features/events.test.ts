@@ -154,7 +154,7 @@ t.test('[CON-13] only the author and owners change an event, if they may write',
   t.same([eventAt(a)?.plan, eventAt(a)?.changes], [plan, {}]);
   await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
   await writes(b, { title: 'Against the rule' });
-  t.equal(eventAt(a)?.plan.title, plan.title);
+  t.same(eventAt(a)?.plan, plan);
   await act(b, (it, pool) => it.cancelEvent(pool, id));
   t.ok(eventAt(a)?.isCancelled);
   await stopAll(a, b, c);

@@ -5,6 +5,8 @@ export const PLACE_BYTES_MAX = 1_000;
 export const NOTES_BYTES_MAX = 4_000;
 /** Ten years of weeks. */
 export const DATES_MAX = 530;
+/** One person's newest plans of an event. Those written against the pool's rules must not push out the one that counts. */
+export const PLANS_KEPT = 16;
 export const LENGTH_MAX_MS = 366 * 24 * 3600 * 1000;
 /** People still look for the place of an event without an end when they are late. */
 export const LISTED_WITHOUT_END_MS = 6 * 3600 * 1000;

@@ -12,7 +12,7 @@ import type { Poll } from '../polls/api.ts';
 import type { DateChange, EventAnswer, EventDate, EventPlan, PlannedEvent } from './api.ts';
 import { ANSWERS, type Schedule } from './api.ts';
 import { lineInText, textOfLine } from './event-line.ts';
-import { DATES_MAX, END_CHECK_MS } from './limits.ts';
+import { DATES_MAX, END_CHECK_MS, PLANS_KEPT } from './limits.ts';
 import {
   areTimes,
   cleanPlan,
@@ -253,6 +253,7 @@ function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => 
   return {
     plan: noteKind('event', {
       read: (body): EventPlan | undefined => cleanPlan(body),
+      kept: PLANS_KEPT,
       fetchesMessage: ({ value: { start, end = start, until } }) =>
         isAhead(clockMs(until ?? start) + clockMs(end) - clockMs(start)),
     }),

@@ -65,7 +65,10 @@ export const eventsCommand = command({
       if (action === 'remind') await act(agent, 'remindOfEvent', poolId, entry);
       if (found && options.json) {
         const now = await agent.request(AGENT.message, { message: entry, pool: poolId });
-        return terminal.out(jsonLine({ ...now, event: 'planned' }));
+        const { shortId } = now;
+        return terminal.out(
+          jsonLine({ event: 'planned', pool: now.pool, entry, shortId, plan: now.plan }),
+        );
       }
       const { dates } = await act(agent, 'listEvents', poolId);
       const shown = dates.filter(({ entryId }) => !found || entryId === entry);

@@ -1,12 +1,18 @@
 // Adds the plans of events to messages.
 
 import type { MessageEvents } from '../../agent/message-events.ts';
+import type { PlanFacts } from './api.ts';
 
 export const events: MessageEvents = {
-  fieldsOf: ({ event }) =>
-    event
-      ? { plan: { ...event.plan, next: event.next.start, isCancelled: event.isCancelled } }
-      : {},
+  fieldsOf({ event }) {
+    if (event === undefined) return {};
+    const plan: PlanFacts = {
+      ...event.plan,
+      next: event.next.start,
+      isCancelled: event.isCancelled,
+    };
+    return { plan };
+  },
 
   inWords({ plan }) {
     if (plan === undefined) return undefined;

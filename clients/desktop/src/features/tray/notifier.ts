@@ -8,6 +8,7 @@ import {
   type PoolView,
   type TextEntry,
 } from '@rockpool/client-core';
+import { lineInWords } from '@rockpool/client-core/events';
 import {
   callNews,
   hasExpired,
@@ -152,9 +153,22 @@ function titleOf(pool: PoolView, view: ClientView, texts: Texts): string {
 function bodyOf({ pool, entry, isDownload }: Item, texts: Texts): string {
   const call = callNews(pool, entry);
   const author = entry.author.distinctName ?? entry.author.name;
-  if (entry.kind === 'text') return `${author}: ${call ? texts[call] : entry.text}`;
+  if (entry.kind === 'text')
+    return `${author}: ${call ? texts[call] : wordsOf(entry.shortText ?? entry.text)}`;
   const name = entry.folder?.name ?? entry.name;
   return isDownload ? texts.downloaded(name) : texts.file(author, name);
+}
+
+/** The line of an event gets the time of this computer, and a sign that needs no translation. */
+function wordsOf(text: string): string {
+  const line = (sign: string) => `${sign} {title} · {time}`;
+  const templates = {
+    planned: line('📅'),
+    reminder: line('⏰'),
+    changed: line('🔄'),
+    cancelled: line('🚫'),
+  };
+  return lineInWords(text, { templates }) ?? text;
 }
 
 export function shortened(text: string): string {

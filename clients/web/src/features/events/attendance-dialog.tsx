@@ -41,10 +41,11 @@ export function AttendanceDialog({ entry, onClose }: PopupProps) {
     <Dialog title={inMenu('attendance')} onClose={onClose}>
       {result?.ok === false && <Failure error={result.error} />}
       {result?.ok && (
-        <>
+        // The button is inside, so that the arrow keys scroll the table while it has the focus.
+        <div className="attendance">
           <Table title={entry.event?.plan.title ?? ''} {...result.value} />
           <Button onClick={() => save(result.value)}>{t('attendance.save')}</Button>
-        </>
+        </div>
       )}
     </Dialog>
   );
@@ -53,35 +54,32 @@ export function AttendanceDialog({ entry, onClose }: PopupProps) {
 function Table({ title, dates, people }: Attendance & { readonly title: string }) {
   const shown = [...dates.entries()].slice(-DATES_SHOWN).reverse();
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: The keyboard must be able to scroll the table.
-    <section className="attendance" aria-label={title} tabIndex={0}>
-      <table>
-        <caption dir="auto">{title}</caption>
-        <thead>
-          <tr>
-            <th scope="col">{t('attendance.name')}</th>
-            <th scope="col">{t('attendance.sum')}</th>
-            {shown.map(([, { date, start }]) => (
-              <th key={date} scope="col">
-                {startInWords({ start: dayOf(start), zone: 'UTC' }, language().locale)}
-              </th>
+    <table>
+      <caption dir="auto">{title}</caption>
+      <thead>
+        <tr>
+          <th scope="col">{t('attendance.name')}</th>
+          <th scope="col">{t('attendance.sum')}</th>
+          {shown.map(([, { date, start }]) => (
+            <th key={date} scope="col">
+              {startInWords({ start: dayOf(start), zone: 'UTC' }, language().locale)}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {people.map(({ person, answers }) => (
+          <tr key={person.userId}>
+            <th scope="row">
+              <bdi>{shownName(person)}</bdi>
+            </th>
+            <td>{yesCount(answers)}</td>
+            {shown.map(([at, { date }]) => (
+              <td key={date}>{inWords(answers[at] ?? null)}</td>
             ))}
           </tr>
-        </thead>
-        <tbody>
-          {people.map(({ person, answers }) => (
-            <tr key={person.userId}>
-              <th scope="row">
-                <bdi>{shownName(person)}</bdi>
-              </th>
-              <td>{yesCount(answers)}</td>
-              {shown.map(([at, { date }]) => (
-                <td key={date}>{inWords(answers[at] ?? null)}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+        ))}
+      </tbody>
+    </table>
   );
 }

@@ -18,6 +18,8 @@ import { ANSWERS, dayInWords, startThereInWords, t, timesInWords } from './texts
 import './events.css';
 
 const UNANSWERED_SHOWN = 40;
+/** A longer link would fill a phone's screen, so only its host is shown. */
+const LINK_SHOWN = 60;
 
 export function EventCard({ entry, tabIndex, mark }: MessageBodyProps) {
   const { rockpool } = useServices();
@@ -170,13 +172,18 @@ export function EventFacts(props: {
   );
 }
 
+function shownLink(text: string, href: string): string {
+  const host = text.length > LINK_SHOWN && URL.canParse(href) && new URL(href).host;
+  return host ? `${host}/…` : text;
+}
+
 function Linked({ text: whole, tabIndex }: { readonly text: string; readonly tabIndex: number }) {
   return splitAtLinks(whole).map(({ start, text, href }) =>
     href === undefined ? (
       text
     ) : (
       <a key={start} {...{ href, tabIndex }} target="_blank" rel="noopener noreferrer">
-        {text}
+        {shownLink(text, href)}
       </a>
     ),
   );

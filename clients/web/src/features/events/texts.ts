@@ -10,13 +10,15 @@ export const t = texts('events', english);
 /** In the order of the poll's options. */
 export const ANSWERS: readonly EventAnswer[] = ['yes', 'maybe', 'no'];
 
+const DAY = { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric' } as const;
+
 const timeFormat = formatter(
   (locale, timeZone: string) =>
-    new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeStyle: 'short', timeZone }),
+    new Intl.DateTimeFormat(locale, { ...DAY, hour: 'numeric', minute: '2-digit', timeZone }),
 );
 
 const dayFormat = formatter(
-  (locale, timeZone: string) => new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone }),
+  (locale, timeZone: string) => new Intl.DateTimeFormat(locale, { ...DAY, timeZone }),
 );
 
 export const dayInWords = (day: string) => dayFormat('UTC').format(clockMs(day));
