@@ -140,6 +140,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     accountNames: async () => ({ ok: true, value: {} }),
     ...ignoredActions,
     search: fakeSearch(view),
+    listEvents: async () => ({ ok: true, value: { dates: [], hasMore: false } }),
     showFrom: showFirstUnread(() => view().pools),
     stop: async () => {},
   };

@@ -31,6 +31,8 @@ export interface RareForms {
     extended?: KeptDevice;
     /** Not in 819604aa. A silenced member of another cluster, whose pool has its name from a setting. */
     silenced?: KeptDevice;
+    /** Not in 819604aa. It has a series of three dates, of which the second is answered and the third cancelled. */
+    series?: KeptDevice;
   };
   /** The devices of a second cluster, since 08f46f77. */
   readonly later?: Record<

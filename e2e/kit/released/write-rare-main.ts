@@ -14,6 +14,7 @@ import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
 import { silencedDevice } from './write-settings.ts';
+import { keptSeries } from './write-series.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
@@ -556,7 +557,7 @@ const standbyRows = Object.fromEntries(
 
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
-  devices,
+  devices: { ...devices, series: await keptSeries() },
   later,
   directory: restored,
   standby: { timeMs: time.nowMs(), rows: standbyRows },

@@ -6,6 +6,7 @@ import { accept, type Result } from '../encoding/result.ts';
 import { map, type Shape, type ShapeType, uint } from '../encoding/shape.ts';
 import { RECORD_BODY_BYTES_MAX } from '../limits.ts';
 import { BOARD_KINDS } from './kinds/board.ts';
+import { EVENTS_KINDS } from './kinds/events.ts';
 import { FOLDERS_KINDS } from './kinds/folders.ts';
 import type { SecondKindRules } from './kinds/kind.ts';
 import { MESSAGES_KINDS } from './kinds/messages.ts';
@@ -25,6 +26,7 @@ const KINDS = {
   ...REACTIONS_KINDS,
   ...PINS_KINDS,
   ...POLLS_KINDS,
+  ...EVENTS_KINDS,
   ...RINGING_KINDS,
   ...PREVIEWS_KINDS,
   ...RECEIPTS_KINDS,
@@ -54,12 +56,12 @@ export type SecondBody =
 const withVersion = map({ v: uint() });
 
 export function decodeSecondBody(kind: string, body: Bytes): Result<SecondBody> {
+  const shape: Shape<object> | undefined = isSecondKind(kind) ? secondBodyShapes[kind] : undefined;
+  const decoded = shape && decodeCbor(body, shape, RECORD_BODY_BYTES_MAX);
+  if (decoded?.ok) return accept({ kind, ...decoded.value } as SecondBody);
   const version = decodeKnownFields(body, withVersion, RECORD_BODY_BYTES_MAX);
   if (!version.ok) return version;
-  if (!isSecondKind(kind) || version.value.v !== 1) return accept({ kind: 'unknown' });
-  const shape: Shape<object> = secondBodyShapes[kind];
-  const decoded = decodeCbor(body, shape, RECORD_BODY_BYTES_MAX);
-  return decoded.ok ? accept({ kind, ...decoded.value } as SecondBody) : decoded;
+  return decoded === undefined || version.value.v !== 1 ? accept({ kind: 'unknown' }) : decoded;
 }
 
 function isSecondKind(kind: string): kind is SecondKind {
