@@ -33,9 +33,10 @@ export interface LogKeys {
   readonly indexed: string;
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
-  /** Key of the row that has the position of a note on a message. Listing the key without `note` finds all. */
+  /** Listing this key finds all notes on a message, with or without a date. */
   notesOn(message: Bytes): string;
-  noteOn(message: Bytes, month?: string, note?: Bytes): string;
+  /** Key of the row that has the position of a note on a message. Without `note`, it lists those of `month`, or the undated ones. */
+  noteOn(message: Bytes, note?: Bytes, month?: string): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
@@ -63,7 +64,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     indexed: `${named('indexed')}/`,
     byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
     notesOn: (message) => `${notes}/${short(message)}`,
-    noteOn: (message, month, note) =>
+    noteOn: (message, note, month) =>
       `${notes}/${short(message)}${month === undefined ? '' : `@${month}`}/${note === undefined ? '' : short(note)}`,
     marks,
     mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,

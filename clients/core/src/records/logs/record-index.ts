@@ -91,7 +91,7 @@ export class RecordIndex {
     const rows: Row[] = [[this.#keys.byId(id), position]];
     const message = messageOf(record);
     if (message !== undefined)
-      rows.push([this.#keys.noteOn(message, monthOf(record), id), position]);
+      rows.push([this.#keys.noteOn(message, id, monthOf(record)), position]);
     if (message !== undefined && isPartOfMessage(header.kind))
       rows.push([this.#keys.byId(message, id), position]);
     const mark = markOf(record);
@@ -125,7 +125,7 @@ export class RecordIndex {
   /** The notes that expire with the message with this id: those without a date, those of a month, or `all`. */
   notesOn(id: Bytes, month?: string): Promise<readonly Position[]> {
     return this.#positionsAt(
-      month === 'all' ? this.#keys.notesOn(id) : this.#keys.noteOn(id, month),
+      month === 'all' ? this.#keys.notesOn(id) : this.#keys.noteOn(id, undefined, month),
     );
   }
 
