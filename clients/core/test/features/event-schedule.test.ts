@@ -56,7 +56,7 @@ t.test('another library reads the texts, the alarm and the ids', async (t) => {
   t.same([days.startDate.toString(), days.endDate.toString()], ['2027-03-27', '2027-03-29']);
 });
 
-t.test('[CON-14] a time is that of the event’s zone, also when the clocks change', async (t) => {
+t.test('[CON-18] a time is that of the event’s zone, also when the clocks change', async (t) => {
   for (const [zone, start, utc, utcNextWeek] of [
     ['Europe/Berlin', '2027-03-27T19:00', '2027-03-27T18:00', '2027-04-03T17:00'],
     ['America/New_York', '2027-11-06T19:00', '2027-11-06T23:00', '2027-11-14T00:00'],
@@ -80,7 +80,7 @@ t.test('[CON-14] a time is that of the event’s zone, also when the clocks chan
   t.equal(nextWeek(PLAN, Date.parse('2027-06-05T17:00Z')).start, '2027-06-12T19:00');
 });
 
-t.test('[CON-14] a month that lacks the day has the date on its last one', async (t) => {
+t.test('[CON-18] a month that lacks the day has the date on its last one', async (t) => {
   const plan = { ...PLAN, start: '2027-12-31', repeat: 'monthly', until: '2028-04-30' } as const;
   t.same(
     slotsOf(scheduleOf(plan)).map(({ start }) => start),
@@ -88,7 +88,7 @@ t.test('[CON-14] a month that lacks the day has the date on its last one', async
   );
 });
 
-t.test('[CON-14] after an edit, a date keeps the name of its week or month', async (t) => {
+t.test('[CON-18] after an edit, a date keeps the name of its week or month', async (t) => {
   const namesOf = (changes: Partial<EventPlan>) =>
     slotsOf({ ...scheduleOf(PLAN), plan: { ...PLAN, ...changes } }).map(({ date }) => date);
   t.same(namesOf({ start: '2027-08-01T10:00' }), ['2027-03-27']);
@@ -145,7 +145,7 @@ t.test('an impossible plan is refused, and no text is cut', async (t) => {
     t.equal(cleanPlan({ ...PLAN, ...fault }), undefined, JSON.stringify(fault).slice(0, 60));
 });
 
-t.test('[CON-13] a line is shown in the reader’s time, and no title passes for one', async (t) => {
+t.test('[CON-17] a line is shown in the reader’s time, and no title passes for one', async (t) => {
   const line = { ...PLAN, title: 'Sail', start: '2027-03-20T01:30', kind: 'cancelled' } as const;
   const templates = { planned: '', reminder: '', changed: '', cancelled: 'Off: {title}, {time}' };
   const inWords = (it: typeof PLAN) =>

@@ -53,7 +53,7 @@ const codeOf = async (
   return result.ok ? undefined : result.error.code;
 };
 
-t.test('[CON-15] each date has its answers, also behind the newest messages', async (t) => {
+t.test('[CON-19] each date has its answers, also behind the newest messages', async (t) => {
   const { a, b, c, placeC, id, plan, day, eventAt, answers } = await planned();
   t.same(eventAt(c)?.plan, plan);
   await answers(a, 'yes');
@@ -101,7 +101,7 @@ t.test('the next date follows when one is over, and the table has the past', asy
   await stopAll(a);
 });
 
-t.test('[CON-13] an edit keeps the answers, and tells those who gave them once', async (t) => {
+t.test('[CON-17] an edit keeps the answers, and tells those who gave them once', async (t) => {
   const { a, b, c, id, plan, day, eventAt, answers } = await planned();
   await answers(c, 'yes', day(15));
   const quoting = await say(c, 'Where?', { replyTo: id });
@@ -118,7 +118,7 @@ t.test('[CON-13] an edit keeps the answers, and tells those who gave them once',
   await stopAll(a, b, c);
 });
 
-t.test('[CON-14] dates that two people move and cancel at once both change', async (t) => {
+t.test('[CON-18] dates that two people move and cancel at once both change', async (t) => {
   const { a, b, c, id, day, eventAt, answers } = await planned();
   await answers(c, 'yes', day(8));
   await Promise.all([
@@ -137,7 +137,7 @@ t.test('[CON-14] dates that two people move and cancel at once both change', asy
   await stopAll(a, b, c);
 });
 
-t.test('[CON-13] only the author and owners change an event, if they may write', async (t) => {
+t.test('[CON-17] only the author and owners change an event, if they may write', async (t) => {
   const { a, b, c, world, id, plan, day, eventAt } = await planned();
   t.equal(await codeOf(c, c.rockpool.editEvent(c.pool.id, id, plan)), 'EVENT_NOT_OWN');
   t.equal(await codeOf(c, c.rockpool.remindOfEvent(c.pool.id, id)), 'EVENT_NOT_OWN');
@@ -198,7 +198,7 @@ t.test('an event’s notes are deleted with it', async (t) => {
   await stopAll(a, b, c);
 });
 
-t.test('[CON-13] a stored poll in the format of an event is one, with its votes', async (t) => {
+t.test('[CON-17] a stored poll in the format of an event is one, with its votes', async (t) => {
   const { a, b, c, placeC, day } = await planned({ repeat: 'monthly' });
   const options = ['✅ Ja', '❔ Vielleicht', '❌ Nein'];
   const ask = async (title: string, time: string, others = {}) => {

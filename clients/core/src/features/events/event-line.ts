@@ -1,4 +1,4 @@
-// [CON-13] An event as one line of text: the question of its poll, a forwarded copy, or a reply that tells of it. Pure.
+// [CON-17] An event as one line of text: the question of its poll, a forwarded copy, or a reply that tells of it. Pure.
 
 import { isClock, isDay, isZone, timeMsOf } from './zones.ts';
 

@@ -90,7 +90,7 @@ export class PoolEvents {
     });
   }
 
-  /** [CON-13] */
+  /** [CON-17] */
   #mark({ entry, origin, notes, marks: { poll }, mayWrite }: NotedMessage): MessageMarks {
     const asked = poll && planInPoll(poll);
     if (asked === undefined || poll === undefined) return {};
@@ -172,7 +172,7 @@ export class PoolEvents {
     return { yes: who('yes'), maybe: who('maybe'), no: who('no') };
   }
 
-  /** [CON-15] By `date`. The votes in the poll are the answers for the first one. */
+  /** [CON-19] By `date`. The votes in the poll are the answers for the first one. */
   #answersIn(notes: readonly Note[], poll: Poll, { firstDay }: Schedule) {
     const byDate = new Map<string, Map<Id, EventAnswer>>();
     for (const { user, value } of notes.filter(this.#kinds.answer.has)) {

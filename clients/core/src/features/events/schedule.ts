@@ -1,4 +1,4 @@
-// [CON-14] The dates of an event. They are reckoned on the clocks of its zone, so that a series keeps its hour all year. Pure.
+// [CON-18] The dates of an event. They are reckoned on the clocks of its zone, so that a series keeps its hour all year. Pure.
 
 import { toCleanLine, utf8 } from '@rockpool/protocol';
 import { cleanLines } from '../../base/text/clean-text.ts';

@@ -40,7 +40,7 @@ export function levelOf(pool: PoolView): NotifyLevel {
 }
 
 /** [PUSH-1] Whether a person who wants only mentions is told of a message. */
-export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): boolean {
+function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): boolean {
   return isMentioned(entry, reader) || entry.replyTo?.author?.userId === reader.userId;
 }
 

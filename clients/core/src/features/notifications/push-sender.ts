@@ -3,7 +3,6 @@
 import { equalRefs, type Ref } from '@rockpool/protocol';
 import {
   defaultNotifyLevel,
-  isWanted,
   PUSH_HOLD_MAX_MS,
   PUSHES_PER_REQUEST_MAX,
   type Push,
@@ -30,7 +29,7 @@ import {
   PUSH_RETRY_MS,
   PUSH_REVISED_AGE_MAX_MS,
 } from './limits.ts';
-import { isMeantFor, isToldApart, summaryOf } from './news.ts';
+import { isToldApart, isWantedBy, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
 import { hasHeardNobody } from './prepared-pushes.ts';
 import { payloadFor, sealedPush, type Told } from './push-bodies.ts';
@@ -279,7 +278,7 @@ export class PushSender {
         ? member.userId === entry.whisperTo.userId
         : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
-      if (!mayRead || !isWanted(level, isMeantFor(entry, member)) || known.has(key)) continue;
+      if (!mayRead || !isWantedBy(level, entry, member) || known.has(key)) continue;
       // Its push has no content, and this device may be about to learn that the person has signed in again.
       if (isExpired && known.has(`${key}/expired`)) continue;
       known.add(isExpired ? `${key}/expired` : key);
