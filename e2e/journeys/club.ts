@@ -130,7 +130,10 @@ async function organize(coach: Person): Promise<void> {
   await coach.press('Save the changes');
   await closes(coach);
   await cardOf(coach).getByText('Bring dry clothes.').waitFor();
-  await expect(coach.page.locator('.event-line')).toHaveText([/^Please answer/, /^Changed/]);
+  await expect(coach.page.locator('.event-line')).toHaveText([
+    /^Please answer/,
+    /^All dates changed/,
+  ]);
 
   await coach.press('All dates');
   const form = dialogOf(coach, 'Change this date');

@@ -37,6 +37,9 @@ t.test('a notification has the time of its reader', async (t) => {
   const message = { kind: 'text', poolName: 'Club', author: 'Ada', text } as const;
   await showMessage(worker, {}, message, { showsText: true, words, eventLines: lineWords() });
   t.match(bodies, [/^Ada: Cancelled: Sail · Fri.*19.*(8|20):30/]);
+  const poll = { ...message, text: `📅 Sail · 2027-03-20 01:30 (${ZONE})\n1. ✅ Yes\n2. ❔ Maybe` };
+  await showMessage(worker, {}, poll, { showsText: true, words, eventLines: lineWords() });
+  t.match(bodies[1], /^Ada: 📅 Sail · Fri.*19.*(8|20):30(\sPM)?$/);
 });
 
 t.test('names stay text in a spreadsheet', async (t) => {

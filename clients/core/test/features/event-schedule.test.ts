@@ -5,7 +5,12 @@ import t from 'tap';
 import type { EventPlan, Schedule } from '../../src/features/events/api.ts';
 import { calendarFile } from '../../src/features/events/calendar-file.ts';
 import { lineInText, lineInWords, textOfLine } from '../../src/features/events/event-line.ts';
-import { cleanPlan, nextWeek, slotsOf } from '../../src/features/events/schedule.ts';
+import {
+  cleanPlan,
+  nextWeek,
+  slotsOf,
+  untilAfterMove,
+} from '../../src/features/events/schedule.ts';
 import { clockAt, clockMs, DAY_MS, isDay, timeMsOf } from '../../src/features/events/zones.ts';
 
 const PLAN: EventPlan = {
@@ -98,6 +103,22 @@ t.test('[CON-18] after an edit, a date keeps the name of its week or month', asy
   t.same(namesOf({ ...weekly, repeat: 'monthly', start: '2027-04-01' }), ['2027-04-27']);
 });
 
+t.test('a series that moves to a later weekday keeps its last date', async (t) => {
+  const plan = { ...PLAN, start: '2027-03-23', repeat: 'weekly', until: '2027-04-06' } as const;
+  t.equal(untilAfterMove(plan, '2027-03-25'), '2027-04-08');
+  t.equal(untilAfterMove(plan, '2027-04-01'), '2027-04-08');
+  t.equal(untilAfterMove(plan, '2027-03-22'), '2027-04-06');
+  t.equal(untilAfterMove({ ...plan, repeat: 'monthly' }, '2027-03-30'), '2027-04-06');
+});
+
+t.test('a calendar file names summer time, and ends no event before its start', async (t) => {
+  const summer = { start: '2027-08-03T19:00', repeat: 'weekly', until: '2027-11-30' } as const;
+  const names = fileOf(scheduleOf({ ...PLAN, ...summer })).match(/(?<=BEGIN:)(DAYLIGHT|STANDARD)/g);
+  t.same(names, ['DAYLIGHT', 'STANDARD']);
+  const skipped = { ...PLAN, start: '2027-03-28T02:30', end: '2027-03-28T03:15' };
+  t.ok(readBack(fileOf(scheduleOf(skipped))).duration.toSeconds() > 0);
+});
+
 t.test('another library finds the same dates in any series, with its exceptions', async (t) => {
   const series = fc.record({
     zone: fc.constantFrom(...ZONES, '-03:30'),
@@ -147,12 +168,20 @@ t.test('an impossible plan is refused, and no text is cut', async (t) => {
 
 t.test('[CON-17] a line is shown in the reader’s time, and no title passes for one', async (t) => {
   const line = { ...PLAN, title: 'Sail', start: '2027-03-20T01:30', kind: 'cancelled' } as const;
-  const templates = { planned: '', reminder: '', changed: '', cancelled: 'Off: {title}, {time}' };
+  const templates = {
+    ...{ planned: '', reminder: '', changed: '', seriesChanged: '', seriesCancelled: '' },
+    ...{ cancelled: 'Off: {title}, {time}', moved: '{before} > {time}' },
+  };
   const inWords = (it: typeof PLAN) =>
     lineInWords(textOfLine({ ...line, ...it }), { locale: 'en-GB', templates });
   process.env['TZ'] = 'America/New_York';
   t.match(inWords(line), /^Off: Sail, Fri,? 19 Mar, 20:30$/);
   t.match(inWords({ ...line, start: '2027-03-20' }), /^Off: Sail, Sat,? 20 Mar$/);
+  const moved = textOfLine({ ...line, kind: 'moved', before: '2027-03-18' });
+  t.match(
+    lineInWords(moved, { locale: 'en-GB', templates }),
+    /^Thu,? 18 Mar > Fri,? 19 Mar, 20:30$/,
+  );
   const title = 'a · 2030-01-01 10:00 (UTC) · b';
   t.equal(lineInText(textOfLine({ ...line, title }))?.start, line.start);
 });

@@ -110,7 +110,7 @@ t.test('[CON-17] an edit keeps the answers, and tells those who gave them once',
   await Promise.all([edit(), edit()]);
   await a.world.time.pass(1_000);
   const line = `Practice · ${day(1)} 18:00 (UTC) · Hall`;
-  t.same(c.texts.slice(2), [`🔄 Changed: ${line}`]);
+  t.same(c.texts.slice(2), [`🔄 All dates changed: ${line}`]);
   t.same(lastAt(c).mentions, [userOf(c)]);
   t.equal(messageAt(b, quoting).replyTo?.text, `📅 ${line}`);
   t.match((await datesAt(c))[2], { title: 'Practice', start: `${day(15)}T18:00`, answer: 'yes' });
@@ -126,14 +126,67 @@ t.test('[CON-18] dates that two people move and cancel at once both change', asy
     act(b, (it, pool) => it.changeEventDate(pool, id, day(8), { start: `${day(9)}T10:00` })),
   ]);
   t.match(eventAt(c)?.next, { date: day(8), start: `${day(9)}T10:00`, answer: 'yes' });
+  const moved = `🔄 Moved: Training · ${day(8)} 19:00 → ${day(9)} 10:00 (UTC) · ${LINK}`;
+  t.ok(c.texts.includes(moved));
   t.equal(await codeOf(c, c.rockpool.answerEvent(c.pool.id, id, 'no', day(1))), 'EVENT_CANCELLED');
   await act(b, (it, pool) => it.changeEventDate(pool, id, day(1), {}));
   t.match(eventAt(c)?.next, { date: day(1), isCancelled: false });
   await act(b, (it, pool) => it.cancelEvent(pool, id));
   t.match(await datesAt(c), { length: 1, 0: { isCancelled: true } });
+  t.match(c.texts.at(-1), /^🚫 All dates cancelled: Training/);
   await c.succeeds(c.rockpool.forward(c.pool.id, [id], c.pool.id));
   await c.world.time.pass(1_000);
   t.equal(a.texts.at(-1), `🚫 Cancelled: Training · ${day(1)} 19:00 (UTC) · ${LINK}`);
+  await stopAll(a, b, c);
+});
+
+t.test('the table keeps past dates after an edit, and gains none after the end', async (t) => {
+  const { a, b, c, world, id, plan, day, answers } = await planned();
+  await answers(a, 'yes');
+  await answers(a, 'no', day(8));
+  await stopAll(b, c);
+  const later = async (days: number) => {
+    world.time.jump(days * DAY_MS);
+    await world.time.pass(60_000);
+  };
+  await later(9);
+  const table = async () => {
+    const { dates, people } = await a.succeeds(a.rockpool.eventAttendance(a.pool.id, id));
+    return dates.map(({ start }, at) => [start.slice(0, 10), people[0]?.answers[at]]);
+  };
+  const past = [
+    [day(1), 'yes'],
+    [day(8), 'no'],
+  ];
+  const moved = { ...plan, start: `${day(15)}T18:00`, end: `${day(15)}T19:00` };
+  await act(a, (it, pool) => it.editEvent(pool, id, moved));
+  t.same(await table(), [...past, [day(15), null]]);
+  await act(a, (it, pool) => it.cancelEvent(pool, id));
+  await later(7);
+  t.same(await table(), past);
+  await stopAll(a);
+});
+
+t.test('no edit puts an answer or a cancellation on the wrong date', async (t) => {
+  const { a, b, c, id, plan, day } = await planned();
+  const monthly = a.rockpool.editEvent(a.pool.id, id, { ...plan, repeat: 'monthly' });
+  t.equal(await codeOf(a, monthly), 'EVENT_REPEAT_FIXED');
+  const asShown = { start: `${day(8)}T19:00`, end: `${day(8)}T20:30`, isCancelled: true };
+  await act(a, (it, pool) => it.changeEventDate(pool, id, day(8), asShown));
+  await act(a, (it, pool) => it.editEvent(pool, id, { ...plan, start: `${day(1)}T18:00` }));
+  t.match((await datesAt(c))[1], { start: `${day(8)}T18:00`, isCancelled: true });
+  await stopAll(a, b, c);
+});
+
+t.test('a removed member is not coming, and a silenced one cancels nothing', async (t) => {
+  const { a, b, c, id, day, eventAt, answers } = await planned();
+  await answers(c, 'yes');
+  await answers(c, 'yes', day(8));
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  t.same(eventAt(a)?.next.people.yes, []);
+  t.match(await datesAt(a), [{ counts: { yes: 0 } }, { counts: { yes: 0, unanswered: 2 } }]);
+  await act(a, (it, pool) => it.setSilenced(pool, userOf(b), true));
+  t.equal(await codeOf(b, b.rockpool.cancelEvent(b.pool.id, id)), 'POOL_SILENCED');
   await stopAll(a, b, c);
 });
 

@@ -2,7 +2,7 @@
 // must not press that one.
 
 /** Android and iOS count taps as double within 300 ms, and some people are slower. */
-const DOUBLE_TAP_MS = 400;
+export const DOUBLE_TAP_MS = 400;
 const DOUBLE_TAP_PIXELS = 24;
 const CONTROLS = 'button, a, input, label, summary';
 

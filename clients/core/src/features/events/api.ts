@@ -125,6 +125,10 @@ const ERRORS = {
     message: 'This event or date is cancelled.',
     remedy: 'Choose another date.',
   },
+  EVENT_REPEAT_FIXED: {
+    message: 'An edit cannot change how an event repeats, because the answers belong to its dates.',
+    remedy: 'Plan a new event.',
+  },
   EVENT_NOT_OWN: {
     message: 'Only the person who has planned an event, or an owner, can do this.',
     remedy: 'Ask one of them.',
@@ -165,7 +169,7 @@ export const events = {
     planEvent: forPrograms([plan], inPool<(poolId: Id, plan: EventPlan) => Planned>()),
     /** Like `planEvent`, for a client that repeats what it may not have sent. */
     sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: PollOptions) => Planned>(),
-    /** Replaces all fields. This and the next two reply to the event, and mention those who have answered. */
+    /** Replaces all fields, of which `repeat` must stay the same. This and the next two reply to the event, and mention those who have answered. */
     editEvent: forPrograms(
       ['entry', plan],
       inPool<(poolId: Id, entryId: Id, plan: EventPlan) => Acted>(),

@@ -7,6 +7,7 @@ import { clockAt, clockMs, DAY_MS, isDay, offsetMs, timeMsOf } from './zones.ts'
 
 const LINE_BYTES_MAX = 75;
 const MINUTE_MS = 60_000;
+const HALF_YEAR_MS = 182 * DAY_MS;
 
 type Event = Schedule & Pick<PlannedEvent, 'isCancelled' | 'sequence'>;
 
@@ -22,11 +23,13 @@ export function calendarFile(event: Event, uid: string, nowMs: number): string {
   const time = (name: string, clock: string) => timeLine(name, clock, event);
   const component = (times: Times, more: readonly string[]) => {
     const end = endOf(times);
+    // A start in the hour that the clocks skip can lie after the end.
+    const hasEnd = end && timeMsOf(end, plan.zone) > timeMsOf(times.start, plan.zone);
     return [
       ...['BEGIN:VEVENT', `UID:${uid}`, `DTSTAMP:${utc(nowMs)}`, `SEQUENCE:${event.sequence}`],
       time('DTSTART', times.start),
       // Calendars draw an event without an end as a line.
-      end === undefined ? 'DURATION:PT1H' : time('DTEND', end),
+      hasEnd ? time('DTEND', end) : 'DURATION:PT1H',
       ...more,
       ...textLines({ SUMMARY: plan.title, LOCATION: plan.place, DESCRIPTION: plan.notes }),
       ...(event.isCancelled ? ['STATUS:CANCELLED'] : alarm(plan.title, times)),
@@ -85,7 +88,7 @@ function zoneLines(zone: string, starts: readonly string[]): string[] {
   const offset = (ms: number) =>
     (ms < 0 ? '-' : '+') + digits(clockAt(Math.abs(ms)).slice(-'00:00'.length));
   const observance = (atMs: number, from: number, to: number) => {
-    const name = to > from ? 'DAYLIGHT' : 'STANDARD';
+    const name = to > offsetMs(atMs + HALF_YEAR_MS, zone) || to > from ? 'DAYLIGHT' : 'STANDARD';
     return [
       ...[`BEGIN:${name}`, `DTSTART:${digits(clockAt(atMs + from))}00`],
       ...[`TZOFFSETFROM:${offset(from)}`, `TZOFFSETTO:${offset(to)}`, `END:${name}`],

@@ -7,9 +7,12 @@ const OPENINGS = {
   planned: '📅 ',
   reminder: '⏰ Reminder: ',
   changed: '🔄 Changed: ',
+  moved: '🔄 Moved: ',
   cancelled: '🚫 Cancelled: ',
+  seriesChanged: '🔄 All dates changed: ',
+  seriesCancelled: '🚫 All dates cancelled: ',
 } as const;
-const REST = /^(.+?) · (\d{4}-\d\d-\d\d(?: \d\d:\d\d)?) \(([^\s)]+)\)(?: · (.+))?$/u;
+const REST = /^(.+?) · (?:(\d[\d :-]+) → )?(\d[\d :-]+) \(([^\s)]+)\)(?: · (.+))?$/u;
 
 export type LineKind = keyof typeof OPENINGS;
 
@@ -17,13 +20,16 @@ export interface EventLine {
   readonly kind: LineKind;
   readonly title: string;
   readonly start: string;
+  /** The start that a moved date had. */
+  readonly before?: string;
   readonly zone: string;
   readonly place?: string | undefined;
 }
 
-export function textOfLine({ kind, title, start, zone, place }: EventLine): string {
+export function textOfLine({ kind, title, start, before, zone, place }: EventLine): string {
+  const time = (before ? `${before} → ${start}` : start).replaceAll('T', ' ');
   // With the separator in it, a title could pass for the time.
-  const parts = [title.replaceAll('·', '-'), `${start.replace('T', ' ')} (${zone})`, place];
+  const parts = [title.replaceAll('·', '-'), `${time} (${zone})`, place];
   return OPENINGS[kind] + parts.filter(Boolean).join(' · ');
 }
 
@@ -34,11 +40,20 @@ export function lineInText(text: string): EventLine | undefined {
   const kinds = Object.keys(OPENINGS) as LineKind[];
   const kind = kinds.find((it) => text.startsWith(OPENINGS[it]));
   if (kind === undefined) return undefined;
-  const [, title = '', time = '', zone = '', place] =
+  const [, title = '', earlier, time = '', zone = '', place] =
     REST.exec(text.slice(OPENINGS[kind].length)) ?? [];
   const start = time.replace(' ', 'T');
-  if (!isClock(start) || !isZone(zone)) return undefined;
-  return { kind, title, start, zone, ...(place !== undefined && { place }) };
+  const before = earlier?.replace(' ', 'T');
+  const isValid = isClock(start) && (kind === 'moved' ? isClock(before ?? '') : !before);
+  if (!isValid || !isZone(zone)) return undefined;
+  return {
+    kind,
+    title,
+    start,
+    zone,
+    ...(before && { before }),
+    ...(place !== undefined && { place }),
+  };
 }
 
 /** In the reader's zone, except that a whole day is the same day everywhere. */
@@ -56,7 +71,7 @@ export function startInWords(
       });
 }
 
-/** The templates are in the reader's language, and have the slots `{title}` and `{time}`. */
+/** The templates are in the reader's language, and have the slots `{title}`, `{time}` and `{before}`. */
 export interface LineWords {
   readonly locale?: string | undefined;
   readonly templates: Readonly<Record<LineKind, string>>;
@@ -65,10 +80,11 @@ export interface LineWords {
 /** Undefined unless the text is the line of an event. */
 export function lineInWords(text: string, { locale, templates }: LineWords): string | undefined {
   const line = lineInText(text);
-  return (
-    line &&
-    templates[line.kind].replace(/\{(title|time)\}/g, (_slot, name) =>
-      name === 'title' ? line.title : startInWords(line, locale),
-    )
+  if (line === undefined) return undefined;
+  const { kind, title, start, before = start, zone } = line;
+  return templates[kind].replace(/\{(title|time|before)\}/g, (_slot, name) =>
+    name === 'title'
+      ? title
+      : startInWords({ start: name === 'time' ? start : before, zone }, locale),
   );
 }

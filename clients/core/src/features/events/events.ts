@@ -156,13 +156,16 @@ async function edit(found: Found, typed: EventPlan): Acted {
   const result = checked(events, typed, entry.timeMs);
   if (!result.ok) return result;
   const plan = result.value;
+  // Answers are kept by week or month, so another rule would put them on other dates.
+  if (plan.repeat !== entry.event.plan.repeat) return failed('EVENT_REPEAT_FIXED');
   if (JSON.stringify(plan) === JSON.stringify(cleanPlan(entry.event.plan))) return succeeded();
   const { start } =
     slotsOf({ ...entry.event, plan }).find(
       (it) => !it.isCancelled && isComing(it, plan.zone, events.nowMs),
     ) ?? plan;
   const change = note('event', { v: 1, of, ...plan });
-  return announce(found, { ...plan, start, kind: 'changed' }, comingSlots(found), change);
+  const kind = plan.repeat ? 'seriesChanged' : 'changed';
+  return announce(found, { ...plan, start, kind }, comingSlots(found), change);
 }
 
 async function changeDate(found: Found, date: string, given: DateChange): Acted {
@@ -172,15 +175,19 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
   const planned = plan.repeat && plannedSlots(entry.event).find((it) => it.date === date);
   if (planned === undefined) return failed('EVENT_UNKNOWN');
   const { start, end } = given;
-  const times = start === undefined ? undefined : { start, ...(end && { end }) };
-  if (times ? !areTimes(times) : end) return failed('EVENT_INVALID');
+  const typed = start === undefined ? undefined : { start, ...(end && { end }) };
+  if (typed ? !areTimes(typed) : end) return failed('EVENT_INVALID');
+  // A date without times of its own follows later edits of the series.
+  const times = start === planned.start && typed?.end === planned.end ? undefined : typed;
   const lastDay = events.lastDayOf(plan.zone, entry.timeMs);
   if (start && lastDay && dayOf(start) > lastDay) return failed('EVENT_TOO_LATE');
   const [before, slot] = [withChange(planned, changes[date] ?? {}), withChange(planned, given)];
   if (JSON.stringify(before) === JSON.stringify(slot)) return succeeded();
   const line: EventLine = slot.isCancelled
     ? { ...plan, start: before.start, kind: 'cancelled' }
-    : { ...plan, start: slot.start, kind: 'changed' };
+    : before.isCancelled || before.start === slot.start
+      ? { ...plan, start: slot.start, kind: 'changed' }
+      : { ...plan, start: slot.start, before: before.start, kind: 'moved' };
   const cancelled = slot.isCancelled ? 1 : 0;
   return announce(found, line, [slot], note('eventDate', { v: 1, of, date, cancelled, ...times }));
 }
@@ -189,9 +196,11 @@ async function cancel(found: Found): Acted {
   const { room, entry, of } = found;
   const { plan, next, isCancelled } = entry.event;
   if (isCancelled) return succeeded();
-  const line = { ...plan, start: next.start, kind: 'cancelled' } as const;
+  const kind = plan.repeat ? 'seriesCancelled' : 'cancelled';
+  const line = { ...plan, start: next.start, kind } as const;
   const said = await announce(found, line, comingSlots(found), note('pollEnd', { v: 1, of }));
-  // An author who may no longer write can still call off their event.
+  if (!said.ok && said.error.code === 'POOL_SILENCED') return said;
+  // Where only owners write, an author can still call off their event.
   if (!said.ok) await room.writeSecond('pollEnd', { v: 1, of });
   return succeeded();
 }

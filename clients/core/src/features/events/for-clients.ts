@@ -11,5 +11,16 @@ export {
   nextWeek,
   overMsOf,
   plannedSlots,
+  untilAfterMove,
 } from './schedule.ts';
-export { clockIn, clockMs, DAY_MS, dayOf, isClock, isDay, offsetMs, timeMsOf } from './zones.ts';
+export {
+  clockAt,
+  clockIn,
+  clockMs,
+  DAY_MS,
+  dayOf,
+  isClock,
+  isDay,
+  offsetMs,
+  timeMsOf,
+} from './zones.ts';

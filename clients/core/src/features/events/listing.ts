@@ -3,7 +3,7 @@
 import type { Room } from '../../pool/room.ts';
 import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
 import type { EventEntry, PoolEvents } from './pool-events.ts';
-import { isComing } from './schedule.ts';
+import { earlierSlots, isComing } from './schedule.ts';
 import { timeMsOf } from './zones.ts';
 
 export async function listDates(room: Room, events: PoolEvents, limit: number): Promise<DateList> {
@@ -28,7 +28,7 @@ export async function listDates(room: Room, events: PoolEvents, limit: number): 
     const { title, zone, place } = entry.event.plan;
     return slots.map((slot): ListedDate => {
       const answers = byDate.get(slot.date);
-      const given = [...(answers?.values() ?? [])];
+      const given = [...events.ofMembers(answers).values()];
       const count = (answer: EventAnswer) => given.filter((it) => it === answer).length;
       const unanswered = readers.filter((user) => !answers?.has(user)).length;
       return {
@@ -49,10 +49,19 @@ export async function attendanceOf(
   of: Uint8Array,
 ): Promise<Attendance> {
   const { event, poll } = entry;
-  const slots = events
-    .slots(entry.id, event)
-    .filter(({ start, isCancelled }) => !isCancelled && start <= event.next.start);
-  const byDate = await events.answers(entry, of, slots);
+  const { zone } = event.plan;
+  // Nothing changes an event after it is cancelled, so `sequence` tells when that was.
+  const endMs = entry.timeMs + event.sequence * 1_000;
+  const earlier = earlierSlots(event).filter((it) => !isComing(it, zone, events.nowMs));
+  const held = [...earlier, ...events.slots(entry.id, event)].filter(
+    ({ start, isCancelled }) =>
+      !isCancelled &&
+      start <= event.next.start &&
+      (!event.isCancelled || timeMsOf(start, zone) < endMs),
+  );
+  const byDate = await events.answers(entry, of, held);
+  // An earlier day without answers may never have been a date.
+  const slots = held.filter((it) => !earlier.includes(it) || byDate.get(it.date)?.size);
   const columns = slots.map(({ date }) => byDate.get(date));
   const users = new Set([
     ...room.members.all().keys(),

@@ -108,7 +108,8 @@ export class PoolEvents {
     const slot = coming.find((it) => !it.isCancelled) ?? coming[0] ?? slots.at(-1);
     if (slot === undefined) return {};
     if (slot.date !== schedule.firstDay) this.#readSoon(origin.id, slot.date);
-    const answers = this.#answersIn(notes, poll, schedule).get(slot.date) ?? new Map();
+    const given = this.#answersIn(notes, poll, schedule).get(slot.date) ?? new Map();
+    const answers = coming.length > 0 ? this.ofMembers(given) : given;
     const readers = this.readers(origin.written);
     const ends = byOrganizers.filter(({ kind }) => kind === 'pollEnd');
     const changedMs = Math.max(...[...edits, ...changes, ...ends].map(({ key }) => key.ms));
@@ -164,6 +165,12 @@ export class PoolEvents {
     return [...members.all().keys()].filter(
       (user) => !written || !keeping.isHiddenFrom(authors.deviceOf(user) ?? '', written),
     );
+  }
+
+  /** Somebody who has left is not coming. */
+  ofMembers(answers: Answers | undefined): Answers {
+    const members = this.#room.members.all();
+    return new Map([...(answers ?? [])].filter(([user]) => members.has(user)));
   }
 
   #peopleIn(answers: Answers): PlannedEvent['next']['people'] {

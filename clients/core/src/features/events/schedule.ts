@@ -108,6 +108,15 @@ export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstD
   return slots;
 }
 
+/** The days of a series that lie before its present start, because an edit has moved that. */
+export function earlierSlots({ plan, firstDay, changes }: Schedule): Slot[] {
+  const length = Math.min(periodsAfter(firstDay, plan), DATES_MAX);
+  return Array.from({ length }, (_, n) => {
+    const date = nthStart({ ...plan, start: firstDay }, n);
+    return withChange({ date, start: date, isCancelled: false }, changes[date] ?? {});
+  });
+}
+
 /** The times with another start, and the same length on the clock. */
 export function movedTo(start: string, from: Times): Times {
   if (from.end === undefined) return { start };
@@ -151,4 +160,15 @@ export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
   let weeks = Math.max(1, Math.floor((nowMs - timeMsOf(plan.start, plan.zone)) / WEEK_MS));
   while (timeMsOf(later(weeks), plan.zone) <= nowMs) weeks++;
   return { ...plan, ...movedTo(later(weeks), plan) };
+}
+
+/** The last day that a series needs to keep its last date, if it starts at `start` instead. */
+export function untilAfterMove(plan: EventPlan, start: string): string {
+  const { until = '' } = plan;
+  const firstDay = dayOf(plan.start);
+  if (plan.repeat === undefined || !isClock(start)) return until;
+  const moved = { ...plan, start };
+  const last = plannedSlots({ plan, firstDay }).length - 1 - periodsAfter(firstDay, moved);
+  const day = dayOf(nthStart(moved, last));
+  return clockMs(day) > clockMs(until) ? day : until;
 }

@@ -166,7 +166,10 @@ function wordsOf(text: string): string {
     planned: line('📅'),
     reminder: line('⏰'),
     changed: line('🔄'),
+    moved: '🔄 {title} · {before} → {time}',
     cancelled: line('🚫'),
+    seriesChanged: line('🔄'),
+    seriesCancelled: line('🚫'),
   };
   return lineInWords(text, { templates }) ?? text;
 }

@@ -85,7 +85,7 @@ function DateRow(
       >
         <strong dir="auto">{date.title}</strong> <time>{timesInWords(date, date.zone)}</time>{' '}
         <span className="soft small">
-          {date.isCancelled ? t('cancelled') : t('counts', date.counts)}
+          {date.isCancelled ? t('date.cancelled') : t('counts', date.counts)}
         </span>
       </button>
       {onChange && (

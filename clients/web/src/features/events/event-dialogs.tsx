@@ -4,6 +4,8 @@ import type { EventPlan, PlannedEvent, PoolView } from '@rockpool/client-core';
 import {
   areTimes,
   cleanPlan,
+  clockAt,
+  clockMs,
   DAY_MS,
   dayOf,
   isClock,
@@ -17,6 +19,7 @@ import {
   plannedSlots,
   TITLE_BYTES_MAX,
   timeMsOf,
+  untilAfterMove,
 } from '@rockpool/client-core/events';
 import { type FormEvent, useId } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
@@ -38,6 +41,7 @@ import { dayInWords, ownZone, t } from './texts.ts';
 import { TimesFields, timesIn, typedTimes } from './times-fields.tsx';
 
 const REPEATS = ['once', 'weekly', 'monthly'] as const;
+const SERIES_DEFAULT_MS = 26 * 7 * DAY_MS;
 
 type Form = ReturnType<typeof formOf>;
 
@@ -61,6 +65,7 @@ function PlanForm(
     readonly writtenMs: number;
     readonly button: string;
     readonly busy?: boolean;
+    readonly isEdit?: boolean;
     readonly onSubmit: (plan: EventPlan, forgetDraft: () => void) => void;
   },
 ) {
@@ -85,11 +90,15 @@ function PlanForm(
     event.preventDefault();
     if (isReady) props.onSubmit(plan, clear);
   };
+  const changeTimes = (part: Partial<Form>) => {
+    const follows = part.start && first.repeat && form.until === untilAfterMove(first, form.start);
+    change({ ...part, ...(follows && { until: untilAfterMove(first, part.start ?? '') }) });
+  };
   return (
     <form className="dialog-form" onSubmit={submit}>
       <TextField label={t('title')} dir="auto" bytesMax={TITLE_BYTES_MAX} {...field('title')} />
-      <TimesFields typed={form} {...{ zone, isPast, change }} />
-      <RepeatFields {...{ form, lastDay, change }} />
+      <TimesFields typed={form} {...{ zone, isPast }} change={changeTimes} />
+      <RepeatFields {...{ form, lastDay, change }} isFixed={props.isEdit === true} />
       <TextField label={t('place')} dir="auto" bytesMax={PLACE_BYTES_MAX} {...field('place')} />
       <NotesField notes={form.notes} change={change} />
       {expires && <Caution>{t('expires')}</Caution>}
@@ -103,20 +112,25 @@ function PlanForm(
 function RepeatFields(props: {
   readonly form: Form;
   readonly lastDay: string | undefined;
+  readonly isFixed: boolean;
   readonly change: (part: Partial<Form>) => void;
 }) {
   const { form, lastDay, change } = props;
   const dates = { ...form, title: t('title'), place: '', notes: '', end: '' };
   const isWrong = isClock(form.start) && form.until !== '' && planIn(dates, 'UTC') === undefined;
   const limitHint = lastDay && t('until.limit', { day: dayInWords(lastDay) });
+  const usual = isClock(form.start) ? dayOf(clockAt(clockMs(form.start) + SERIES_DEFAULT_MS)) : '';
+  const until = form.until || (lastDay && lastDay < usual ? lastDay : usual);
   return (
     <>
-      <SelectField
-        label={t('repeat')}
-        value={form.repeat}
-        options={REPEATS.map((value) => ({ value, text: t(`repeat.${value}`) }))}
-        onChoose={(repeat) => change({ repeat })}
-      />
+      {!props.isFixed && (
+        <SelectField
+          label={t('repeat')}
+          value={form.repeat}
+          options={REPEATS.map((value) => ({ value, text: t(`repeat.${value}`) }))}
+          onChoose={(repeat) => change({ repeat, until })}
+        />
+      )}
       {form.repeat !== 'once' && (
         <TextField
           label={t('until')}
@@ -207,6 +221,7 @@ export function EditDialog({ entry, onClose }: PopupProps) {
       <PlanForm
         {...{ pool, busy }}
         first={event.plan}
+        isEdit
         draftName={`edit/${entry.id}/${event.sequence}`}
         writtenMs={entry.timeMs}
         button={t('edit.save')}

@@ -14,7 +14,10 @@ export function lineWords(): LineWords {
     planned: `📅 ${inMenu('line.planned', slots)}`,
     reminder: inMenu('line.reminder', slots),
     changed: inMenu('line.changed', slots),
+    moved: inMenu('line.moved', { ...slots, before: '{before}' }),
     cancelled: inMenu('line.cancelled', slots),
+    seriesChanged: inMenu('line.seriesChanged', slots),
+    seriesCancelled: inMenu('line.seriesCancelled', slots),
   };
   return { locale: language().locale, templates };
 }

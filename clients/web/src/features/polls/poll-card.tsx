@@ -2,13 +2,14 @@
 // checkboxes, because the arrow keys would vote for each radio button that they pass.
 
 import type { ActionResult, TextEntry } from '@rockpool/client-core';
-import { type ReactNode, useId, useState } from 'react';
+import { type ReactNode, useId, useRef, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { Button } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
+import { DOUBLE_TAP_MS } from '../../ui/second-tap.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
@@ -49,7 +50,11 @@ export function Voting(props: {
   if (unsent !== undefined && (poll.isClosed || unsent.join() === voted.join()))
     setUnsent(undefined);
   const chosen = unsent ?? voted;
-  const choose = async (place: number, isOn: boolean) => {
+  const last = useRef({ place: -1, timeMs: 0 });
+  const choose = async (place: number, isOn: boolean, timeMs: number) => {
+    // The second tap of a double tap would undo the first.
+    if (place === last.current.place && timeMs - last.current.timeMs <= DOUBLE_TAP_MS) return;
+    last.current = { place, timeMs };
     const others = poll.isMultiple ? chosen.filter((it) => it !== place) : [];
     const places = isOn ? [...others, place].sort((a, b) => a - b) : others;
     setUnsent(places);
@@ -97,7 +102,7 @@ function Option(props: {
   readonly tabIndex: number;
   readonly isChosen: boolean;
   readonly showsAll: boolean;
-  readonly choose: (place: number, isOn: boolean) => void;
+  readonly choose: (place: number, isOn: boolean, timeMs: number) => void;
 }) {
   const { poll, place } = props;
   const id = useId();
@@ -115,7 +120,7 @@ function Option(props: {
         tabIndex={props.tabIndex}
         aria-labelledby={`${id}-text`}
         aria-describedby={`${id}-votes ${id}-names`}
-        onChange={({ target }) => props.choose(place, target.checked)}
+        onChange={({ target, timeStamp }) => props.choose(place, target.checked, timeStamp)}
       />
       <bdi id={`${id}-text`}>{text}</bdi>
       <span id={`${id}-votes`} className="soft small">

@@ -151,7 +151,9 @@ function bodyOf(
 ) {
   const { kind, poolName, author, subject } = message;
   const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
-  const own = (said ?? (eventLines && lineInWords(message.text, eventLines)) ?? message.text)
+  // A push carries a new event as its poll, whose first line is the question.
+  const [line = ''] = message.text.split('\n');
+  const own = (said ?? (eventLines && lineInWords(line, eventLines)) ?? message.text)
     .replace(LINK_SECRET, '')
     .slice(0, TEXT_CHARACTERS_MAX)
     .toWellFormed();
