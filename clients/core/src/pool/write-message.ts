@@ -111,6 +111,14 @@ export function refusalToWrite(
   return failed(rules.silenced?.includes(room.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
 }
 
+/** [CON-13] Undefined unless an owner has silenced this person. */
+export function refusalIfSilenced(
+  room: Pick<Room, 'rules' | 'userId' | 'isOwner'>,
+): Failure | undefined {
+  const isSilenced = !room.isOwner && room.rules.current.silenced?.includes(room.userId);
+  return isSilenced ? failed('POOL_SILENCED') : undefined;
+}
+
 /** A text for "My devices", below a line that says where it is from. That line is left out if both would be too long. */
 export function withSource(source: string, text: string): string {
   const quoted = cleanLines(`${source}:\n${text}`);

@@ -86,6 +86,36 @@ t.test('[CON-13] [CON-7] readers enforce a silence against a changed program', a
   for (const client of [a, b, c]) await client.stop();
 });
 
+t.test('[CON-13] the names and folders of a silenced member make no lines', async (t) => {
+  const { world, a, b, c, placeC } = await named();
+  const { id } = a.pool;
+  const told = ({ pool }: TestClient) =>
+    pool.entries.flatMap((it) => {
+      if (it.kind === 'setting') return it.folder ?? [];
+      return it.kind === 'renamed' && it.name.startsWith('Ben ') ? it.name : [];
+    });
+  const writeNames = async (name: string) => {
+    await act(b, (it) => it.renameMe(`Ben ${name}`, 0));
+    await world.time.settled(b.room.writeSecond('alias', { v: 1, name: `Ben alias ${name}` }));
+    const definition = { name, nonce: new Uint8Array(16) };
+    await world.time.settled(b.room.writeSecond('folderBackup', { v: 1, definition, on: 1 }));
+    await world.time.pass(1_000);
+  };
+  await writeNames('before');
+  await act(a, (it) => it.setSilenced(id, userOf(b), true));
+  t.equal(await b.failureOf(b.rockpool.startFolder(id, 'Spam')), 'POOL_SILENCED');
+  await writeNames('spam');
+  await act(a, (it) => it.setSilenced(id, userOf(b), false));
+  await writeNames('after');
+  const lines = ['before', 'after'].flatMap((it) => [`Ben ${it}`, `Ben alias ${it}`, it]);
+  t.same(told(c), lines);
+  const [again, newcomer] = [await restart(c, placeC), await join(a, world.device())];
+  await world.time.pass(5_000);
+  t.same(told(again), lines, 'after a restart');
+  t.same(told(newcomer), lines, 'for a newcomer');
+  for (const client of [a, b, again, newcomer]) await client.stop();
+});
+
 t.test('[CON-13] two owners who silence different members at once both succeed', async (t) => {
   const { world, a, b, c } = await named();
   const d = await join(a, world.device());

@@ -81,6 +81,7 @@ export class LiveDevice {
       isOwner: (id) => world.devices.get(id)?.options.isOwner === true,
       isReachable: () => true,
       mayWrite: () => true,
+      whyUnwritable: () => 'POOL_OWNERS_WRITE',
       isBlocked: () => false,
       relayQuota: {
         mayRelay: options.mayRelay ?? true,

@@ -83,7 +83,7 @@ class Board implements Topic {
     write: (update: Bytes) => Promise<unknown>,
   ): Promise<ActionResult> {
     const { mayWrite, self, serverMs } = this.#host;
-    if (!mayWrite(self)) return failed('POOL_OWNERS_WRITE');
+    if (!mayWrite(self)) return failed(this.#host.whyUnwritable());
     const fits = (it: Bytes) => it.length > 0 && it.length <= BOARD_UPDATE_BYTES_MAX;
     if (!updates.every((it) => it instanceof Uint8Array && fits(it))) return failed('BOARD_UPDATE');
     const added = updates.reduce((sum, { length }) => sum + length, 0);

@@ -61,7 +61,7 @@ export class Broadcasts implements Topic {
   start(options: BroadcastOptions): ActionResult<Broadcast> {
     const host = this.#host;
     if (this.#source !== undefined) return failed('BROADCAST_RUNNING');
-    if (!host.mayWrite(host.self)) return failed('POOL_OWNERS_WRITE');
+    if (!host.mayWrite(host.self)) return failed(host.whyUnwritable());
     const broadcast = announcementOf(
       options,
       concatBytes(fromHex(prefixOf(host.self)) ?? new Uint8Array(0), host.random.bytes(8)),

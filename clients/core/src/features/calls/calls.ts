@@ -98,7 +98,7 @@ class PoolCall implements Topic {
     const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#host;
     const present = this.#others.filter(([device]) => !this.#silences.has(device));
     if (present.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
-    if (present.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
+    if (present.length === 0 && !mayWrite(self)) return failed(this.#host.whyUnwritable());
     if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
     const own: Own = { announced: { ...announced, beat: 0 }, events, hidesAddress: hidesAddress() };

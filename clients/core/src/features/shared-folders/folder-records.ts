@@ -2,10 +2,11 @@
 
 import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
-import { succeeded } from '../../base/result.ts';
+import { type Failure, succeeded } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
+import { refusalIfSilenced } from '../../pool/write-message.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -87,6 +88,11 @@ export class FolderRecords {
     const { authors, userId, isMember, isSendingPaused } = this.#room;
     const isChat = authors.chatPeople !== undefined || authors.openedChat?.people.includes(userId);
     return isMember && !isSendingPaused && !isChat;
+  }
+
+  /** [CON-13] A new folder would show its name to everybody. */
+  refusalToStart(): Failure | undefined {
+    return refusalIfSilenced(this.#room);
   }
 
   /** The folders that some device in use or the backup keeps, by id. */

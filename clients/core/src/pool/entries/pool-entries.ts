@@ -15,7 +15,14 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { isOffer, keyOf, markStored, Timeline, type TimelineItem } from '../../records/timeline.ts';
+import {
+  isOffer,
+  keyOf,
+  markStored,
+  Timeline,
+  type TimelineItem,
+  type TimelineKey,
+} from '../../records/timeline.ts';
 import { letsWrite } from '../../view/default-rules.ts';
 import type { Entry, FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import { RecordHolders } from '../delivery/holders.ts';
@@ -25,7 +32,6 @@ import { membershipItem } from '../members/membership-change.ts';
 import { type People, withNames } from '../members/people.ts';
 import { PoolNames } from '../members/pool-names.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
-import type { Rename } from '../members/renames.ts';
 import { EntryMarks } from '../notes/entry-marks.ts';
 import type { Origin } from '../notes/marked-entry.ts';
 import { isTextOrFile } from '../notes/marked-entry.ts';
@@ -36,6 +42,7 @@ import { EntryWindow } from './entry-window.ts';
 import { PoolFiles } from './pool-files.ts';
 import type { BareEntry, RecordEntriesHost } from './record-entries.ts';
 import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './record-entries.ts';
+import { RenameLines } from './rename-lines.ts';
 import { SettingLines } from './setting-lines.ts';
 
 /** Messages that only one other member can read. The pool shows and counts them; a feature encrypts them. */
@@ -100,6 +107,7 @@ export class PoolEntries {
   readonly #host: PoolEntriesHost;
   readonly #selfUser: string;
   readonly #names: PoolNames;
+  readonly #renameLines: RenameLines;
   readonly settingLines: SettingLines;
   readonly #records: RecordEntriesHost;
   readonly #timeline: Timeline;
@@ -145,7 +153,7 @@ export class PoolEntries {
         this.#renamed.add(user);
         host.memberChanged(user);
       },
-      show: (rename) => this.#showRename(rename),
+      show: (rename) => this.#renameLines.show(rename, this.#isAddingStored),
     });
     this.#records = {
       self: this.#selfUser,
@@ -155,7 +163,11 @@ export class PoolEntries {
       isRetracted: (record) => logs().showsRetraction(record),
     };
     const naming = () => this.#names.poolNaming;
-    this.settingLines = new SettingLines({ ...this.#records, window: this.window, naming }, host);
+    const wasSilenced = (user: string, key: TimelineKey) =>
+      host.rules.at(key).silenced?.includes(user) === true && !authors.isOrWasOwner(user, key.ms);
+    const lines = { ...this.#records, window: this.window, wasSilenced };
+    this.#renameLines = new RenameLines(lines);
+    this.settingLines = new SettingLines({ ...lines, naming }, host);
     this.files = this.#createFiles();
     this.marks = this.#createMarks();
     this.stored = new StoredMessages({
@@ -476,6 +488,7 @@ export class PoolEntries {
   }
 
   onRulesChanged(): void {
+    this.#renameLines.onRulesChanged();
     this.settingLines.update();
     this.marks.outdateAll();
     this.#recountAll();
@@ -545,21 +558,6 @@ export class PoolEntries {
   #showNewNames(): void {
     if (this.#renamed.size > 0) this.#renamePeople(this.#renamed);
     this.#renamed.clear();
-  }
-
-  #showRename({ record: { id, user, key, name }, nameBefore }: Rename): void {
-    this.#timeline.remove(id);
-    if (nameBefore === undefined) return;
-    const base = {
-      id,
-      author: this.people.person(user),
-      deviceId: key.device,
-      mine: user === this.#selfUser,
-      timeMs: key.ms,
-      heldByOthers: 0,
-    };
-    const item = { key, entry: { ...base, kind: 'renamed' as const, name, nameBefore } };
-    this.window.insert([this.#isAddingStored ? markStored(item) : item]);
   }
 
   onMembersChanged(users: readonly string[]): void {

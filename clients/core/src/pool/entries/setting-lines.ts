@@ -19,6 +19,7 @@ interface SettingLinesHost {
   /** The newest `pool` record. */
   naming(): ToldChange | undefined;
   person(user: string): PersonView;
+  wasSilenced(user: string, key: ToldChange['key']): boolean;
 }
 
 interface Sources {
@@ -42,11 +43,11 @@ export class SettingLines {
   }
 
   update(): void {
-    const { window, rules, keeping, naming } = this.#host;
+    const { window, rules, keeping, naming, wasSilenced } = this.#host;
     const changes = [
       (rules.name === undefined && naming()) || [],
       rules.changes,
-      this.#ofFolders,
+      this.#ofFolders.filter(({ author, key }) => !wasSilenced(author, key)),
     ].flat();
     const { startMs } = keeping;
     // What the founder sets before the first invite is no change for anybody.

@@ -41,6 +41,10 @@ export function createTopics(room: LiveRoom): Topics {
     device: (id) => members.activeDevice(id, host.session.nowMs()),
     isReachable: (device) => host.mesh.isReachable(toHex(ref[1]), device),
     mayWrite: (device) => letsWrite(rules.current, userOf(device)) || isOwner(device),
+    whyUnwritable: () =>
+      rules.current.silenced?.includes(userOf(room.deviceId))
+        ? 'POOL_SILENCED'
+        : 'POOL_OWNERS_WRITE',
     isBlocked: (device) => ignored.isBlocked(userOf(device)),
     relayQuota: host.relayQuota,
     // The update runs later, because the mesh may be in the middle of one.

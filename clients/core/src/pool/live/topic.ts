@@ -31,6 +31,8 @@ export interface LiveHost {
   isOwner(device: string): boolean;
   /** Whether the pool's rules let the device's person write. */
   mayWrite(device: string): boolean;
+  /** Why the rules do not let this person write, if they do not. */
+  whyUnwritable(): 'POOL_SILENCED' | 'POOL_OWNERS_WRITE';
   /** Whether this person has blocked the device's person. */
   isBlocked(device: string): boolean;
   readonly relayQuota: { readonly mayRelay: boolean; add(bytes: number): void };

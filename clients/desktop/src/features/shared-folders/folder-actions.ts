@@ -9,6 +9,7 @@ import { isWriter } from '@rockpool/client-core/folders';
 import { encodeCbor } from '@rockpool/protocol';
 import { readAnnouncedFolders } from '@rockpool/protocol/live';
 import { choose } from '../../agent/choose.ts';
+import { unwrap } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { backupFit, isInBackup } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
@@ -217,8 +218,10 @@ export async function join(
   const offered = folders.offered().map((it) => ({ ...it, name: it.definition.name }));
   const chosen = request.action === 'join' ? choose(offered, request.folder ?? '') : undefined;
   const { pool, definition } = chosen ?? newFolder(rockpool.view(), request);
-  // Without the index, old copies of the folder's files would count as the newest.
   const mail = folders.mailOf(pool);
+  const refusal = chosen ? undefined : mail?.records.refusalToStart();
+  if (refusal) unwrap(refusal);
+  // Without the index, old copies of the folder's files would count as the newest.
   const isInBackup = chosen && mail?.records.isBackedUp(chosen.id) && mail.backup.isReachable;
   const isBlind =
     chosen?.devices.length === 0 && !isInBackup && !isReadOnly && !folders.joined.has(chosen.id);

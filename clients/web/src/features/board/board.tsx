@@ -2,6 +2,7 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { type ClipboardEvent, type DragEvent, useId, useState, useSyncExternalStore } from 'react';
+import { isSilenced } from '../../shell/rights.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import type { BoardLink } from './board-link.ts';
@@ -64,7 +65,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
       {panel === 'shapes' && <ShapeList editor={editor} onClose={closePanel} />}
       {panel === 'erased' && <ErasedList editor={editor} onClose={closePanel} />}
       {panel === 'keys' && <KeyList onClose={closePanel} />}
-      <Notes editor={editor} link={link} />
+      <Notes pool={pool} editor={editor} link={link} />
       <p id={hintId} hidden>
         {t('hint')}
       </p>
@@ -100,7 +101,15 @@ function transferHandlers(editor: Editor) {
   };
 }
 
-function Notes({ editor, link }: { readonly editor: Editor; readonly link: BoardLink }) {
+function Notes({
+  pool,
+  editor,
+  link,
+}: {
+  readonly pool: PoolView;
+  readonly editor: Editor;
+  readonly link: BoardLink;
+}) {
   const { isRead, isCut, hasUnreadable, error } = useSyncExternalStore(
     link.subscribe,
     () => link.state,
@@ -116,7 +125,7 @@ function Notes({ editor, link }: { readonly editor: Editor; readonly link: Board
     !isRead && error === undefined && t('reading'),
     isCut && t('cut'),
     hasUnreadable && t('unreadable'),
-    !mayWrite && t('readOnly'),
+    !mayWrite && t(isSilenced(pool) ? 'silenced' : 'readOnly'),
     isRead && mayWrite && isEmpty && t('empty'),
   ];
   return (

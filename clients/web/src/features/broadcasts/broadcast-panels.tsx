@@ -8,7 +8,7 @@ import { useServices, useView } from '../../platform/services.ts';
 import { CaptureNotes } from '../../shell/live/capture/capture-notes.tsx';
 import { DevicesButton, FlipButton } from '../../shell/live/capture/device-fields.tsx';
 import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
-import { mayWrite } from '../../shell/rights.ts';
+import { isSilenced, mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
@@ -34,6 +34,7 @@ import { t } from './texts.ts';
 import './broadcast.css';
 
 const OWNERS_ONLY = ownError(t, 'ownersOnly');
+const SILENCED = ownError(t, 'silenced');
 const BROKEN = ownError(t, 'broken');
 /** After this many seconds without a packet, the listener is told what may be the reason. */
 const LONG_WAIT_SECONDS = 8;
@@ -78,6 +79,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       onClick={() => sent.setMuted(!isMuted)}
     />
   );
+  const refusal = pool && isSilenced(pool) ? SILENCED : OWNERS_ONLY;
   return (
     <LivePanel
       title={t(isBroken ? 'ownEnded' : 'youAreLive', {
@@ -106,7 +108,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       }
     >
       {isBroken && (
-        <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? OWNERS_ONLY : BROKEN} />
+        <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? refusal : BROKEN} />
       )}
       <CaptureNotes capture={capture} />
       <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />

@@ -226,6 +226,8 @@ export class Guest implements Part {
       ...(isReadOnly && { writers: writers.slice(0, FOLDER_WRITERS_MAX).map(bytesOf) }),
     };
     if (!this.#records.mayWrite) return failed('FOLDER_READ_ONLY');
+    const refusal = this.#records.refusalToStart();
+    if (refusal) return refusal;
     if (!this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
     if (name !== portableFileName(name) || !readAnnouncedFolders(encodeCbor([definition])).ok)
       return failed('FOLDER_NAME_INVALID');

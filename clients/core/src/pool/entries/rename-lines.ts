@@ -1,0 +1,57 @@
+// The lines that say who has changed their name. [CON-13] A silenced member gets none, because a name can be any text.
+
+import { markStored, type TimelineItem, type TimelineKey } from '../../records/timeline.ts';
+import type { PersonView } from '../../view/entries.ts';
+import type { Rename } from '../members/renames.ts';
+import type { EntryWindow } from './entry-window.ts';
+
+interface RenameLinesHost {
+  /** This person (hex). */
+  readonly self: string;
+  readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
+  person(user: string): PersonView;
+  wasSilenced(user: string, key: TimelineKey): boolean;
+}
+
+export class RenameLines {
+  readonly #host: RenameLinesHost;
+  /** These lines are kept by their ids, because the end of a silence may arrive after them. */
+  readonly #withheld = new Map<string, TimelineItem>();
+
+  constructor(host: RenameLinesHost) {
+    this.#host = host;
+  }
+
+  show({ record: { id, user, key, name }, nameBefore }: Rename, wasStored: boolean): void {
+    const { self, window, person, wasSilenced } = this.#host;
+    window.timeline.remove(id);
+    this.#withheld.delete(id);
+    if (nameBefore === undefined) return;
+    const base = {
+      id,
+      author: person(user),
+      deviceId: key.device,
+      mine: user === self,
+      timeMs: key.ms,
+      heldByOthers: 0,
+    };
+    const item = { key, entry: { ...base, kind: 'renamed' as const, name, nameBefore } };
+    if (wasSilenced(user, key)) this.#withheld.set(id, item);
+    else window.insert([wasStored ? markStored(item) : item]);
+  }
+
+  onRulesChanged(): void {
+    const { window, person, wasSilenced } = this.#host;
+    for (const [id, { key, entry }] of this.#withheld) {
+      if (entry.kind !== 'renamed' || wasSilenced(entry.author.userId, key)) continue;
+      this.#withheld.delete(id);
+      const author = person(entry.author.userId);
+      window.insert([markStored({ key, entry: { ...entry, author } })]);
+    }
+    for (const { key, entry } of window.timeline.items()) {
+      if (entry.kind !== 'renamed' || !wasSilenced(entry.author.userId, key)) continue;
+      window.timeline.remove(entry.id);
+      this.#withheld.set(entry.id, { key, entry });
+    }
+  }
+}
