@@ -153,6 +153,7 @@ const DIALOGS: readonly DialogCase[] = [
   {
     name: 'step-down',
     title: 'Step down as owner',
+    scene: 'several-owners',
     buttons: ['Members and files', 'Step down as owner'],
   },
   { name: 'leave', title: /^Leave/, buttons: ['Members and files', 'Leave'] },

@@ -250,6 +250,10 @@ const screens: Readonly<Record<string, ClientView>> = {
     pools: [{ ...pool, entries: [], files: [], members: members.slice(0, 1) }],
   },
   conversation: home,
+  'several-owners': {
+    ...home,
+    pools: [{ ...pool, members: members.map((it) => ({ ...it, role: 'owner' as const })) }],
+  },
   'files-stopped': {
     ...home,
     me: { ...me, firstSync: { deviceIds: ['d7'], poolIds: [] } },

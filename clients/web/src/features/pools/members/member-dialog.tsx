@@ -12,6 +12,7 @@ import { poolName } from '../../../ui/pool-name.ts';
 import { presenceOf } from '../../../ui/presence.ts';
 import { Step } from '../../../ui/step.tsx';
 import { useAction } from '../../../ui/use-action.ts';
+import { useSettled } from '../../../ui/use-settled.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { Choice as Checkbox } from '../create-pool.tsx';
 import { type Outcomes, OutcomesDialog, useAlsoIn } from './also-in.tsx';
@@ -38,6 +39,15 @@ function Member(props: MemberProps) {
   const { pool, member, onClose } = props;
   const keeps = alwaysOnInWords([member]);
   const presence = presenceOf(member);
+  const [removal, setRemoval] = useState<'asked' | 'cancelled'>();
+  const isInCharge = pool.role === 'owner' && !pool.chat;
+  if (removal === 'asked' && isInCharge && member.isRemovable) {
+    return (
+      <Dialog title={shownName(member)} onClose={onClose}>
+        <Removal {...props} onCancel={() => setRemoval('cancelled')} />
+      </Dialog>
+    );
+  }
   return (
     <Dialog title={shownName(member)} onClose={onClose}>
       <div className="member-summary">
@@ -58,19 +68,31 @@ function Member(props: MemberProps) {
         </p>
       )}
       <IgnorePerson pool={pool} member={member} />
-      {pool.role === 'owner' && !pool.chat && <OwnerChoices {...props} />}
+      {isInCharge && (
+        <OwnerChoices
+          {...props}
+          wasAsked={removal === 'cancelled'}
+          onAsk={() => setRemoval('asked')}
+        />
+      )}
     </Dialog>
   );
+}
+
+/** A button that has just become its opposite waits, because a second tap may come too late for `ignoreStraySecondTaps`. */
+function useHasTurned(isOn: boolean): boolean {
+  return useSettled(isOn, isOn) !== isOn;
 }
 
 function Silence({ pool, member }: MemberProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const isOn = isSilenced(pool, member);
+  const hasTurned = useHasTurned(isOn);
   return (
     <Choice title={t('silence.title')} text={t('silence.effect', { name: member.name })}>
       <Button
-        busy={busy}
+        busy={busy || hasTurned}
         onClick={() => run(() => rockpool.setSilenced(pool.id, member.userId, !isOn))}
       >
         {t(isOn ? 'silence.end' : 'silence')}
@@ -85,6 +107,7 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
   const { busy, error, run } = useAction();
   const { userId, name, role } = member;
   const isOwner = role === 'owner';
+  const hasTurned = useHasTurned(isOwner);
   const also = useAlsoIn(pool, member, (it) => it.role === role && (!isOwner || it.isRemovable));
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
   const invitesEnd = pool.invites.length > 0 ? t('role.invitesEnd') : '';
@@ -100,7 +123,7 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
       text={isOwner ? `${t('role.staysMember', { name })} ${invitesEnd}` : t('role.ownerRights')}
     >
       {also.choices}
-      <Button busy={busy} onClick={change}>
+      <Button busy={busy || hasTurned} onClick={change}>
         {label}
       </Button>
       {error !== undefined && <Failure error={error} />}
@@ -108,30 +131,20 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
   );
 }
 
-function OwnerChoices(props: MemberProps) {
-  const [removal, setRemoval] = useState<'asked' | 'cancelled'>();
+function OwnerChoices(
+  props: MemberProps & { readonly wasAsked: boolean; readonly onAsk: () => void },
+) {
   const { name, role, isRemovable, isDeleted } = props.member;
   const isMember = role === 'member' && !isDeleted;
   return (
     <>
       {isMember && <Silence {...props} />}
-      {/* While a removal is asked, the role's pools would be taken for the removal's. */}
-      {(isMember || (role === 'owner' && isRemovable)) && removal !== 'asked' && (
-        <Role {...props} />
-      )}
+      {(isMember || (role === 'owner' && isRemovable)) && <Role {...props} />}
       {isRemovable ? (
         <Choice title={t('removal.title')} text={t('removal.effect', { name })}>
-          {removal === 'asked' ? (
-            <Removal {...props} onCancel={() => setRemoval('cancelled')} />
-          ) : (
-            <Button
-              look="danger"
-              autoFocus={removal === 'cancelled'}
-              onClick={() => setRemoval('asked')}
-            >
-              {t('removal.action')}
-            </Button>
-          )}
+          <Button look="danger" autoFocus={props.wasAsked} onClick={props.onAsk}>
+            {t('removal.action')}
+          </Button>
         </Choice>
       ) : (
         <p className="soft">{t('removal.senior', { name })}</p>
@@ -174,6 +187,7 @@ function Removal(props: MemberProps & { readonly onCancel: () => void }) {
       <p data-first tabIndex={-1}>
         {t('removal.question', { name: shownName(member), pool: poolName(pool) })}
       </p>
+      <p className="soft small">{t('removal.effect', { name: member.name })}</p>
       {role === 'owner' && pool.invites.length > 0 && <p>{t('role.invitesEnd')}</p>}
       {also.choices}
       <Checkbox isChosen={deletes} onChange={setDeletes}>

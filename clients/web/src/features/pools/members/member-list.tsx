@@ -77,7 +77,7 @@ export function MembershipButtons({ pool: { chat, members, role } }: PoolProps) 
           {t('fromPool')}
         </Button>
       )}
-      {role === 'owner' && !chat && members.length > 1 && (
+      {role === 'owner' && !chat && members.some((it) => it.role === 'owner' && !it.isMe) && (
         <Button look="quiet" onClick={() => openDialog('step-down')}>
           {t('stepDown')}
         </Button>

@@ -50,7 +50,7 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
                   busy={false}
                   onChange={setIsReadOnly}
                 >
-                  {t(isReadOnly ? 'start.fewWrite' : 'start.allWrite')}
+                  {t('start.fewWrite')}
                 </Switch>
               </div>
             )}
