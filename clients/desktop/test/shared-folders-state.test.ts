@@ -310,3 +310,13 @@ t.test("[FOLD-17] only its computer's report makes a folder safe to lose", async
   await shows(pool, a, 'notBackedUp');
   t.strictSame(await onlyOnA(), ['Club'], 'it fits no more');
 });
+
+t.test('[CON-13] a silenced member shares no folder, but may join one', async (t) => {
+  const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
+  const user = b.client.view.me?.userId ?? '';
+  await pool.during(a.client.rockpool.setSilenced(a.client.pool.id, user, true));
+  await pool.until('b is told', () => b.client.pool.rules?.silenced?.length === 1);
+  await t.rejects(b.share(), /silenced you/);
+  await a.share();
+  await t.resolves(b.join());
+});
