@@ -1,7 +1,7 @@
 // [WEL-2] [WEL-3] Which of this device's records belong into a welcome. They are read once, and again when they change.
 
 import { toHex } from '@rockpool/protocol';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
 import {
   heldStandingRecords,
@@ -11,9 +11,11 @@ import {
 } from '../../pool/standing-records.ts';
 import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import { messageOf } from '../../records/logs/expiring-notes.ts';
+import { messageOf, monthOf } from '../../records/logs/expiring-notes.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Layer } from './forms.ts';
-import { RECENT_MESSAGES_MAX } from './limits.ts';
+import { ANSWER_MONTHS, ANSWERS_MAX, MESSAGE_ITEMS_MAX, RECENT_MESSAGES_MAX } from './limits.ts';
 
 export interface Content {
   readonly layer: Layer;
@@ -59,21 +61,42 @@ export class Contents {
     return this.#standing;
   }
 
-  /** The newest first. */
+  /** The most important first: old pins and running events, the messages from the newest on, and then answers. */
   async recent(): Promise<readonly Content[]> {
-    const entries = this.#room.entries.newest().filter((it) => isTextOrFile(it) && !it.whisperTo);
+    const { entries } = this.#room;
+    entries.marks.refresh();
+    const newest = newestForAll(entries.newest().filter(isTextOrFile));
+    const older = newestForAll(
+      entries.marks.kept().filter(({ id }) => !newest.some((it) => it.id === id)),
+    );
     const [before, noted] = [this.#messages, this.#noted];
     [this.#messages, this.#noted] = [new Map(), new Set()];
-    const read = entries.slice(-RECENT_MESSAGES_MAX).map(async ({ id }) => {
-      const records = before.get(id) ?? [];
+    const read = [...older, ...newest].map(async (entry) => {
+      const records = before.get(entry.id) ?? [];
       const message = records.at(-1);
       const isCurrent = message !== undefined && noted?.has(toHex(message.id)) === false;
-      return [id, isCurrent ? records : await this.#read(id)] as const;
+      return [entry, isCurrent ? records : await this.#read(entry)] as const;
     });
-    this.#messages = new Map(await Promise.all(read.reverse()));
-    const messages = new Map(
-      [...this.#messages.values()].flatMap((all) => all.map((it) => [it, all.at(-1)] as const)),
+    const all = await Promise.all(read);
+    this.#messages = new Map(all.map(([{ id }, records]) => [id, records]));
+    const messages = new Map<HeldRecord, HeldRecord | undefined>();
+    const answers: { record: HeldRecord; message: HeldRecord | undefined; date: string }[] = [];
+    for (const [entry, records] of all) {
+      const message = records.at(-1);
+      for (const record of records) {
+        const date = answeredDate(record);
+        const isOldVote = record.header.kind === 'vote' && older.includes(entry);
+        if (date === undefined && !isOldVote) messages.set(record, message);
+        else if (date === undefined || isComing(entry, date))
+          answers.push({ record, message, date: date ?? '' });
+      }
+    }
+    // Newer answers go first, so that the limit leaves none without the one that has replaced it.
+    answers.sort(
+      (a, b) => a.date.localeCompare(b.date) || compareKeys(keyOf(b.record), keyOf(a.record)),
     );
+    const left = Math.max(0, Math.min(ANSWERS_MAX, MESSAGE_ITEMS_MAX - messages.size));
+    for (const { record, message } of answers.slice(0, left)) messages.set(record, message);
     return (await withLinkingHeaders(this.#room, [...messages.keys()])).map((record) => ({
       layer: record.wire.body ? 'messages' : 'headers',
       record,
@@ -81,13 +104,47 @@ export class Contents {
     }));
   }
 
-  async #read(entryId: string): Promise<readonly HeldRecord[]> {
+  async #read(entry: Message): Promise<readonly HeldRecord[]> {
     const { logs, keeping } = this.#room;
-    const message = await recordToPassOn(this.#room, recordPlace(entryId));
+    const message = await recordToPassOn(this.#room, recordPlace(entry.id));
     if (message?.wire.body === undefined || keeping.isPrivate(message.header)) return [];
     const counts = (note: HeldRecord) =>
       toHex(messageOf(note) ?? note.id) === toHex(message.id) &&
       !logs.isUnconfirmed(positionOf(note));
-    return [...(await logs.notesOn(message.id)).filter(counts), message];
+    // Loose notes are returned for every month.
+    const notes = [undefined, ...comingMonths(entry)].map(async (month) =>
+      (await logs.notesOn(message.id, month)).filter((it) => monthOf(it) === month),
+    );
+    return [...(await Promise.all(notes)).flat().filter(counts), message];
   }
+}
+
+function newestForAll(messages: readonly Message[]): readonly Message[] {
+  return messages
+    .filter((it) => !it.whisperTo)
+    .slice(-RECENT_MESSAGES_MAX)
+    .reverse();
+}
+
+function answeredDate(record: HeldRecord): string | undefined {
+  const body = record.header.kind === 'eventAnswer' ? secondBodyOf(record) : undefined;
+  return body !== undefined && 'date' in body ? body.date : undefined;
+}
+
+/** A moved date keeps its name, so its new start decides. */
+function isComing({ event }: Message, date: string): boolean {
+  if (event === undefined) return false;
+  return (event.changes[date]?.start ?? date) >= event.next.start.slice(0, date.length);
+}
+
+/** A series gathers answers for years, so only these months of them are read. */
+function comingMonths(entry: Message): ReadonlySet<string> {
+  const { event } = entry;
+  if (event?.plan.repeat === undefined) return new Set();
+  const [year = 0, month = 1] = event.next.start.split('-').map(Number);
+  const ahead = Array.from({ length: ANSWER_MONTHS }, (_, at) => month - 1 + at).map(
+    (it) => `${year + Math.floor(it / 12)}-${`${(it % 12) + 1}`.padStart(2, '0')}`,
+  );
+  const moved = Object.keys(event.changes).filter((date) => isComing(entry, date));
+  return new Set([...ahead, ...moved.map((date) => date.slice(0, '2027-03'.length))]);
 }

@@ -73,10 +73,14 @@ export class WelcomeDrops {
     });
   }
 
-  /** What is older than the recent messages, if the welcome needs room for new ones. */
+  /** What is older than the recent messages and no longer belongs there, if the welcome needs room for new ones. */
   async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Part[]> {
     if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
-    const oldest = (await this.#contents.recent()).findLast(({ message }) => message)?.message;
+    const recent = await this.#contents.recent();
+    const oldest = recent.findLast(({ record, message }) => record === message)?.message;
+    const wanted = new Set(
+      recent.flatMap(({ record, message }) => (message ? toHex(record.id) : [])),
+    );
     const byTag = this.#logKeysByTag(invite);
     const old: Part[] = [];
     for (const it of listing.of('messages')) {
@@ -87,7 +91,7 @@ export class WelcomeDrops {
         seqsIn(it).map((seq) => [logKey, seq]),
       );
       for (const { header } of held.filter(
-        (record) => compareKeys(keyOf(record), keyOf(oldest)) < 0,
+        (record) => compareKeys(keyOf(record), keyOf(oldest)) < 0 && !wanted.has(toHex(record.id)),
       ))
         old.push({ stream: it.stream, range: [header.seq, header.seq + 1] });
     }

@@ -5,6 +5,9 @@ export const WELCOMES_MAX = 8;
 export const RECENT_MESSAGES_MAX = 100;
 /** Messages and notes in one welcome, so that a busy week evicts no mail. */
 export const MESSAGE_ITEMS_MAX = 1_024;
+/** Answers to events take at most half of those items, so that new messages find room. */
+export const ANSWERS_MAX = 512;
+export const ANSWER_MONTHS = 12;
 /** A request takes no further item above this size, so that the names arrive even if the phone is locked at once. */
 export const WELCOME_PUT_BYTES = 128 * 1024;
 export const WELCOME_READ_BYTES_MAX = 16 * 1024 * 1024;
