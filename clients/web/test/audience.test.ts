@@ -216,8 +216,9 @@ t.test('no other code sends a message, or names its audience by itself', async (
   t.same(found.sort(), [
     // The recording of a broadcast goes to those who could listen.
     'features/broadcasts/broadcast-dialog.tsx',
-    // These two have forms that are about nothing but their audience.
+    // These three have forms that are about nothing but their audience.
     'features/hand-over/hand-over-dialog.tsx',
+    'features/moderation/report-message.tsx',
     'features/moving-in/import-form.tsx',
     'shell/composer/outbox.ts',
     // An edit goes to those who have the message.

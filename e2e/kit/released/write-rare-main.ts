@@ -13,8 +13,8 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
-import { silencedDevice } from './write-settings.ts';
 import { keptSeries } from './write-series.ts';
+import { silencedDevice } from './write-settings.ts';
 
 const { TestWorld, fileOf, furtherDevice, reopen, stopAll }: typeof Testing = await load(
   'clients/core/testing/index',
