@@ -156,8 +156,13 @@ async function refusal(test: Test, ada: Person, program: Program, directory: str
     const visitor = await test.person('visitor');
     // Only the present build meets nodes of a later version.
     for (const person of [ada, visitor]) {
-      await person.page.routeWebSocket(/\/ws\b/, async (socket) => {
-        const isOld = (await scriptOf(person)) === before;
+      // The route must not ask the page for its build, because the page may close before it answers.
+      let hasUpdated = false;
+      person.page.on('request', (request) => {
+        hasUpdated ||= request.resourceType() === 'script' && request.url().includes('next-next-');
+      });
+      await person.page.routeWebSocket(/\/ws\b/, (socket) => {
+        const isOld = !hasUpdated;
         socket.connectToServer().onMessage((bytes) => socket.send(isOld ? LATER_HELLO : bytes));
       });
     }
