@@ -81,6 +81,16 @@ t.test(
   },
 );
 
+t.test('[CHAT-8] a backup does not make a first message look sent', async (t) => {
+  const { world, b, userC } = await apart();
+  await visit(b, async (ben) => {
+    await begin(ben, userC, 'Hello');
+    await world.time.pass(2_000);
+    t.ok(chatOf(ben).backup?.saved, 'it is in the backup');
+    t.equal(deliveryMark(lastOf(ben), chatOf(ben))?.isBackedUp, undefined);
+  });
+});
+
 t.test("[CHAT-8] the chat's deletions and time limit hold, and not the group's", async (t) => {
   const { world, b, c, userC } = await apart({ keptDays: 1 });
   await visit(b, async (it) => {

@@ -55,7 +55,8 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
   const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
-  const isBackedUp = all === 0 && isInBackup(entry, pool);
+  // The partner of a new chat is listed as a member, but is no recipient until they join.
+  const isBackedUp = all === 0 && pool.members.length === 1 && isInBackup(entry, pool);
   const flags = { ...(isUnpushed && { isUnpushed }), ...(isBackedUp && { isBackedUp }) };
   return { state, ...reach, isWithAll, isLeft, ...flags };
 }
