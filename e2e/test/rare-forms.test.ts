@@ -183,7 +183,8 @@ for (const [commit, forms] of rare.rareSamples()) {
       world.time.jump(365 * 86_400_000);
       const b = await open(extended, world);
       t.equal(b.view.server.status, 'online');
-      t.ok(b.texts.includes('psst'));
+      const { entries = [] } = b.view.pools.find(({ name }) => name === 'Harbour') ?? {};
+      t.ok(entries.some((it) => it.kind === 'text' && it.text === 'psst'));
       await b.stop();
     });
 
