@@ -4,18 +4,20 @@ import { fork } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { globSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, constants, getPriority, setPriority } from 'node:os';
 import { join, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { LONGEST_TESTS } from './longest.ts';
 import { startProgramsFromBundle } from './test-bundle.ts';
 import type { FileResult } from './test-main.ts';
-import { STAGES, sharesProcess, stageOf } from './test-stages.ts';
+import { onlyComputes, STAGES, sharesProcess, stageOf } from './test-stages.ts';
 
 /** One more than there are cores, because many files wait for timers and connections. */
 const PROCESSES = Math.min(availableParallelism() + 1, 8);
 /** It only ends a file that hangs. On a busy machine a file can take ten times as long as usual. */
 const FILE_TIMEOUT_MS = 600_000;
+/** A file that only computes has to leave the cores to all others. */
+const COMPUTING_TIMEOUT_MS = 2_700_000;
 const EXIT_TIMEOUT_MS = 5000;
 
 const { values, positionals: words } = parseArgs({
@@ -40,7 +42,7 @@ if (waiting.some((file) => stageOf(file) !== 'quick' || file.includes('/integrat
   await startProgramsFromBundle();
 const counts = { pass: 0, fail: 0 };
 const failed: string[] = [];
-await Promise.all(Array.from({ length: PROCESSES }, runWaitingFiles));
+await Promise.all([runInIdleTime(), ...Array.from({ length: PROCESSES }, runWaitingFiles)]);
 for (const file of failed) print(`FAIL  TEST_SEED=${seed} npm test -- ${file}`);
 print(`${counts.pass} passed, ${counts.fail} failed`);
 if (failed.length > 0) process.exitCode = 1;
@@ -49,11 +51,26 @@ function placeOf(file: string): number {
   return LONGEST_TESTS.includes(file) ? LONGEST_TESTS.indexOf(file) : LONGEST_TESTS.length;
 }
 
-async function runWaitingFiles(): Promise<void> {
+/** Removes the first waiting file of this kind from the list. */
+function take(isWanted: (file: string) => boolean): string | undefined {
+  const place = waiting.findIndex(isWanted);
+  return place < 0 ? undefined : waiting.splice(place, 1)[0];
+}
+
+/** Other files often wait for timers all at once. A lower priority fills those gaps without delaying them. */
+function runInIdleTime(): Promise<void> {
+  return runFiles(() => take(onlyComputes), constants.priority.PRIORITY_BELOW_NORMAL);
+}
+
+function runWaitingFiles(): Promise<void> {
+  return runFiles(() => take((file) => !onlyComputes(file)) ?? waiting.shift());
+}
+
+async function runFiles(next: () => string | undefined, priority?: number): Promise<void> {
   let shared: ReturnType<typeof startProcess> | undefined;
-  for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
+  for (let file = next(); file !== undefined; file = next()) {
     if (sharesProcess(file)) shared ??= startProcess();
-    const child = (sharesProcess(file) && shared) || startProcess();
+    const child = (sharesProcess(file) && shared) || startProcess(priority);
     const startedMs = performance.now();
     const { ok, pass, fail, processorMs } = await child.run(file);
     const line = `${seconds(performance.now() - startedMs)} ${seconds(processorMs)} CPU  ${file}`;
@@ -72,11 +89,14 @@ async function runWaitingFiles(): Promise<void> {
   await shared?.end();
 }
 
-function startProcess() {
+function startProcess(priority?: number) {
   const child = fork(join(import.meta.dirname, 'test-main.ts'), {
     env: { ...process.env, TEST_SEED: seed, TAP_TIMEOUT: '0' },
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
+  // Only root may raise a priority, and the runner itself may have been started with a low one.
+  if (priority !== undefined && child.pid && priority > getPriority())
+    setPriority(child.pid, priority);
   let output = '';
   child.stdout?.setEncoding('utf8').on('data', (text) => {
     output += text;
@@ -92,7 +112,8 @@ function startProcess() {
   return {
     async run(file: string): Promise<FileResult> {
       output = '';
-      const timer = setTimeout(kill, FILE_TIMEOUT_MS, 'The file has not ended in time.');
+      const timeoutMs = onlyComputes(file) ? COMPUTING_TIMEOUT_MS : FILE_TIMEOUT_MS;
+      const timer = setTimeout(kill, timeoutMs, 'The file has not ended in time.');
       // If the process has died, `exited` says so.
       child.send(file, () => {});
       const answered = new Promise<FileResult>((resolve) => {

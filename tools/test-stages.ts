@@ -11,6 +11,11 @@ export function stageOf(file: string): Stage {
   return file.includes('/integration/') ? 'programs' : 'quick';
 }
 
+/** These long files run over fakes in virtual time, so they never wait, and no delay can fail them. */
+export function onlyComputes(file: string): boolean {
+  return stageOf(file) === 'long' && /^(clients\/core\/test|cluster\/test\/sim)\//.test(file);
+}
+
 /** A process that runs many files loads and compiles the product only once. */
 export function sharesProcess(file: string): boolean {
   // These replace functions of Node with those of other systems.

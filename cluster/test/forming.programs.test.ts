@@ -36,8 +36,6 @@ import { counterMachine } from '../testing/counter-machine.ts';
 import { runForming } from '../testing/sim/forming/run-forming.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 
-t.setTimeout(120_000);
-
 const SECRET = 'a secret that all nodes of this test share';
 const NODE: NewNode = {
   id: '0a'.repeat(16),

@@ -12,7 +12,6 @@ import { stopForGood, TestPerson } from './kit/test-person.ts';
 process.env['NODE_OPTIONS'] = WINDOWS_RULES;
 // These rules act through system/src/platform.ts, of which a bundle has its own copy.
 delete process.env['TEST_BUNDLE'];
-t.setTimeout(180_000);
 
 const dir = shortDirectory(t);
 const node = await TestNode.start(dir);

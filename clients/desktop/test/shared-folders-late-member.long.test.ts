@@ -5,7 +5,6 @@ import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 const rowOf = ({ client, folders, folder }: Member) => joinedRow(client.view, folders, folder);
 
-t.setTimeout(120_000);
 t.test('[FOLD-24] a late member is not up to date without the log of a computer', async (t) => {
   const { pool, a, b } = await FolderPool.of(t, ['a', 'b']);
   const shows = (it: Member, overall: string) =>

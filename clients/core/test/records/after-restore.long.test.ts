@@ -16,7 +16,6 @@ import {
 } from '../../testing/index.ts';
 
 withoutDefaults(t);
-t.setTimeout(120_000);
 
 const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const copies = ({ pool }: TestClient) =>
@@ -72,25 +71,21 @@ t.test('[CLI-47] its copies are withdrawn, also where it never connects', async 
   await alone.stop();
 });
 
-t.test(
-  '[CLI-47] a store that seems restored at every start is heard',
-  { timeout: 120_000 },
-  async (t) => {
-    const { a, b, placeA } = await twoInAPool();
-    await a.stop();
-    const texts = Array.from({ length: RECORD_LOGS_PER_DEVICE_MAX + 1 }, (_, at) => `start ${at}`);
-    for (const text of texts) {
-      await prepareRestoredStore(placeA.store);
-      const client = await reopen(placeA);
-      await say(client, text);
-      await client.stop();
-    }
-    const last = await reopen(placeA);
-    await settle(last);
-    t.same([b.texts, last.texts], [texts, texts]);
-    await stopAll(last, b);
-  },
-);
+t.test('[CLI-47] a store that seems restored at every start is heard', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  await a.stop();
+  const texts = Array.from({ length: RECORD_LOGS_PER_DEVICE_MAX + 1 }, (_, at) => `start ${at}`);
+  for (const text of texts) {
+    await prepareRestoredStore(placeA.store);
+    const client = await reopen(placeA);
+    await say(client, text);
+    await client.stop();
+  }
+  const last = await reopen(placeA);
+  await settle(last);
+  t.same([b.texts, last.texts], [texts, texts]);
+  await stopAll(last, b);
+});
 
 /** Three devices that all have the message "before". */
 async function talking(hasMailbox: boolean) {
