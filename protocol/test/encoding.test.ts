@@ -188,6 +188,8 @@ t.test('[ENC-4] text is NFC and holds nothing that hides or reorders it', async 
   for (const bad of ['a\rb', 'a\u202eb', 'a\u2069b', 'a\u0007', 'e\u0308']) t.ok(message(bad));
   t.ok(text(3)('aäb'), 'the limit counts UTF-8 bytes');
   t.equal(text(4)('aäb'), undefined);
+  t.ok(text(5)('€€'));
+  t.equal(text(6)('€€'), undefined);
   t.ok(text(3)(5));
 });
 

@@ -48,7 +48,7 @@ function mapEnd(bytes: Bytes, start: number, fields: number, depth: number): num
   let at: number | undefined = start;
   for (let i = 0; i < fields && at !== undefined; i++) {
     const end = (bytes[at] ?? 0xff) >> 5 === MAJOR.text ? itemEnd(bytes, at, 0) : undefined;
-    if (end === undefined || (i > 0 && !isBelow(bytes, [key, keyEnd], [at, end]))) return undefined;
+    if (end === undefined || (i > 0 && !isBelow(bytes, key, keyEnd, at))) return undefined;
     key = at;
     keyEnd = end;
     at = itemEnd(bytes, end, depth);
@@ -56,10 +56,8 @@ function mapEnd(bytes: Bytes, start: number, fields: number, depth: number): num
   return at;
 }
 
-type Range = readonly [from: number, to: number];
-
 /** Compares two encoded keys bytewise. Neither is a prefix of the other, since each begins with its length. */
-function isBelow(bytes: Bytes, [a, aEnd]: Range, [b]: Range): boolean {
+function isBelow(bytes: Bytes, a: number, aEnd: number, b: number): boolean {
   for (let i = 0; a + i < aEnd; i++) {
     const difference = (bytes[a + i] ?? 0) - (bytes[b + i] ?? 0);
     if (difference !== 0) return difference < 0;

@@ -83,7 +83,12 @@ export function lines(bytesMax: number): Shape<string> {
 
 function textValueProblem(value: unknown, bytesMax: number, rule: TextRule): string | undefined {
   if (typeof value !== 'string') return 'must be text';
-  if (value.length > bytesMax || new TextEncoder().encode(value).length > bytesMax) {
+  // A UTF-16 code unit takes at most three bytes in UTF-8, so most texts need not be encoded.
+  const mayBeTooLong = 3 * value.length > bytesMax;
+  if (
+    value.length > bytesMax ||
+    (mayBeTooLong && new TextEncoder().encode(value).length > bytesMax)
+  ) {
     return `must be text of at most ${bytesMax} bytes`;
   }
   return textProblem(value, rule);

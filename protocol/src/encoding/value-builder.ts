@@ -23,8 +23,9 @@ export class ValueBuilder {
   /** The bytes must have passed `isDeterministic`. */
   constructor(bytes: Bytes, containersMax = Infinity) {
     this.#containersLeft = containersMax;
-    // The `slice` of a Buffer would not copy.
-    this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+    // The `slice` of a Buffer would not copy. Other arrays get no new view, because reading `buffer` moves a short one off the heap.
+    const isPlain = bytes.constructor === Uint8Array;
+    this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   /** Whether something was left out. That is an unknown field, or stands as null, which no shape with an outline allows. */
@@ -64,7 +65,7 @@ export class ValueBuilder {
   #map(count: number, outline: Outline): object {
     const map: Record<string, unknown> = {};
     for (let i = 0; i < count; i++) {
-      const name = this.#text(this.#argument());
+      const name = this.#name(this.#argument(), outline);
       const field = outline === ANYTHING ? ANYTHING : outline.fields?.get(name);
       if (field === undefined && !this.#hasRoomFor(1)) {
         this.#skip(this.#at);
@@ -96,6 +97,25 @@ export class ValueBuilder {
     for (let left = 1 << (info - 24); left > 0; left--)
       argument = argument * 256 + (this.#bytes[this.#at++] ?? 0);
     return argument;
+  }
+
+  /** Prefers the outline's own string, because a new one must be built, hashed and interned before it can name a property. */
+  #name(length: number, { fields }: Outline): string {
+    if (fields === undefined) return this.#text(length);
+    for (const name of fields.keys()) {
+      if (name.length !== length || !this.#isAtAscii(name)) continue;
+      this.#at += length;
+      return name;
+    }
+    return this.#text(length);
+  }
+
+  #isAtAscii(text: string): boolean {
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code >= 0x80 || code !== this.#bytes[this.#at + i]) return false;
+    }
+    return true;
   }
 
   #text(length: number): string {
