@@ -56,16 +56,16 @@ export type MacTag = 'person' | 'meetmac' | 'mailbox';
  * signs.
  */
 export function signInput(tag: SignTag, ...parts: readonly Bytes[]): Bytes {
-  return concatBytes(utf8(`rockpool/${tag}/v1`), ZERO, ...parts);
+  return concatBytes(prefixOf(tag), ...parts);
 }
 
 export function taggedHash(tag: HashTag | 'enrol', ...parts: readonly Bytes[]): Bytes {
-  return sha256(concatBytes(utf8(`rockpool/${tag}/v1`), ZERO, ...parts));
+  return sha256(concatBytes(prefixOf(tag), ...parts));
 }
 
 /** HMAC-SHA-256 (RFC 2104) under a shared secret. */
 export function taggedMac(tag: MacTag, secret: Bytes, ...parts: readonly Bytes[]): Bytes {
-  return hmac(sha256, secret, concatBytes(utf8(`rockpool/${tag}/v1`), ZERO, ...parts));
+  return hmac(sha256, secret, concatBytes(prefixOf(tag), ...parts));
 }
 
 /** SHA-256 without a tag, where another standard asks for it (certificate fingerprints, clientDataJSON). */
@@ -73,4 +73,11 @@ export function sha256Bytes(bytes: Bytes): Bytes {
   return sha256(bytes);
 }
 
-const ZERO = new Uint8Array(1);
+const prefixes = new Map<string, Bytes>();
+
+/** Prefixes are kept, because encoding one allocates a buffer outside the heap, which is slow. */
+function prefixOf(tag: SignTag | HashTag | MacTag): Bytes {
+  const prefix = prefixes.get(tag) ?? utf8(`rockpool/${tag}/v1\0`);
+  prefixes.set(tag, prefix);
+  return prefix;
+}
