@@ -8,6 +8,7 @@ import { lineInText, lineInWords, textOfLine } from '../../src/features/events/e
 import {
   cleanPlan,
   nextWeek,
+  replanned,
   slotsOf,
   untilAfterMove,
 } from '../../src/features/events/schedule.ts';
@@ -93,7 +94,7 @@ t.test('[CON-18] a month that lacks the day has the date on its last one', async
   );
 });
 
-t.test('[CON-18] after an edit, a date keeps the name of its week or month', async (t) => {
+t.test('[CON-18] without `date`, a date has the name of its week or month', async (t) => {
   const namesOf = (changes: Partial<EventPlan>) =>
     slotsOf({ ...scheduleOf(PLAN), plan: { ...PLAN, ...changes } }).map(({ date }) => date);
   t.same(namesOf({ start: '2027-08-01T10:00' }), ['2027-03-27']);
@@ -103,10 +104,26 @@ t.test('[CON-18] after an edit, a date keeps the name of its week or month', asy
   t.same(namesOf({ ...weekly, repeat: 'monthly', start: '2027-04-01' }), ['2027-04-27']);
 });
 
+t.test('[CON-18] a start that moves is the same date, or from afar the nearest', async (t) => {
+  for (const [repeat, from, start, date] of [
+    ['weekly', '2027-03-28', '2027-03-29', '2027-03-28'],
+    ['weekly', '2027-03-29', '2027-03-28', '2027-03-29'],
+    ['weekly', '2027-03-29', '2027-04-04', '2027-03-29'],
+    ['weekly', '2027-03-28', '2027-04-19', '2027-04-18'],
+    ['monthly', '2027-03-31', '2027-04-01', '2027-03-31'],
+    ['monthly', '2027-01-31', '2027-02-28', '2027-02-28'],
+    ['monthly', '2027-01-31', '2027-05-01', '2027-04-30'],
+  ] as const) {
+    const plan = { ...PLAN, repeat, start: from, until: '2027-12-31' };
+    t.equal(slotsOf(replanned(scheduleOf(plan), { ...plan, start }))[0]?.date, date, start);
+  }
+});
+
 t.test('a series that moves to a later weekday keeps its last date', async (t) => {
   const plan = { ...PLAN, start: '2027-03-23', repeat: 'weekly', until: '2027-04-06' } as const;
   t.equal(untilAfterMove(plan, '2027-03-25'), '2027-04-08');
   t.equal(untilAfterMove(plan, '2027-04-01'), '2027-04-08');
+  t.equal(untilAfterMove(plan, '2027-03-29'), '2027-04-12');
   t.equal(untilAfterMove(plan, '2027-03-22'), '2027-04-06');
   t.equal(untilAfterMove({ ...plan, repeat: 'monthly' }, '2027-03-30'), '2027-04-06');
 });

@@ -178,6 +178,27 @@ t.test('no edit puts an answer or a cancellation on the wrong date', async (t) =
   await stopAll(a, b, c);
 });
 
+t.test('[CON-18] answers and cancellations follow an edit into another week', async (t) => {
+  const { a, b, c, id, plan, day, answers } = await planned();
+  await answers(c, 'yes');
+  await answers(c, 'no', day(8));
+  await act(a, (it, pool) => it.changeEventDate(pool, id, day(15), { isCancelled: true }));
+  // These steps cross the end of a week in both directions, whichever weekday it is today.
+  for (const first of [2, 3, 4, 5, 6, 7, 8, 2, 7]) {
+    const times = { start: `${day(first)}T19:00`, end: `${day(first)}T20:30` };
+    await act(a, (it, pool) => it.editEvent(pool, id, { ...plan, ...times }));
+    t.same(
+      (await datesAt(c, 3)).map((it) => [it.start.slice(0, 10), it.answer, it.isCancelled]),
+      [
+        [day(first), 'yes', false],
+        [day(first + 7), 'no', false],
+        [day(first + 14), undefined, true],
+      ],
+    );
+  }
+  await stopAll(a, b, c);
+});
+
 t.test('a removed member is not coming, and a silenced one cancels nothing', async (t) => {
   const { a, b, c, id, day, eventAt, answers } = await planned();
   await answers(c, 'yes');
@@ -195,7 +216,7 @@ t.test('[CON-17] only the author and owners change an event, if they may write',
   t.equal(await codeOf(c, c.rockpool.editEvent(c.pool.id, id, plan)), 'EVENT_NOT_OWN');
   t.equal(await codeOf(c, c.rockpool.remindOfEvent(c.pool.id, id)), 'EVENT_NOT_OWN');
   const of = (await c.room.record(id))?.id ?? new Uint8Array(0);
-  const writes = async ({ room }: TestClient, changes: Partial<EventPlan>) => {
+  const writes = async ({ room }: TestClient, changes: Partial<EventPlan> & { date?: string }) => {
     await world.time.settled(room.writeSecond('event', { v: 1, of, ...plan, ...changes }));
     await world.time.pass(1_000);
   };
@@ -204,6 +225,7 @@ t.test('[CON-17] only the author and owners change an event, if they may write',
   );
   await writes(c, { title: 'By a member' });
   await writes(a, { zone: 'Mars/Olympus' });
+  await writes(a, { title: 'On no day', date: '2027-13-45' });
   t.same([eventAt(a)?.plan, eventAt(a)?.changes], [plan, {}]);
   await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
   await writes(b, { title: 'Against the rule' });

@@ -25,6 +25,7 @@ export const EVENTS_KINDS = {
         notes: lines(TEXT_BYTES_MAX),
         repeat: oneOf('weekly', 'monthly'),
         until: day,
+        date: day,
       },
     ),
   },

@@ -40,6 +40,8 @@ export interface Schedule {
   readonly plan: EventPlan;
   /** The day in the poll's question, which no edit changes. */
   readonly firstDay: string;
+  /** The `date` of the plan's start in an edited series. Without it, that is the one in the same week or month. */
+  readonly startDate?: string;
   /** By `date`. */
   readonly changes: Readonly<Record<string, DateChange>>;
 }

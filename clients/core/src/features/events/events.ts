@@ -20,6 +20,7 @@ import {
   cleanPlan,
   isComing,
   plannedSlots,
+  replanned,
   type Slot,
   slotsOf,
   withChange,
@@ -159,11 +160,12 @@ async function edit(found: Found, typed: EventPlan): Acted {
   // Answers are kept by week or month, so another rule would put them on other dates.
   if (plan.repeat !== entry.event.plan.repeat) return failed('EVENT_REPEAT_FIXED');
   if (JSON.stringify(plan) === JSON.stringify(cleanPlan(entry.event.plan))) return succeeded();
+  const schedule = replanned(entry.event, plan);
+  const { startDate: date } = schedule;
   const { start } =
-    slotsOf({ ...entry.event, plan }).find(
-      (it) => !it.isCancelled && isComing(it, plan.zone, events.nowMs),
-    ) ?? plan;
-  const change = note('event', { v: 1, of, ...plan });
+    slotsOf(schedule).find((it) => !it.isCancelled && isComing(it, plan.zone, events.nowMs)) ??
+    plan;
+  const change = note('event', { v: 1, of, ...plan, ...(date && { date }) });
   const kind = plan.repeat ? 'seriesChanged' : 'changed';
   return announce(found, { ...plan, start, kind }, comingSlots(found), change);
 }

@@ -22,7 +22,7 @@ import {
   type Slot,
   slotsOf,
 } from './schedule.ts';
-import { clockMs, DAY_MS, dayOf, timeMsOf } from './zones.ts';
+import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
 
 /** The words after these marks may be in any language. */
 export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
@@ -97,8 +97,10 @@ export class PoolEvents {
     const byOrganizers = notes.filter((it) => it.isByOwner || it.user === entry.author.userId);
     const edits = byOrganizers.filter(this.#kinds.plan.has).filter(mayWrite);
     const changes = byOrganizers.filter(this.#kinds.change.has).filter(mayWrite);
+    const edited = edits.at(-1)?.value ?? { plan: asked };
     const schedule = {
-      plan: this.#withinTimeLimit(edits.at(-1)?.value ?? asked, entry.timeMs),
+      ...edited,
+      plan: this.#withinTimeLimit(edited.plan, entry.timeMs),
       firstDay: dayOf(asked.start),
       changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
     };
@@ -142,7 +144,7 @@ export class PoolEvents {
 
   slots(entryId: Id, schedule: Schedule): readonly Slot[] {
     if (schedule.plan.repeat === undefined) return slotsOf(schedule);
-    const basis = JSON.stringify([schedule.plan, schedule.changes]);
+    const basis = JSON.stringify([schedule.plan, schedule.startDate, schedule.changes]);
     const known = this.#slots.get(entryId);
     const slots = known?.basis === basis ? known.slots : slotsOf(schedule);
     this.#slots.set(entryId, { basis, slots });
@@ -259,10 +261,15 @@ function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => 
   const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
   return {
     plan: noteKind('event', {
-      read: (body): EventPlan | undefined => cleanPlan(body),
+      read({ date, ...body }): Pick<Schedule, 'plan' | 'startDate'> | undefined {
+        const plan = date === undefined || isClock(date) ? cleanPlan(body) : undefined;
+        return plan && { plan, ...(date && { startDate: date }) };
+      },
       kept: PLANS_KEPT,
-      fetchesMessage: ({ value: { start, end = start, until } }) =>
-        isAhead(clockMs(until ?? start) + clockMs(end) - clockMs(start)),
+      fetchesMessage: ({ value: { plan } }) => {
+        const { start, end = start, until = start } = plan;
+        return isAhead(clockMs(until) + clockMs(end) - clockMs(start));
+      },
     }),
     change: noteKind('eventDate', {
       read({ date, cancelled, start, end }): { date: string; change: DateChange } | undefined {

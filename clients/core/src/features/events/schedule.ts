@@ -86,19 +86,40 @@ function nthStart({ start, repeat }: EventPlan, n: number): string {
     : clockAt(clockMs(start) + n * WEEK_MS, start);
 }
 
-/** How many weeks from Monday to Sunday, or how many months, the plan starts after the day that was first planned. */
-function periodsAfter(firstDay: string, { start, repeat }: EventPlan): number {
-  const periodOf = (clock: string) =>
-    repeat === 'monthly'
-      ? 12 * Number(clock.slice(0, 4)) + Number(clock.slice(5, 7))
-      : Math.floor((clockMs(clock) - clockMs('1970-01-05')) / WEEK_MS);
-  return repeat === undefined ? 0 : periodOf(start) - periodOf(firstDay);
+/** Counts weeks from Monday to Sunday, or months. The fraction tells the day in the week or month. */
+function periodOf(clock: string, { repeat }: EventPlan): number {
+  const [year = 0, month = 0, day = 1] = dayOf(clock).split('-').map(Number);
+  return repeat === 'monthly'
+    ? 12 * year + month + (day - 1) / 31
+    : (clockMs(dayOf(clock)) - clockMs('1970-01-05')) / WEEK_MS;
 }
 
-/** The dates as the plan has them, without changes. After an edit, each keeps the `date` of its week or month. */
-export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstDay'>): Slot[] {
+/** How many weeks or months the plan starts after the day that was first planned. */
+function periodsAfter({ plan, firstDay, startDate = plan.start }: Omit<Schedule, 'changes'>) {
+  if (plan.repeat === undefined) return 0;
+  return Math.floor(periodOf(startDate, plan)) - Math.floor(periodOf(firstDay, plan));
+}
+
+/** How many dates a series skips if it starts at `start` instead. A move by less than a week or month skips none. */
+function datesSkipped(plan: EventPlan, start: string): number {
+  const dayAt = (n: number) => dayOf(nthStart(plan, n));
+  if (dayAt(-1) < dayOf(start) && dayOf(start) < dayAt(1)) return 0;
+  return Math.round(periodOf(start, plan) - periodOf(plan.start, plan));
+}
+
+/** The schedule after an edit. The new start alone cannot tell which date it is, because that depends on the former start. */
+export function replanned(schedule: Schedule, plan: EventPlan): Schedule {
+  const { firstDay, changes } = schedule;
+  const skipped = periodsAfter(schedule) + datesSkipped(schedule.plan, plan.start);
+  const startDate = plan.repeat && nthStart({ ...plan, start: firstDay }, skipped);
+  return { plan, firstDay, changes, ...(startDate && { startDate }) };
+}
+
+/** The dates as the plan has them, without changes. After an edit, each keeps its `date`. */
+export function plannedSlots(schedule: Omit<Schedule, 'changes'>): Slot[] {
+  const { plan, firstDay } = schedule;
   const first = { ...plan, start: firstDay };
-  const skipped = periodsAfter(firstDay, plan);
+  const skipped = periodsAfter(schedule);
   const slots: Slot[] = [];
   for (let n = 0; n < (plan.repeat ? DATES_MAX : 1); n++) {
     const start = nthStart(plan, n);
@@ -109,8 +130,9 @@ export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstD
 }
 
 /** The days of a series that lie before its present start, because an edit has moved that. */
-export function earlierSlots({ plan, firstDay, changes }: Schedule): Slot[] {
-  const length = Math.min(periodsAfter(firstDay, plan), DATES_MAX);
+export function earlierSlots(schedule: Schedule): Slot[] {
+  const { plan, firstDay, changes } = schedule;
+  const length = Math.min(periodsAfter(schedule), DATES_MAX);
   return Array.from({ length }, (_, n) => {
     const date = nthStart({ ...plan, start: firstDay }, n);
     return withChange({ date, start: date, isCancelled: false }, changes[date] ?? {});
@@ -168,7 +190,7 @@ export function untilAfterMove(plan: EventPlan, start: string): string {
   const firstDay = dayOf(plan.start);
   if (plan.repeat === undefined || !isClock(start)) return until;
   const moved = { ...plan, start };
-  const last = plannedSlots({ plan, firstDay }).length - 1 - periodsAfter(firstDay, moved);
+  const last = plannedSlots({ plan, firstDay }).length - 1 - datesSkipped(plan, start);
   const day = dayOf(nthStart(moved, last));
   return clockMs(day) > clockMs(until) ? day : until;
 }
