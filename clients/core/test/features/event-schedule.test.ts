@@ -6,9 +6,11 @@ import type { EventPlan, Schedule } from '../../src/features/events/api.ts';
 import { calendarFile } from '../../src/features/events/calendar-file.ts';
 import { lineInText, lineInWords, textOfLine } from '../../src/features/events/event-line.ts';
 import {
+  changesInCopy,
   cleanPlan,
   nextWeek,
   replanned,
+  restOf,
   slotsOf,
   untilAfterMove,
 } from '../../src/features/events/schedule.ts';
@@ -117,6 +119,17 @@ t.test('[CON-18] a start that moves is the same date, or from afar the nearest',
     const plan = { ...PLAN, repeat, start: from, until: '2027-12-31' };
     t.equal(slotsOf(replanned(scheduleOf(plan), { ...plan, start }))[0]?.date, date, start);
   }
+});
+
+t.test('the rest of a series keeps a postponed date, and its day of the month', async (t) => {
+  const plan = { ...PLAN, start: '2027-01-31', repeat: 'weekly', until: '2027-05-31' } as const;
+  const nowMs = Date.parse('2027-02-16');
+  t.equal(restOf(scheduleOf(plan), nowMs).start, '2027-02-21');
+  const postponed = scheduleOf(plan, { '2027-02-14': { start: '2027-02-18' } });
+  const rest = restOf(postponed, nowMs);
+  t.same(changesInCopy(postponed, rest, nowMs), [{ date: '2027-02-14', start: '2027-02-18' }]);
+  const monthly = restOf(scheduleOf({ ...plan, repeat: 'monthly' }), Date.parse('2027-04-10'));
+  t.equal(monthly.start, '2027-03-31');
 });
 
 t.test('a series that moves to a later weekday keeps its last date', async (t) => {

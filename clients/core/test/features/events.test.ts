@@ -199,6 +199,31 @@ t.test('[CON-18] answers and cancellations follow an edit into another week', as
   await stopAll(a, b, c);
 });
 
+t.test('an event that is posted again has each date once, with its changes', async (t) => {
+  const { a, b, c, world, id, plan, day, eventAt, answers } = await planned();
+  await answers(c, 'yes', day(8));
+  await act(b, (it, pool) => it.changeEventDate(pool, id, day(15), { isCancelled: true }));
+  await act(b, (it, pool) => it.changeEventDate(pool, id, day(22), { start: `${day(24)}T10:00` }));
+  const times = { start: `${day(2)}T19:00`, end: `${day(2)}T20:30` };
+  await act(b, (it, pool) => it.editEvent(pool, id, { ...plan, ...times }));
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const d = await join(a, world.device());
+  await world.time.pass(5_000);
+  const listAt = async (client: TestClient) =>
+    (await datesAt(client)).map(({ start, end, isCancelled }) => [start, end, isCancelled]);
+  const before = await listAt(c);
+  const post = ({ rockpool, pool }: TestClient) =>
+    rockpool.sendEvent(pool.id, { ...plan, ...times }, { copyOf: id, sendId: 'again' });
+  t.match(await world.time.settled(post(c)), { error: { code: 'EVENT_NOT_OWN' } });
+  t.same(await b.succeeds(post(b)), await b.succeeds(post(b)));
+  await world.time.pass(2_000);
+  t.same(await listAt(c), before);
+  t.same(await listAt(d), before);
+  t.ok(eventAt(c)?.isCancelled);
+  t.same(lastAt(c).mentions, [userOf(c)]);
+  await stopAll(a, b, c, d);
+});
+
 t.test('a removed member is not coming, and a silenced one cancels nothing', async (t) => {
   const { a, b, c, id, day, eventAt, answers } = await planned();
   await answers(c, 'yes');

@@ -161,6 +161,11 @@ const plan = map(
   },
 );
 
+export interface EventOptions extends PollOptions {
+  /** The event whose moved and cancelled dates the new one takes over. It is cancelled unless it is over. */
+  readonly copyOf?: Id;
+}
+
 type Planned = Acted<{ readonly entryId: Id }>;
 
 export const events = {
@@ -170,7 +175,7 @@ export const events = {
     /** Resolves with the id of the new entry. */
     planEvent: forPrograms([plan], inPool<(poolId: Id, plan: EventPlan) => Planned>()),
     /** Like `planEvent`, for a client that repeats what it may not have sent. */
-    sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: PollOptions) => Planned>(),
+    sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: EventOptions) => Planned>(),
     /** Replaces all fields, of which `repeat` must stay the same. This and the next two reply to the event, and mention those who have answered. */
     editEvent: forPrograms(
       ['entry', plan],

@@ -6,9 +6,8 @@ import { prepareMessage } from '../../pool/write-message.ts';
 import type { RecordContent } from '../../records/logs/compose-records.ts';
 import { note } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
-import type { PollOptions } from '../polls/api.ts';
 import { textOfPoll } from '../polls/poll-text.ts';
-import type { DateChange, EventAnswer, EventPlan, events } from './api.ts';
+import type { DateChange, EventAnswer, EventOptions, EventPlan, events } from './api.ts';
 import { ANSWERS, failed } from './api.ts';
 import { calendarFile } from './calendar-file.ts';
 import { type EventLine, textOfLine } from './event-line.ts';
@@ -17,6 +16,7 @@ import { attendanceOf, listDates } from './listing.ts';
 import { type EventEntry, OPTIONS, PoolEvents } from './pool-events.ts';
 import {
   areTimes,
+  changesInCopy,
   cleanPlan,
   isComing,
   plannedSlots,
@@ -60,7 +60,7 @@ export function start(): PartOf<typeof events> {
         summary: () => ({ shorten: ({ events: _, ...view }) => view }),
         actions: {
           planEvent: (plan) => planEvent(pool, plan),
-          sendEvent: (plan, options) => planEvent(pool, plan, options),
+          sendEvent: (plan, options) => turns.run(() => planEvent(pool, plan, options)),
           editEvent: (entryId, plan) => organize(entryId, (it) => edit(it, plan)),
           changeEventDate: (entryId, date, change) =>
             organize(entryId, (it) => changeDate(it, date, change)),
@@ -84,10 +84,15 @@ export function start(): PartOf<typeof events> {
   };
 }
 
-async function withEvent<T>(pool: Pool, entryId: Id, run: (found: Found) => Acted<T>): Acted<T> {
+async function find(pool: Pool, entryId: Id): Promise<Found | undefined> {
   const { entry, record } = await pool.room.message(entryId);
-  if (entry?.kind !== 'text' || !entry.event || !record) return failed('EVENT_UNKNOWN');
-  return run({ ...pool, entry: entry as EventEntry, of: record.id });
+  if (entry?.kind !== 'text' || !entry.event || !record) return undefined;
+  return { ...pool, entry: entry as EventEntry, of: record.id };
+}
+
+async function withEvent<T>(pool: Pool, entryId: Id, run: (found: Found) => Acted<T>): Acted<T> {
+  const found = await find(pool, entryId);
+  return found ? run(found) : failed('EVENT_UNKNOWN');
 }
 
 function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): ActionResult<EventPlan> {
@@ -98,7 +103,8 @@ function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): Actio
   return isTooLate ? failed('EVENT_TOO_LATE') : succeeded(plan);
 }
 
-async function planEvent({ room, events }: Pool, typed: EventPlan, options?: PollOptions) {
+async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: EventOptions = {}) {
+  const { room, events } = pool;
   const plan = checked(events, typed, events.nowMs);
   if (!plan.ok) return plan;
   const textWith = (place: string | undefined) =>
@@ -109,11 +115,21 @@ async function planEvent({ room, events }: Pool, typed: EventPlan, options?: Pol
   // A place that does not fit into the question is only in the note, because a part of a link is worse than none.
   const text = textWith(plan.value.place) ?? textWith(undefined);
   if (text === undefined) return failed('EVENT_INVALID');
-  const write = await prepareMessage(room, { ...options, whisperTo: undefined });
+  const first = copyOf === undefined ? undefined : await find(pool, copyOf);
+  const isRunning =
+    first && !first.entry.event.isCancelled && first.entry.event.overMs > events.nowMs;
+  if (isRunning && !first.entry.event.mayChange) return failed('EVENT_NOT_OWN');
+  const changes = first ? changesInCopy(first.entry.event, plan.value, events.nowMs) : [];
+  const told = isRunning && { mentions: await whoAnswered(first, comingSlots(first)) };
+  const write = await prepareMessage(room, { ...options, ...told, whisperTo: undefined });
   if (!write.ok) return write;
   return write.value({ text }, (of) => [
     note('poll', { v: 1, of, multiple: 0 }),
     note('event', { v: 1, of, ...plan.value }),
+    ...changes.map(({ isCancelled, ...change }) =>
+      note('eventDate', { v: 1, of, cancelled: isCancelled ? 1 : 0, ...change }),
+    ),
+    ...(isRunning ? [note('pollEnd', { v: 1, of: first.of })] : []),
   ]);
 }
 
@@ -131,15 +147,20 @@ async function answer(found: Found, given: EventAnswer | 'none', chosen?: string
   return succeeded();
 }
 
+async function whoAnswered({ events, entry, of }: Found, slots: readonly Slot[]): Promise<Id[]> {
+  const byDate = await events.answers(entry, of, slots);
+  return slots.flatMap(({ date }) => [...(byDate.get(date)?.keys() ?? [])]);
+}
+
 /** Stores a change in one batch with the reply that tells of it, so that a page that stops cannot leave one without the other. */
 async function announce(
-  { room, events, entry, of }: Found,
+  found: Found,
   line: EventLine,
   slots: readonly Slot[],
   change: RecordContent,
 ): Acted {
-  const byDate = await events.answers(entry, of, slots);
-  const mentions = slots.flatMap(({ date }) => [...(byDate.get(date)?.keys() ?? [])]);
+  const { room, entry } = found;
+  const mentions = await whoAnswered(found, slots);
   const write = await prepareMessage(room, { replyTo: entry.id, mentions, whisperTo: undefined });
   const sent = write.ok ? await write.value({ text: textOfLine(line) }, () => [change]) : write;
   return sent.ok ? succeeded() : sent;

@@ -5,12 +5,12 @@ export { DATES_LISTED, NOTES_BYTES_MAX, PLACE_BYTES_MAX, TITLE_BYTES_MAX } from 
 export {
   areTimes,
   cleanPlan,
-  isComing,
   lastDayOf,
   movedTo,
   nextWeek,
   overMsOf,
   plannedSlots,
+  restOf,
   untilAfterMove,
 } from './schedule.ts';
 export {

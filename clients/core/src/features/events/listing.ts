@@ -4,13 +4,21 @@ import type { Room } from '../../pool/room.ts';
 import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
 import type { EventEntry, PoolEvents } from './pool-events.ts';
 import { earlierSlots, isComing } from './schedule.ts';
-import { timeMsOf } from './zones.ts';
+import { dayOf, timeMsOf } from './zones.ts';
 
 export async function listDates(room: Room, events: PoolEvents, limit: number): Promise<DateList> {
   await events.readStoredPolls();
   const shown = events.coming().filter(({ author }) => !room.ignored.isBlocked(author.userId));
+  const running = shown.filter(({ event }) => !event.isCancelled);
+  const isPostedAgain = ({ event: { plan, next } }: EventEntry) =>
+    running.some(
+      ({ id, event }) =>
+        event.plan.title === plan.title &&
+        events.slots(id, event).some(({ start }) => dayOf(start) === dayOf(next.start)),
+    );
   const all = shown.flatMap((entry) => {
     const { plan, isCancelled } = entry.event;
+    if (isCancelled && isPostedAgain(entry)) return [];
     const slots = events.slots(entry.id, entry.event);
     // A cancelled series keeps one line, so that nobody wonders where it is.
     return slots

@@ -184,6 +184,30 @@ export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
   return { ...plan, ...movedTo(later(weeks), plan) };
 }
 
+/** The plan from its first date that is still to come, as planned or as moved. */
+export function restOf(schedule: Schedule, nowMs: number): EventPlan {
+  const { plan, changes } = schedule;
+  const slots = plannedSlots(schedule);
+  const next = slots.findIndex((it) =>
+    isComing(withChange(it, changes[it.date] ?? {}), plan.zone, nowMs),
+  );
+  // A series on the 31st that started on the last day of a shorter month would repeat that day.
+  const first = slots
+    .slice(0, next + 1)
+    .findLast(({ start }) => plan.repeat !== 'monthly' || start.slice(8) === plan.start.slice(8));
+  return { ...plan, ...(first && movedTo(first.start, plan)) };
+}
+
+/** The moves and cancellations of a series, under the names that its dates have in a copy with `plan`. */
+export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number) {
+  if (plan.repeat === undefined || plan.repeat !== schedule.plan.repeat) return [];
+  const former = plannedSlots(replanned(replanned(schedule, restOf(schedule, nowMs)), plan));
+  return plannedSlots({ plan, firstDay: dayOf(plan.start) }).flatMap(({ date }, n) => {
+    const change = schedule.changes[former[n]?.date ?? ''];
+    return change ? { date, ...change } : [];
+  });
+}
+
 /** The last day that a series needs to keep its last date, if it starts at `start` instead. */
 export function untilAfterMove(plan: EventPlan, start: string): string {
   const { until = '' } = plan;

@@ -110,7 +110,7 @@ function Unanswered({ entry, event, tabIndex }: MessageProps & { readonly event:
       {organizes && event.hiddenFrom > 0 && (
         <>
           <p className="soft small">{t('hidden', { count: event.hiddenFrom })}</p>
-          <Button tabIndex={tabIndex} onClick={() => runAction('repeatEvent', entry)}>
+          <Button tabIndex={tabIndex} onClick={() => runAction('postEventAgain', entry)}>
             {inMenu('postAgain')}
           </Button>
         </>

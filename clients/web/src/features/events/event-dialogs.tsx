@@ -1,6 +1,6 @@
 // Planning, editing, repeating and cancelling an event.
 
-import type { EventPlan, PlannedEvent, PoolView } from '@rockpool/client-core';
+import type { EventPlan, Id, PoolView } from '@rockpool/client-core';
 import {
   areTimes,
   cleanPlan,
@@ -9,19 +9,18 @@ import {
   DAY_MS,
   dayOf,
   isClock,
-  isComing,
   lastDayOf,
-  movedTo,
   NOTES_BYTES_MAX,
   nextWeek,
   overMsOf,
   PLACE_BYTES_MAX,
   plannedSlots,
+  restOf,
   TITLE_BYTES_MAX,
   timeMsOf,
   untilAfterMove,
 } from '@rockpool/client-core/events';
-import { type FormEvent, useId } from 'react';
+import { type FormEvent, type ReactNode, useId } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
 import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
 import { useSendApart } from '../../shell/composer/use-outbox.ts';
@@ -175,13 +174,16 @@ function NotesField(props: {
 export function PlanDialog(
   props: PoolProps & {
     readonly copy?: { readonly title: string; readonly of: string; readonly plan: EventPlan };
+    readonly copyOf?: Id;
+    readonly children?: ReactNode;
     readonly onClose: () => void;
   },
 ) {
-  const { pool, copy, onClose } = props;
+  const { pool, copy, copyOf, onClose } = props;
   const send = useSendApart(pool, 'public');
   return (
     <Dialog title={copy?.title ?? inMenu('plan')} onClose={onClose}>
+      {props.children}
       <PlanForm
         pool={pool}
         first={copy?.plan ?? { title: '', start: '', zone: ownZone() }}
@@ -189,7 +191,7 @@ export function PlanDialog(
         writtenMs={Date.now()}
         button={t('send')}
         onSubmit={(plan, forgetDraft) =>
-          send({ text: plan.title, newEvent: plan }, () => {
+          send({ text: plan.title, newEvent: plan, ...(copyOf && { copyOf }) }, () => {
             forgetDraft();
             onClose();
           })
@@ -236,19 +238,23 @@ export function RepeatDialog({ entry, onClose }: PopupProps) {
   const pool = usePool();
   const { event } = entry;
   if (pool === undefined || event === undefined) return null;
-  const isForNewcomers = event.hiddenFrom > 0 && event.overMs > Date.now();
-  const copy =
-    event.plan.repeat || isForNewcomers
-      ? { title: inMenu('postAgain'), plan: restOf(event) }
-      : { title: inMenu('repeat'), plan: nextWeek(event.plan, Date.now()) };
-  return <PlanDialog {...{ pool, onClose }} copy={{ ...copy, of: entry.id }} />;
+  const plan = nextWeek(event.plan, Date.now());
+  return (
+    <PlanDialog {...{ pool, onClose }} copy={{ title: inMenu('repeat'), of: entry.id, plan }} />
+  );
 }
 
-/** The plan from its next date on. */
-function restOf(event: PlannedEvent): EventPlan {
-  const { plan } = event;
-  const next = plannedSlots(event).find((it) => isComing(it, plan.zone, Date.now()));
-  return { ...plan, ...(next && movedTo(next.start, plan)) };
+export function PostAgainDialog({ entry, onClose }: PopupProps) {
+  const pool = usePool();
+  const { event } = entry;
+  if (pool === undefined || event === undefined) return null;
+  const plan = restOf(event, Date.now());
+  const copy = { title: inMenu('postAgain'), of: `again/${entry.id}/${event.sequence}`, plan };
+  return (
+    <PlanDialog {...{ pool, copy, onClose }} copyOf={entry.id}>
+      {!event.isCancelled && event.overMs > Date.now() && <Caution>{t('again.effect')}</Caution>}
+    </PlanDialog>
+  );
 }
 
 /** It shows the date, because repeated events have the same title. */

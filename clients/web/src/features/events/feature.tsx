@@ -33,6 +33,7 @@ const Line = onUse(
 const PlanDialog = dialogOnUse(async () => (await dialogs()).PlanDialog);
 const EditDialog = dialogOnUse(async () => (await dialogs()).EditDialog);
 const RepeatDialog = dialogOnUse(async () => (await dialogs()).RepeatDialog);
+const PostAgainDialog = dialogOnUse(async () => (await dialogs()).PostAgainDialog);
 const CancelDialog = dialogOnUse(async () => (await dialogs()).CancelDialog);
 const ComingDialog = dialogOnUse(async () => (await import('./coming-dialog.tsx')).ComingDialog);
 const AttendanceDialog = dialogOnUse(
@@ -41,6 +42,14 @@ const AttendanceDialog = dialogOnUse(
 
 const mayPlan = (pool: PoolRights) => mayWrite(pool) && maySend(pool);
 const isLine = (entry: Message) => entry.kind === 'text' && lineInText(entry.text) !== undefined;
+
+/** The copy cancels an event that is running, which only its organizers may do. */
+function mayPostAgain({ event }: Message): boolean {
+  if (event === undefined) return false;
+  const isSeries = event.plan.repeat !== undefined;
+  if (event.isCancelled || event.overMs <= Date.now()) return isSeries;
+  return event.mayChange && (isSeries || event.hiddenFrom > 0);
+}
 
 export const events: Feature = {
   dialogs: {
@@ -78,9 +87,17 @@ export const events: Feature = {
     {
       name: 'repeatEvent',
       Icon: CalendarSync,
-      label: ({ event }) => inMenu(event?.plan.repeat ? 'postAgain' : 'repeat'),
-      isAllowed: ({ event }, rights) => event !== undefined && mayPlan(rights),
+      label: () => inMenu('repeat'),
+      isAllowed: ({ event }, rights) =>
+        event !== undefined && !event.plan.repeat && mayPlan(rights),
       run: (_entry, { open }) => open(RepeatDialog),
+    },
+    {
+      name: 'postEventAgain',
+      Icon: CalendarPlus,
+      label: () => inMenu('postAgain'),
+      isAllowed: (entry, rights) => mayPostAgain(entry) && mayPlan(rights),
+      run: (_entry, { open }) => open(PostAgainDialog),
     },
     {
       name: 'attendance',

@@ -311,10 +311,11 @@ export class SendQueue {
     return { ...sent, item };
   }
 
-  async #write({ poolId, options, text, newPoll, newEvent, forward, edits }: OutgoingText) {
+  async #write({ poolId, options, text, newPoll, newEvent, copyOf, forward, edits }: OutgoingText) {
     const engine = this.#rockpool;
     if (newPoll) return engine.sendPoll(poolId, newPoll, options);
-    if (newEvent) return engine.sendEvent(poolId, newEvent, options);
+    if (newEvent)
+      return engine.sendEvent(poolId, newEvent, { ...options, ...(copyOf && { copyOf }) });
     if (!(forward || edits)) return engine.sendText(poolId, text, options);
     const done = await (forward
       ? engine.forward(forward.poolId, forward.entryIds, poolId, options)

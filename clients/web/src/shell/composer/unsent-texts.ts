@@ -10,6 +10,8 @@ export interface TextContent {
   readonly text: string;
   readonly newPoll?: NewPoll;
   readonly newEvent?: EventPlan;
+  /** The event that `newEvent` posts again. */
+  readonly copyOf?: Id;
   readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
   /** The entry whose text it replaces. */
   readonly edits?: Id;
