@@ -4,7 +4,7 @@ import type { Room } from '../../pool/room.ts';
 import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
 import type { EventEntry, PoolEvents } from './pool-events.ts';
 import { earlierSlots, isComing } from './schedule.ts';
-import { dayOf, timeMsOf } from './zones.ts';
+import { timeMsOf } from './zones.ts';
 
 export async function listDates(room: Room, events: PoolEvents, limit: number): Promise<DateList> {
   await events.readStoredPolls();
@@ -14,7 +14,7 @@ export async function listDates(room: Room, events: PoolEvents, limit: number): 
     running.some(
       ({ id, event }) =>
         event.plan.title === plan.title &&
-        events.slots(id, event).some(({ start }) => dayOf(start) === dayOf(next.start)),
+        events.slots(id, event).some(({ start }) => start === next.start),
     );
   const all = shown.flatMap((entry) => {
     const { plan, isCancelled } = entry.event;
