@@ -1,6 +1,6 @@
 // The coming dates of a pool's events, each with the person's answer.
 
-import type { DateChange, EventAnswer, ListedDate } from '@rockpool/client-core';
+import type { DateChange, EventAnswer, EventPlan, ListedDate } from '@rockpool/client-core';
 import { areTimes, DATES_LISTED, overMsOf } from '@rockpool/client-core/events';
 import { Pencil } from 'lucide-react';
 import { type FormEvent, useId, useState } from 'react';
@@ -12,7 +12,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { EventFacts } from './event-card.tsx';
+import { EventFacts, EventNotes } from './event-card.tsx';
 import { inMenu } from './menu-texts.ts';
 import { ANSWERS, t, timesInWords } from './texts.ts';
 import { TimesFields, timesIn, typedTimes } from './times-fields.tsx';
@@ -22,6 +22,7 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
   const { rockpool } = useServices();
   const [limit, setLimit] = useState(DATES_LISTED);
   const [changed, setChanged] = useState<ListedDate>();
+  const [opened, setOpened] = useState<{ date: ListedDate; plan: EventPlan }>();
   const { events = [] } = pool;
   const basis = events.map(({ id, event }) => [id, event?.revision, event?.next.date]).join();
   const list = useAsked(() => rockpool.listEvents(pool.id, limit), `${limit} ${basis}`);
@@ -29,6 +30,12 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
   const mayChange = ({ entryId }: ListedDate) =>
     mayPlan &&
     events.some(({ id, event }) => id === entryId && event?.mayChange && event.plan.repeat);
+  const open = (date: ListedDate) => {
+    const event = events.find(({ id }) => id === date.entryId)?.event;
+    // The card in the conversation shows only the next date.
+    if (event && event.next.date !== date.date) setOpened({ date, plan: event.plan });
+    else openEntry(pool.id, date.entryId);
+  };
   const { dates = [], hasMore = false } = list?.ok ? list.value : {};
   return (
     <Dialog title={inMenu('coming')} onClose={onClose}>
@@ -38,6 +45,7 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
             <DateRow
               key={`${date.entryId}/${date.date}`}
               {...{ pool, date }}
+              onOpen={() => open(date)}
               onChange={mayChange(date) ? () => setChanged(date) : undefined}
             />
           ))}
@@ -55,14 +63,26 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
       {hasMore && <Button onClick={() => setLimit(limit + DATES_LISTED)}>{t('later')}</Button>}
       {mayPlan && <Button onClick={() => openDialog('event')}>{inMenu('plan')}</Button>}
       {changed && <DateDialog pool={pool} date={changed} onClose={() => setChanged(undefined)} />}
+      {opened && (
+        <Dialog title={opened.plan.title} onClose={() => setOpened(undefined)}>
+          <p>
+            <EventFacts {...opened} />
+            <EventNotes plan={opened.plan} />
+          </p>
+        </Dialog>
+      )}
     </Dialog>
   );
 }
 
 function DateRow(
-  props: PoolProps & { readonly date: ListedDate; readonly onChange: (() => void) | undefined },
+  props: PoolProps & {
+    readonly date: ListedDate;
+    readonly onOpen: () => void;
+    readonly onChange: (() => void) | undefined;
+  },
 ) {
-  const { pool, date, onChange } = props;
+  const { pool, date, onOpen, onChange } = props;
   const { rockpool } = useServices();
   const { error, run } = useAction();
   const id = useId();
@@ -77,12 +97,7 @@ function DateRow(
   };
   return (
     <li data-cancelled={date.isCancelled}>
-      <button
-        id={id}
-        type="button"
-        className="coming-date"
-        onClick={() => openEntry(pool.id, date.entryId)}
-      >
+      <button id={id} type="button" className="coming-date" onClick={onOpen}>
         <strong dir="auto">{date.title}</strong> <time>{timesInWords(date, date.zone)}</time>{' '}
         <span className="soft small">
           {date.isCancelled ? t('date.cancelled') : t('counts', date.counts)}

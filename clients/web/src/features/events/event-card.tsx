@@ -39,11 +39,7 @@ export function EventCard({ entry, tabIndex, mark }: MessageBodyProps) {
   const about = (
     <>
       <EventFacts {...{ plan, tabIndex }} date={next} />
-      {plan.notes && (
-        <span className="event-notes" dir="auto">
-          <Linked text={plan.notes} tabIndex={tabIndex} />
-        </span>
-      )}
+      <EventNotes {...{ plan, tabIndex }} />
     </>
   );
   return (
@@ -169,6 +165,17 @@ export function EventFacts(props: {
         </>
       )}
     </span>
+  );
+}
+
+export function EventNotes(props: { readonly plan: EventPlan; readonly tabIndex?: number }) {
+  const { plan, tabIndex = 0 } = props;
+  return (
+    plan.notes && (
+      <span className="event-notes" dir="auto">
+        <Linked text={plan.notes} tabIndex={tabIndex} />
+      </span>
+    )
   );
 }
 
