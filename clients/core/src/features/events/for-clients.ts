@@ -6,6 +6,7 @@ export {
   areTimes,
   cleanPlan,
   lastDayOf,
+  losesDates,
   movedTo,
   nextWeek,
   overMsOf,

@@ -21,6 +21,7 @@ import {
   overMsOf,
   type Slot,
   slotsOf,
+  withinTimeLimit,
 } from './schedule.ts';
 import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
 
@@ -100,7 +101,7 @@ export class PoolEvents {
     const edited = edits.at(-1)?.value ?? { plan: asked };
     const schedule = {
       ...edited,
-      plan: this.#withinTimeLimit(edited.plan, entry.timeMs),
+      plan: withinTimeLimit(edited.plan, entry.timeMs, this.#room.rules.current.keptDays),
       firstDay: dayOf(asked.start),
       changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
     };
@@ -135,11 +136,6 @@ export class PoolEvents {
 
   lastDayOf(zone: string, writtenMs: number): string | undefined {
     return lastDayOf(zone, writtenMs, this.#room.rules.current.keptDays);
-  }
-
-  #withinTimeLimit(plan: EventPlan, writtenMs: number): EventPlan {
-    const until = this.lastDayOf(plan.zone, writtenMs);
-    return until && plan.until && until < plan.until ? { ...plan, until } : plan;
   }
 
   slots(entryId: Id, schedule: Schedule): readonly Slot[] {

@@ -72,6 +72,21 @@ export function lastDayOf(zone: string, writtenMs: number, keptDays: number): st
   return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
 }
 
+export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: number): EventPlan {
+  const until = lastDayOf(plan.zone, writtenMs, keptDays);
+  return until && plan.until && until < plan.until ? { ...plan, until } : plan;
+}
+
+/** True if a time limit would end the series, or delete the event's message, before one of its coming dates. */
+export function losesDates(schedule: Schedule, writtenMs: number, keptDays: number, nowMs: number) {
+  const { zone } = schedule.plan;
+  const plan = withinTimeLimit(schedule.plan, writtenMs, keptDays);
+  const kept = new Set(plannedSlots({ ...schedule, plan }).map(({ date }) => date));
+  const deletedMs = Math.max(nowMs, writtenMs + keptDays * DAY_MS);
+  const isLost = ({ date, start }: Slot) => !kept.has(date) || timeMsOf(start, zone) > deletedMs;
+  return slotsOf(schedule).some((it) => !it.isCancelled && isComing(it, zone, nowMs) && isLost(it));
+}
+
 /** A month that lacks the day has the date on its last one. */
 function monthsLater(clock: string, months: number): string {
   const from = new Date(clockMs(clock));

@@ -25,6 +25,8 @@ export function KeptField(props: {
   readonly days: number;
   /** No longer time is offered. With 0 there is no limit. */
   readonly daysMax?: number | undefined;
+  /** Says what else a shorter time would cost. */
+  readonly lossAt?: (days: number) => string | undefined;
   readonly onChange: (days: number) => Promise<ActionResult>;
 }) {
   const { where, days, daysMax } = props;
@@ -40,6 +42,7 @@ export function KeptField(props: {
     setShorter(deletes ? chosen : undefined);
     if (!deletes && chosen !== days) void run(() => props.onChange(chosen));
   };
+  const loss = shorter === undefined ? undefined : props.lossAt?.(shorter);
   const useful = OFFERED_DAYS.filter((it) => !daysMax || it < daysMax);
   // A program may have set any number of days.
   const offered = [...new Set([0, days, ...useful])].sort((a, b) => a - b);
@@ -57,6 +60,7 @@ export function KeptField(props: {
       {shorter !== undefined && (
         <div role="alert" className="dialog-form" ref={reveal}>
           <Caution>{t(`${where}.deletes`, { time: keptInWords(shorter) })}</Caution>
+          {loss !== undefined && <Caution>{loss}</Caution>}
           <div className="dialog-actions">
             <Button onClick={endQuestion}>{t('cancel')}</Button>
             <Button

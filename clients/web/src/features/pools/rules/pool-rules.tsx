@@ -4,6 +4,7 @@ import {
   type PoolRules,
   type PoolView,
 } from '@rockpool/client-core';
+import { losesDates } from '@rockpool/client-core/events';
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
@@ -11,6 +12,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { lacksHistory } from '../../../ui/lacks-history.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
+import { listInWords } from '../../../ui/words.ts';
 import { KeptField, keptInWords } from './kept-field.tsx';
 
 const t = texts('rules', english);
@@ -46,10 +48,20 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
       <KeptField
         where="pool"
         days={rules.keptDays}
+        lossAt={(keptDays) => lostEventsInWords(pool, keptDays)}
         onChange={(keptDays) => rockpool.setRules(pool.id, { keptDays })}
       />
     </>
   );
+}
+
+function lostEventsInWords({ events = [] }: PoolView, keptDays: number): string | undefined {
+  const titles = events.flatMap(({ event, timeMs }) =>
+    event && !event.isCancelled && losesDates(event, timeMs, keptDays, Date.now())
+      ? event.plan.title
+      : [],
+  );
+  return titles.length > 0 ? t('pool.losesDates', { titles: listInWords(titles) }) : undefined;
 }
 
 export function ImportanceField({ pool }: { readonly pool: PoolView }) {
