@@ -84,7 +84,7 @@ function useHasTurned(isOn: boolean): boolean {
   return useSettled(isOn, isOn) !== isOn;
 }
 
-function Silence({ pool, member }: MemberProps) {
+export function Silence({ pool, member }: MemberProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const isOn = isSilenced(pool, member);
