@@ -10,10 +10,13 @@ import { becomes, expect } from '../kit/waiting.ts';
 
 const CALM_PHONE = { ...PHONE, reducedMotion: 'reduce', timezoneId: 'Europe/Berlin' } as const;
 const TITLE = 'Training';
+const SINGLE = 'Regatta';
 const LINK = `https://meet.example/${'room-'.repeat(32)}7`;
 const FORMULA = '=Cy';
 
-const cardOf = ({ page }: Person) => page.locator('.entry:has(.event)').first();
+const cardsOf = ({ page }: Person, hasText: string) =>
+  page.locator('.entry:has(.event)', { hasText });
+const cardOf = (person: Person, title = TITLE) => cardsOf(person, title).first();
 const dialogOf = ({ page }: Person, name: string) => page.getByRole('dialog', { name });
 const datesOf = (person: Person) => dialogOf(person, 'Coming events').getByRole('listitem');
 const nextDateOf = ({ page }: Person) => page.getByRole('region', { name: 'Next date' });
@@ -60,24 +63,32 @@ journey(
       await nextDateOf(ben).getByRole('button').tap();
       await expect(datesOf(ben)).toHaveText([/Yes: 1/, /Apr 1,.*No: 1/, /cancelled/, /Apr 14/]);
       await looksRight(ben, 'changed');
+      await datesOf(ben).last().getByRole('button', { name: TITLE }).tap();
+      await expect(dialogOf(ben, TITLE)).toContainText(/Apr 14.*Bring dry clothes/);
+      await looksRight(ben, 'later-date');
+      await ben.page.keyboard.press('Escape');
       await datesOf(ben).first().getByRole('button', { name: TITLE }).tap();
       await closes(ben);
-      const file = await downloaded(ben, 'Add to calendar');
+      const file = await calendarFile(ben, TITLE, 'event-2099-03-24.ics');
       assert.match(file, /RRULE:FREQ=WEEKLY.*EXDATE;TZID=Europe\/Berlin:20990407T190000/s);
     });
     await test.step('the coach cancels the pinned series, and Ben sees it', async () => {
       await ada.open(pool);
       await choose(ada, 'Pin');
-      await choose(ada, 'Cancel the event');
-      const question = dialogOf(ada, 'Cancel this event?');
-      await expect(question.getByRole('button', { name: 'Keep the event' })).toBeFocused();
-      await ada.press('Cancel the event');
-      await closes(ada);
+      await cancel(ada, TITLE, /24.*2099/);
       await expect(ben.page.locator('.marked-bar')).toContainText(/Cancelled: Training.*2:00\sPM/);
       await expect(nextDateOf(ben)).toHaveCount(0);
       await choose(ada, 'Post again');
       await expect(dialogOf(ada, 'Post again').getByLabel('Place')).toHaveValue(LINK);
+      await ada.press('Send the event');
+      await closes(ada);
+      await nextDateOf(ben).getByRole('button').tap();
+      await expect(datesOf(ben)).toHaveText([/Mar 24.*Yes: 0/, /Apr 1,/, /cancelled/, /Apr 14/]);
+      await ben.page.keyboard.press('Escape');
+      await closes(ben);
     });
+    await test.step('the coach repeats a single event, and cancels the first', () =>
+      repeat(ada, ben));
     assert.deepEqual([...ada.complaints, ...ben.complaints, ...cy.complaints], []);
   },
 );
@@ -120,6 +131,7 @@ async function answer(member: Person): Promise<void> {
 
 async function organize(coach: Person): Promise<void> {
   await expect(cardOf(coach).locator('.poll-option').first()).toContainText('Ben');
+  await expect(cardOf(coach).locator('.poll-option').first()).toContainText('1 vote');
   await expect(cardOf(coach).getByText(/^Not answered/)).toContainText(FORMULA);
   await expect(cardOf(coach).getByText(/^Not answered/)).not.toContainText('Ben');
   await looksRight(coach, 'card');
@@ -164,13 +176,59 @@ async function getTable(coach: Person): Promise<void> {
   assert.match(file, /"'=Cy",0,""\r\n.*"Ben",1,"Yes"/s);
 }
 
-async function choose(person: Person, action: string): Promise<void> {
+/** The clocks of Europe change in the night after the first date. */
+async function repeat(coach: Person, member: Person): Promise<void> {
+  await coach.add('Plan an event');
+  const form = dialogOf(coach, 'Plan an event');
+  await form.getByLabel('Title').fill(SINGLE);
+  await form.getByLabel('Date and time').fill('2099-03-28T19:00');
+  await form.getByLabel('Place').fill('Pier 3');
+  await coach.press('Send the event');
+  await cardOf(member, SINGLE).getByText('Pier 3').waitFor();
+  const file = await calendarFile(member, SINGLE, 'event-2099-03-28.ics');
+  assert.match(file, /DTSTART:20990328T180000Z\r\n/);
+  await choose(coach, 'Repeat next week', SINGLE);
+  const start = dialogOf(coach, 'Repeat next week').getByLabel('Date and time');
+  await expect(start).toHaveValue('2099-04-04T19:00');
+  await coach.press('Send the event');
+  await expect(cardsOf(coach, SINGLE)).toHaveCount(2);
+  await cancel(coach, SINGLE, /28.*2099/);
+  const lines = member.page.locator('.event-line');
+  await lines.getByText(/^Cancelled: Regatta · Sat, Mar 28/).waitFor();
+  await cardOf(member, SINGLE).getByText('This event is cancelled.').waitFor();
+  await looksRight(coach, 'cancelled');
+  await coach.press('Members and files');
+  await coach.press('Coming events');
+  const dates = datesOf(coach).filter({ hasText: SINGLE });
+  await expect(dates).toHaveText([/Mar 28.*cancelled/, /Apr 4/]);
+  await dates.last().getByRole('button', { name: SINGLE }).tap();
+  await closes(coach);
+}
+
+async function cancel(coach: Person, title: string, date: RegExp): Promise<void> {
+  await choose(coach, 'Cancel the event', title);
+  const question = dialogOf(coach, 'Cancel this event?');
+  await expect(question).toContainText(date);
+  await expect(question.getByRole('button', { name: 'Keep the event' })).toBeFocused();
+  await coach.press('Cancel the event');
+  await closes(coach);
+}
+
+async function choose(person: Person, action: string, title = TITLE): Promise<void> {
   await closes(person);
-  await cardOf(person).getByRole('button', { name: 'Message actions' }).press('Enter');
+  await cardOf(person, title).getByRole('button', { name: 'Message actions' }).press('Enter');
   const menu = dialogOf(person, 'Message actions');
-  await menu.getByRole('button', { name: 'Post again' }).waitFor();
+  const copy = title === TITLE ? 'Post again' : 'Repeat next week';
+  await menu.getByRole('button', { name: copy }).waitFor();
   assert.equal(await person.button('Close the poll').count(), 0);
   await menu.getByRole('button', { name: action, exact: true }).click();
+}
+
+async function calendarFile(person: Person, title: string, name: string): Promise<string> {
+  const button = cardOf(person, title).getByRole('button', { name: 'Add to calendar' });
+  const [file] = await Promise.all([person.page.waitForEvent('download'), button.tap()]);
+  assert.equal(file.suggestedFilename(), name);
+  return readFile(await file.path(), 'utf8');
 }
 
 async function downloaded(person: Person, button: string): Promise<string> {
