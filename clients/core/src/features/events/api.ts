@@ -40,6 +40,8 @@ export interface Schedule {
   readonly plan: EventPlan;
   /** The day in the poll's question, which no edit changes. */
   readonly firstDay: string;
+  /** The `date` of the plan's start in an edited series. Without it, that is the one in the same week or month. */
+  readonly startDate?: string;
   /** By `date`. */
   readonly changes: Readonly<Record<string, DateChange>>;
 }
@@ -159,6 +161,11 @@ const plan = map(
   },
 );
 
+export interface EventOptions extends PollOptions {
+  /** The event whose moved and cancelled dates the new one takes over. It is cancelled unless it is over. */
+  readonly copyOf?: Id;
+}
+
 type Planned = Acted<{ readonly entryId: Id }>;
 
 export const events = {
@@ -168,7 +175,7 @@ export const events = {
     /** Resolves with the id of the new entry. */
     planEvent: forPrograms([plan], inPool<(poolId: Id, plan: EventPlan) => Planned>()),
     /** Like `planEvent`, for a client that repeats what it may not have sent. */
-    sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: PollOptions) => Planned>(),
+    sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: EventOptions) => Planned>(),
     /** Replaces all fields, of which `repeat` must stay the same. This and the next two reply to the event, and mention those who have answered. */
     editEvent: forPrograms(
       ['entry', plan],

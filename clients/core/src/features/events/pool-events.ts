@@ -21,8 +21,9 @@ import {
   overMsOf,
   type Slot,
   slotsOf,
+  withinTimeLimit,
 } from './schedule.ts';
-import { clockMs, DAY_MS, dayOf, timeMsOf } from './zones.ts';
+import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
 
 /** The words after these marks may be in any language. */
 export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
@@ -97,8 +98,10 @@ export class PoolEvents {
     const byOrganizers = notes.filter((it) => it.isByOwner || it.user === entry.author.userId);
     const edits = byOrganizers.filter(this.#kinds.plan.has).filter(mayWrite);
     const changes = byOrganizers.filter(this.#kinds.change.has).filter(mayWrite);
+    const edited = edits.at(-1)?.value ?? { plan: asked };
     const schedule = {
-      plan: this.#withinTimeLimit(edits.at(-1)?.value ?? asked, entry.timeMs),
+      ...edited,
+      plan: withinTimeLimit(edited.plan, entry.timeMs, this.#room.rules.current.keptDays),
       firstDay: dayOf(asked.start),
       changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
     };
@@ -135,14 +138,9 @@ export class PoolEvents {
     return lastDayOf(zone, writtenMs, this.#room.rules.current.keptDays);
   }
 
-  #withinTimeLimit(plan: EventPlan, writtenMs: number): EventPlan {
-    const until = this.lastDayOf(plan.zone, writtenMs);
-    return until && plan.until && until < plan.until ? { ...plan, until } : plan;
-  }
-
   slots(entryId: Id, schedule: Schedule): readonly Slot[] {
     if (schedule.plan.repeat === undefined) return slotsOf(schedule);
-    const basis = JSON.stringify([schedule.plan, schedule.changes]);
+    const basis = JSON.stringify([schedule.plan, schedule.startDate, schedule.changes]);
     const known = this.#slots.get(entryId);
     const slots = known?.basis === basis ? known.slots : slotsOf(schedule);
     this.#slots.set(entryId, { basis, slots });
@@ -259,10 +257,15 @@ function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => 
   const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
   return {
     plan: noteKind('event', {
-      read: (body): EventPlan | undefined => cleanPlan(body),
+      read({ date, ...body }): Pick<Schedule, 'plan' | 'startDate'> | undefined {
+        const plan = date === undefined || isClock(date) ? cleanPlan(body) : undefined;
+        return plan && { plan, ...(date && { startDate: date }) };
+      },
       kept: PLANS_KEPT,
-      fetchesMessage: ({ value: { start, end = start, until } }) =>
-        isAhead(clockMs(until ?? start) + clockMs(end) - clockMs(start)),
+      fetchesMessage: ({ value: { plan } }) => {
+        const { start, end = start, until = start } = plan;
+        return isAhead(clockMs(until) + clockMs(end) - clockMs(start));
+      },
     }),
     change: noteKind('eventDate', {
       read({ date, cancelled, start, end }): { date: string; change: DateChange } | undefined {

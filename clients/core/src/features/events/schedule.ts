@@ -72,6 +72,21 @@ export function lastDayOf(zone: string, writtenMs: number, keptDays: number): st
   return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
 }
 
+export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: number): EventPlan {
+  const until = lastDayOf(plan.zone, writtenMs, keptDays);
+  return until && plan.until && until < plan.until ? { ...plan, until } : plan;
+}
+
+/** True if a time limit would end the series, or delete the event's message, before one of its coming dates. */
+export function losesDates(schedule: Schedule, writtenMs: number, keptDays: number, nowMs: number) {
+  const { zone } = schedule.plan;
+  const plan = withinTimeLimit(schedule.plan, writtenMs, keptDays);
+  const kept = new Set(plannedSlots({ ...schedule, plan }).map(({ date }) => date));
+  const deletedMs = Math.max(nowMs, writtenMs + keptDays * DAY_MS);
+  const isLost = ({ date, start }: Slot) => !kept.has(date) || timeMsOf(start, zone) > deletedMs;
+  return slotsOf(schedule).some((it) => !it.isCancelled && isComing(it, zone, nowMs) && isLost(it));
+}
+
 /** A month that lacks the day has the date on its last one. */
 function monthsLater(clock: string, months: number): string {
   const from = new Date(clockMs(clock));
@@ -86,19 +101,40 @@ function nthStart({ start, repeat }: EventPlan, n: number): string {
     : clockAt(clockMs(start) + n * WEEK_MS, start);
 }
 
-/** How many weeks from Monday to Sunday, or how many months, the plan starts after the day that was first planned. */
-function periodsAfter(firstDay: string, { start, repeat }: EventPlan): number {
-  const periodOf = (clock: string) =>
-    repeat === 'monthly'
-      ? 12 * Number(clock.slice(0, 4)) + Number(clock.slice(5, 7))
-      : Math.floor((clockMs(clock) - clockMs('1970-01-05')) / WEEK_MS);
-  return repeat === undefined ? 0 : periodOf(start) - periodOf(firstDay);
+/** Counts weeks from Monday to Sunday, or months. The fraction tells the day in the week or month. */
+function periodOf(clock: string, { repeat }: EventPlan): number {
+  const [year = 0, month = 0, day = 1] = dayOf(clock).split('-').map(Number);
+  return repeat === 'monthly'
+    ? 12 * year + month + (day - 1) / 31
+    : (clockMs(dayOf(clock)) - clockMs('1970-01-05')) / WEEK_MS;
 }
 
-/** The dates as the plan has them, without changes. After an edit, each keeps the `date` of its week or month. */
-export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstDay'>): Slot[] {
+/** How many weeks or months the plan starts after the day that was first planned. */
+function periodsAfter({ plan, firstDay, startDate = plan.start }: Omit<Schedule, 'changes'>) {
+  if (plan.repeat === undefined) return 0;
+  return Math.floor(periodOf(startDate, plan)) - Math.floor(periodOf(firstDay, plan));
+}
+
+/** How many dates a series skips if it starts at `start` instead. A move by less than a week or month skips none. */
+function datesSkipped(plan: EventPlan, start: string): number {
+  const dayAt = (n: number) => dayOf(nthStart(plan, n));
+  if (dayAt(-1) < dayOf(start) && dayOf(start) < dayAt(1)) return 0;
+  return Math.round(periodOf(start, plan) - periodOf(plan.start, plan));
+}
+
+/** The schedule after an edit. The new start alone cannot tell which date it is, because that depends on the former start. */
+export function replanned(schedule: Schedule, plan: EventPlan): Schedule {
+  const { firstDay, changes } = schedule;
+  const skipped = periodsAfter(schedule) + datesSkipped(schedule.plan, plan.start);
+  const startDate = plan.repeat && nthStart({ ...plan, start: firstDay }, skipped);
+  return { plan, firstDay, changes, ...(startDate && { startDate }) };
+}
+
+/** The dates as the plan has them, without changes. After an edit, each keeps its `date`. */
+export function plannedSlots(schedule: Omit<Schedule, 'changes'>): Slot[] {
+  const { plan, firstDay } = schedule;
   const first = { ...plan, start: firstDay };
-  const skipped = periodsAfter(firstDay, plan);
+  const skipped = periodsAfter(schedule);
   const slots: Slot[] = [];
   for (let n = 0; n < (plan.repeat ? DATES_MAX : 1); n++) {
     const start = nthStart(plan, n);
@@ -109,8 +145,9 @@ export function plannedSlots({ plan, firstDay }: Pick<Schedule, 'plan' | 'firstD
 }
 
 /** The days of a series that lie before its present start, because an edit has moved that. */
-export function earlierSlots({ plan, firstDay, changes }: Schedule): Slot[] {
-  const length = Math.min(periodsAfter(firstDay, plan), DATES_MAX);
+export function earlierSlots(schedule: Schedule): Slot[] {
+  const { plan, firstDay, changes } = schedule;
+  const length = Math.min(periodsAfter(schedule), DATES_MAX);
   return Array.from({ length }, (_, n) => {
     const date = nthStart({ ...plan, start: firstDay }, n);
     return withChange({ date, start: date, isCancelled: false }, changes[date] ?? {});
@@ -162,13 +199,37 @@ export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
   return { ...plan, ...movedTo(later(weeks), plan) };
 }
 
+/** The plan from its first date that is still to come, as planned or as moved. */
+export function restOf(schedule: Schedule, nowMs: number): EventPlan {
+  const { plan, changes } = schedule;
+  const slots = plannedSlots(schedule);
+  const next = slots.findIndex((it) =>
+    isComing(withChange(it, changes[it.date] ?? {}), plan.zone, nowMs),
+  );
+  // A series on the 31st that started on the last day of a shorter month would repeat that day.
+  const first = slots
+    .slice(0, next + 1)
+    .findLast(({ start }) => plan.repeat !== 'monthly' || start.slice(8) === plan.start.slice(8));
+  return { ...plan, ...(first && movedTo(first.start, plan)) };
+}
+
+/** The moves and cancellations of a series, under the names that its dates have in a copy with `plan`. */
+export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number) {
+  if (plan.repeat === undefined || plan.repeat !== schedule.plan.repeat) return [];
+  const former = plannedSlots(replanned(replanned(schedule, restOf(schedule, nowMs)), plan));
+  return plannedSlots({ plan, firstDay: dayOf(plan.start) }).flatMap(({ date }, n) => {
+    const change = schedule.changes[former[n]?.date ?? ''];
+    return change ? { date, ...change } : [];
+  });
+}
+
 /** The last day that a series needs to keep its last date, if it starts at `start` instead. */
 export function untilAfterMove(plan: EventPlan, start: string): string {
   const { until = '' } = plan;
   const firstDay = dayOf(plan.start);
   if (plan.repeat === undefined || !isClock(start)) return until;
   const moved = { ...plan, start };
-  const last = plannedSlots({ plan, firstDay }).length - 1 - periodsAfter(firstDay, moved);
+  const last = plannedSlots({ plan, firstDay }).length - 1 - datesSkipped(plan, start);
   const day = dayOf(nthStart(moved, last));
   return clockMs(day) > clockMs(until) ? day : until;
 }
