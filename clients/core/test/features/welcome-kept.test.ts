@@ -17,7 +17,7 @@ async function chat(client: TestClient, length: number): Promise<void> {
 }
 
 /** The invite is made ten days after a pinned text and a weekly series, which many messages have followed. */
-async function club(rules: Partial<PoolRules> = {}) {
+async function club(rules: Partial<PoolRules> = {}, editedStart = 1) {
   const { world, a } = await threeApart(rules);
   const todayMs = world.time.nowMs();
   const day = (days: number) => clockAt(todayMs + days * DAY_MS).slice(0, 10);
@@ -31,6 +31,8 @@ async function club(rules: Partial<PoolRules> = {}) {
     for (const days of [8, 15, 57])
       await act(client, (it, pool) => it.answerEvent(pool, id, 'yes', day(days)));
     await act(client, (it, pool) => it.changeEventDate(pool, id, day(22), { isCancelled: true }));
+    const edited = { ...plan, start: `${day(editedStart)}T19:00`, repeat: 'weekly' } as const;
+    await act(client, (it, pool) => it.editEvent(pool, id, edited));
     await chat(client, RECENT_MESSAGES_MAX);
   });
   await world.time.pass(10 * DAY_MS);
@@ -59,6 +61,15 @@ t.test('[WEL-3] a welcome has old pins and running events, without past answers'
     t.equal(loose.filter(({ header }) => header.kind === 'eventAnswer').length, 2);
   });
 });
+
+t.test(
+  '[WEL-3] a welcome has the next answers of a series that has moved to a later day',
+  async (t) => {
+    const { world, day, invite } = await club({}, 2);
+    const { place } = await joinApart(world, invite);
+    t.match((await visit(place, datesAt))[0], { start: `${day(16)}T19:00`, counts: { yes: 1 } });
+  },
+);
 
 t.test('[WEL-3] a hidden history hides them too', async (t) => {
   const { world, invite } = await club({ history: 'sinceJoining' });

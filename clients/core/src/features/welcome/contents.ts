@@ -134,14 +134,19 @@ function answeredDate(record: HeldRecord): string | undefined {
 /** A moved date keeps its name, so its new start decides. */
 function isComing({ event }: Message, date: string): boolean {
   if (event === undefined) return false;
-  return (event.changes[date]?.start ?? date) >= event.next.start.slice(0, date.length);
+  return (event.changes[date]?.start ?? date) >= comingFrom(event).slice(0, date.length);
+}
+
+/** An edit keeps the names of dates too, so the next one may start days after its name. */
+function comingFrom({ next: { date, start } }: NonNullable<Message['event']>): string {
+  return date < start ? date : start;
 }
 
 /** A series gathers answers for years, so only these months of them are read. */
 function comingMonths(entry: Message): ReadonlySet<string> {
   const { event } = entry;
   if (event?.plan.repeat === undefined) return new Set();
-  const [year = 0, month = 1] = event.next.start.split('-').map(Number);
+  const [year = 0, month = 1] = comingFrom(event).split('-').map(Number);
   const ahead = Array.from({ length: ANSWER_MONTHS }, (_, at) => month - 1 + at).map(
     (it) => `${year + Math.floor(it / 12)}-${`${(it % 12) + 1}`.padStart(2, '0')}`,
   );
