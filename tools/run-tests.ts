@@ -42,7 +42,7 @@ if (waiting.some((file) => stageOf(file) !== 'quick' || file.includes('/integrat
   await startProgramsFromBundle();
 const counts = { pass: 0, fail: 0 };
 const failed: string[] = [];
-await Promise.all([runInIdleTime(), ...Array.from({ length: PROCESSES }, runWaitingFiles)]);
+await Promise.all([...Array.from({ length: PROCESSES }, runWaitingFiles), runInIdleTime()]);
 for (const file of failed) print(`FAIL  TEST_SEED=${seed} npm test -- ${file}`);
 print(`${counts.pass} passed, ${counts.fail} failed`);
 if (failed.length > 0) process.exitCode = 1;
@@ -62,8 +62,10 @@ function runInIdleTime(): Promise<void> {
   return runFiles(() => take(onlyComputes), constants.priority.PRIORITY_BELOW_NORMAL);
 }
 
+/** The longest files cannot wait for gaps, or they would run alone at the end. */
 function runWaitingFiles(): Promise<void> {
-  return runFiles(() => take((file) => !onlyComputes(file)) ?? waiting.shift());
+  const isUrgent = (file: string) => !onlyComputes(file) || LONGEST_TESTS.includes(file);
+  return runFiles(() => take(isUrgent) ?? waiting.shift());
 }
 
 async function runFiles(next: () => string | undefined, priority?: number): Promise<void> {
