@@ -40,6 +40,11 @@ if (waiting.length === 0) refuse('No test file has one of these words in its pat
 print(`TEST_SEED=${seed}`);
 if (waiting.some((file) => stageOf(file) !== 'quick' || file.includes('/integration/')))
   await startProgramsFromBundle();
+// Otherwise several files would build the page at once, each within the time that its cluster has to start.
+if (waiting.some((file) => file.startsWith('e2e/') && stageOf(file) !== 'quick')) {
+  const { buildWebClient } = await import('../server/src/launcher/web-build.ts');
+  await buildWebClient(join(import.meta.dirname, '..'), () => print('Building the web client …'));
+}
 const counts = { pass: 0, fail: 0 };
 const failed: string[] = [];
 await Promise.all([...Array.from({ length: PROCESSES }, runWaitingFiles), runInIdleTime()]);
