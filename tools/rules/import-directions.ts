@@ -263,6 +263,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: ['rolldown', 'typescript'],
     node: true,
   },
+  {
+    path: 'tools/run-tests.ts',
+    files: ['tools', 'server/src/launcher/web-build.ts'],
+    packages: [],
+    node: true,
+  },
   { path: 'tools/test-bundle.ts', files: ['tools'], packages: ['rolldown'], node: true },
   {
     path: 'tools/mutants',
