@@ -115,11 +115,13 @@ async function share(scene: Scene): Promise<void> {
   await test.step('Ada shares a folder with the keyboard', async () => {
     for (const path of [PLAN, 'Members.csv', 'Minutes/March.txt', ...PHOTOS])
       await write(join(here, path), `first ${path}`);
+    await write(join(here, '.git/HEAD'), 'main');
     await programs.choose(here);
     await ada.button('Share a folder').press('Enter');
     await hasFocus(ada.button('Choose a folder'));
     await keyboard.press('Enter');
     await says(ada, here);
+    await says(ada, 'Left out: .git/.');
     await check('share');
     await ada.page.getByRole('textbox', { name: 'Name' }).press('Enter');
     await says(ada, 'No other computer is connected');
@@ -173,6 +175,20 @@ async function share(scene: Scene): Promise<void> {
     await check('ignoring');
     await ada.press('Save');
     await becomes(() => textOf(join(here, '.rockpool/ignore')), '*.draft\nPrivate/');
+  });
+  await test.step('a .gitignore that Ben removes holds until she accepts that', async () => {
+    await write(join(here, '.gitignore'), '.env\n');
+    await write(join(here, '.env'), 'key');
+    await becomes(() => textOf(join(there, '.gitignore')), '.env\n');
+    await rm(join(there, '.gitignore'));
+    await says(ada, 'The new ones would share .env.');
+    assert.match(await scene.adasCommand('folders', 'status', 'Club'), /and shares \.env\./);
+    assert.equal(await textOf(join(there, '.env')), undefined);
+    await check('loosened');
+    await ada.press('Accept the new rules');
+    await becomes(() => textOf(join(there, '.env')), 'key');
+    await rm(join(there, '.env'));
+    await becomes(() => textOf(join(here, '.env')), undefined);
   });
 }
 

@@ -1,6 +1,6 @@
 // Shared folders: which computers have them, and the parcels in which changes wait for a computer or stay in the backup.
 
-import { array, bytes, map, text, uint } from '../../encoding/shape.ts';
+import { array, bytes, map, oneOf, text, uint } from '../../encoding/shape.ts';
 import { FILE_BYTES_MAX, PARCEL_BATCHES_MAX, PARCEL_RECIPIENTS_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
 import { BOOKKEEPING, CHANGE } from './meaning.ts';
@@ -8,10 +8,10 @@ import { BOOKKEEPING, CHANGE } from './meaning.ts';
 const FOLDER_NAME_BYTES_MAX = 100;
 export const FOLDER_WRITERS_MAX = 32;
 
-/** Without `writers`, which are users, all members may write. Folders from 0.5.0 and earlier have no `starter`. */
+/** Without `writers`, which are users, all members may write. Folders from 0.5.0 and earlier have no `starter` and no `gitignore`. */
 export const definitionShape = map(
   { name: text(FOLDER_NAME_BYTES_MAX, 'required'), nonce: bytes(16) },
-  { writers: array(id, FOLDER_WRITERS_MAX, 1), starter: id },
+  { writers: array(id, FOLDER_WRITERS_MAX, 1), starter: id, gitignore: oneOf(1) },
 );
 
 export const FOLDERS_KINDS = {

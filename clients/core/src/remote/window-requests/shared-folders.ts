@@ -74,6 +74,13 @@ export interface FolderHere {
   readonly isKept?: true;
   /** Another program syncs the directory too. */
   readonly hasOtherTool?: true;
+  /** Another device has loosened these `.gitignore` files. Confirming that would share `withheld`. */
+  readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
+}
+
+interface SomePaths {
+  readonly count: number;
+  readonly first: readonly string[];
 }
 
 export interface FolderDetails {
@@ -207,10 +214,12 @@ export interface FolderRequests extends ListRequests {
   unsentFolders(input: { readonly waits: boolean }): readonly FolderSummary[];
   folderDetails(input: Of): FolderDetails;
   /** Where a folder of this name would lie, and how many files are there. With `hasMore`, counting has stopped early. */
-  folderPlace(input: FolderPlace & { readonly name: string }): {
+  folderPlace(input: FolderPlace & { readonly name: string; readonly obeysGitignore?: boolean }): {
     readonly directory: string;
     readonly files: number;
     readonly hasMore: boolean;
+    /** What `obeysGitignore` leaves out. */
+    readonly ignored: SomePaths;
   };
   /** Returns the folder's id. */
   shareFolder(
@@ -221,6 +230,8 @@ export interface FolderRequests extends ListRequests {
       readonly isKept?: boolean;
       /** Default: true, if the pool has a backup. */
       readonly isBackedUp?: boolean;
+      /** Default: true. */
+      readonly obeysGitignore?: boolean;
     },
   ): string;
   /** Fails with SHARED_FOLDER_NOT_EMPTY if the directory has files, unless `sharesExisting` is set. */
@@ -246,6 +257,7 @@ export interface FolderRequests extends ListRequests {
   };
   /** With `text`, it replaces the rules first. */
   folderIgnoreRules(input: Of<{ readonly text?: string }>): { readonly text: string };
+  confirmFolderRules(input: Of): void;
   setFolderKept(input: Of<{ readonly isKept: boolean }>): void;
   setFolderBackedUp(input: Of<{ readonly isBackedUp: boolean }>): void;
   /** The size of a joined `folder` or a chosen directory, and the room of the pool's backup. No `fit` if the servers do not tell that. */
@@ -253,6 +265,7 @@ export interface FolderRequests extends ListRequests {
     readonly poolId: string;
     readonly folder?: string;
     readonly choice?: string;
+    readonly obeysGitignore?: boolean;
   }): {
     readonly fit?: { readonly bytes: number; readonly roomBytes: number };
   };

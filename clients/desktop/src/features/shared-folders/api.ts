@@ -34,6 +34,8 @@ export interface ShareFolderOptions {
   readonly writers?: readonly Choice[] | undefined;
   /** Whether the pool's backup keeps the folder. Default: true, if the pool has one. */
   readonly backup?: boolean | undefined;
+  /** Whether it leaves out `.git` and what its `.gitignore` files name. Default: true. */
+  readonly gitignore?: boolean | undefined;
   readonly binBytes?: number | undefined;
 }
 
@@ -78,6 +80,8 @@ export interface Folders {
   /** `how` is required to resume a folder that has paused by itself. */
   resume(folder: Choice, how?: 'fetch' | 'send'): Promise<FolderStatus>;
   scan(folder: Choice): Promise<FolderStatus>;
+  /** Accepts the `.gitignore` rules that another device has loosened. */
+  confirm(folder: Choice): Promise<FolderStatus>;
   move(folder: Choice, directory: string): Promise<FolderStatus>;
   set(
     folder: Choice,

@@ -5,7 +5,6 @@ import type { FolderHere } from '@rockpool/client-core/window';
 import type { Folder } from './folder.ts';
 import type { BackupFit } from './folder-rows.ts';
 import type { ComputerBackup } from './parcels/backup.ts';
-import { measureDirectory } from './requests.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
 /** Undefined unless the backup keeps the folder. */
@@ -54,16 +53,12 @@ export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHe
   return isOpen && mayEnd && records.sharerOf(settings.id) === room.userId ? 'asked' : 'theirs';
 }
 
-/** `content` is a directory that is yet to be shared, or the bytes of a folder. Undefined if the servers do not tell their room. */
+/** Undefined if the servers do not tell their room. */
 export async function backupFit(
   folders: SharedFolders,
   pool: string,
-  content: string | number,
-  gone: AbortSignal,
+  bytes: number,
 ): Promise<BackupFit | undefined> {
   const roomBytes = await folders.mailOf(pool)?.backup.room();
-  if (roomBytes === undefined) return undefined;
-  if (typeof content === 'number') return { bytes: content, roomBytes };
-  const { bytes } = await measureDirectory(content, () => gone.aborted);
-  return { bytes, roomBytes };
+  return roomBytes === undefined ? undefined : { bytes, roomBytes };
 }

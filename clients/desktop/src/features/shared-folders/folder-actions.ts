@@ -14,6 +14,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { backupFit, isInBackup } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import {
+  firstPaths,
   hasSecondCopy,
   joinedRow,
   noteToldBefore,
@@ -35,7 +36,7 @@ import {
 } from './folder-waits.ts';
 import { BIN_BYTES } from './limits.ts';
 import { reasonOf } from './problem.ts';
-import { countExistingFiles, pathInFolder } from './requests.ts';
+import { countExistingFiles, measureDirectory, pathInFolder } from './requests.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
 interface Context {
@@ -62,10 +63,13 @@ export async function rowsFor(
   if (action === 'bringBack') return bringBack(context, choice ?? '');
   if (action === 'share') {
     const folder = await join(context, request);
-    const { pool, root } = folder.settings;
+    const { pool, root, definition } = folder.settings;
+    const obeysGitignore = definition.gitignore === 1;
+    const { bytes, leftOut } = await measureDirectory(root, () => gone.aborted, obeysGitignore);
     const isMeasured = isInBackup(folders, folder.settings);
-    const fit = isMeasured ? await backupFit(folders, pool, root, gone) : undefined;
-    return [{ ...rowOf(folder), ...(fit && { backupFit: fit }) }];
+    const fit = isMeasured ? await backupFit(folders, pool, bytes) : undefined;
+    const ignored = leftOut.length > 0 && { ignored: firstPaths(leftOut) };
+    return [{ ...rowOf(folder), ...(fit && { backupFit: fit }), ...ignored }];
   }
   if (action === 'join') return [rowOf(await join(context, request))];
   const statusRows = (it: Folder) => statusOf(rockpool.view(), folders, it);
@@ -120,7 +124,8 @@ async function act(
   if (action === 'set' && request.isKept !== undefined) await setKept(task, request.isKept);
   if (action === 'set' && request.isBackedUp !== undefined)
     await setBackedUp(folders, { ...settings, name: settings.root }, request.isBackedUp);
-  if (action === 'scan') await scan(task);
+  if (action === 'confirm') await folder.inTurn(async () => parts.gitignores?.confirm());
+  if (action === 'scan' || action === 'confirm') await scan(task);
   if (action === 'wait') await waitForSecondCopy(task);
   if (action === 'get') await want(task, path);
   if (action === 'get' && wait) await waitUntilHere(task, path);
@@ -245,7 +250,8 @@ export async function join(
   return folder;
 }
 
-function newFolder(view: ClientView, { pool = '', path = '', name, writers }: FolderRequest) {
+function newFolder(view: ClientView, request: FolderRequest) {
+  const { pool = '', path = '', name, writers, obeysGitignore = true } = request;
   const found = poolWith(view, pool);
   if (found === undefined) throw new AgentError('POOL_UNKNOWN');
   const members = found.members.map((it) => ({ ...it, id: it.userId }));
@@ -257,6 +263,7 @@ function newFolder(view: ClientView, { pool = '', path = '', name, writers }: Fo
     name: (name ?? basename(path)).normalize('NFC'),
     nonce: randomBytes(16),
     starter: Buffer.from(view.me?.userId ?? '', 'hex'),
+    ...(obeysGitignore && { gitignore: 1 as const }),
     ...(users && { writers: [...new Set(users)].map(({ id }) => Buffer.from(id, 'hex')) }),
   };
   if (!readAnnouncedFolders(encodeCbor([definition])).ok)

@@ -12,8 +12,10 @@ import type {
   FolderRow,
   FolderState,
   SharedFolder,
+  SomePaths,
 } from './folder-rows.ts';
 import { isOnDemand } from './folder-settings.ts';
+import { NAMED_FILES_MAX } from './limits.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 import { unsentOf } from './unsent.ts';
 
@@ -49,6 +51,7 @@ export function offeredRow(view: ClientView, { id, pool, definition, devices }: 
       name: found !== undefined && found === view.ownPool ? 'My devices' : (found?.name ?? ''),
     },
     ...(writers && { writers }),
+    ...(definition.gitignore && { obeysGitignore: true }),
   } as const satisfies FolderRow;
 }
 
@@ -72,9 +75,20 @@ export function joinedRow(
     ...(needsWriter(folders, folder) && { needsWriter: true }),
     ...(needsSender(folders, folder) && { needsSender: true }),
     ...(isKept(folders, folder) && { isKept: true }),
+    ...loosenedOf(folder),
     ...(isInBackup(folders, settings) && { isBackedUp: true }),
     ...(backupChoiceOf(folders, folder) === 'asked' && { needsBackupChoice: true }),
   };
+}
+
+export function firstPaths(paths: readonly string[]): SomePaths {
+  return { count: paths.length, first: paths.toSorted().slice(0, NAMED_FILES_MAX) };
+}
+
+export function loosenedOf({ parts: { gitignores } }: Folder): Pick<SharedFolder, 'loosened'> {
+  if (!gitignores?.loosened.length) return {};
+  const [files, withheld] = [firstPaths(gitignores.loosened), firstPaths(gitignores.withheld)];
+  return { loosened: { files, withheld } };
 }
 
 /** The one state that window, tray and commands show. `state` leaves out what has not left this device, as programs expect of it. */

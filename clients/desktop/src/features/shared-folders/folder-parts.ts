@@ -6,6 +6,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
 import type { Bin, BinClock } from './bin.ts';
 import type { FolderSettings } from './folder-settings.ts';
+import type { Gitignores } from './gitignores.ts';
 import type { Held, Ledger } from './ledger.ts';
 import type { Timing } from './limits.ts';
 import type { Spares } from './spares.ts';
@@ -60,6 +61,8 @@ export interface FolderParts {
   readonly parcels: Set<Pick<Source, 'get'>>;
   /** Downloads ask it last. Undefined until the pool's records are read. */
   backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state' | 'stored'>;
+  /** Undefined unless the folder obeys its `.gitignore` files. */
+  gitignores?: Gitignores;
   settings(): FolderSettings;
   change(settings: Partial<FolderSettings>): Promise<void>;
   /** Throws a Problem while the folder has no pool. */

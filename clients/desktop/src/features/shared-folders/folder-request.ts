@@ -35,6 +35,7 @@ const FOLDER_ACTIONS = [
   'move',
   'free',
   'giveUp',
+  'confirm',
   'page',
 ] as const;
 
@@ -57,6 +58,8 @@ export const folderRequestShape = map(
     isKept: flag,
     /** For `share` and `set`: whether the pool's backup keeps the folder. A new folder goes there unless this is false. */
     isBackedUp: flag,
+    /** For `share`: the folder obeys its `.gitignore` files unless this is false. */
+    obeysGitignore: flag,
     binBytes: uint(),
     version: uint(),
     /** For `restore`, the time to go back to. For `changes`, the time from which they are listed. */

@@ -41,6 +41,12 @@ export interface BackupFit {
   readonly roomBytes: number;
 }
 
+export interface SomePaths {
+  readonly count: number;
+  /** The first of them, in order. */
+  readonly first: readonly string[];
+}
+
 export interface SharedFolder {
   readonly id: string;
   readonly name: string;
@@ -75,6 +81,12 @@ export interface SharedFolder {
   readonly needsBackupChoice?: true;
   /** Only in the answer to `share`, if the backup keeps the folder. */
   readonly backupFit?: BackupFit;
+  /** It leaves out `.git` and what its `.gitignore` files name. */
+  readonly obeysGitignore?: true;
+  /** Only in the answer to `share`: what it leaves out for that reason. Directories end with `/`. */
+  readonly ignored?: SomePaths;
+  /** Another device has loosened these `.gitignore` files. The former rules hold until `confirm`, which would share `withheld`. */
+  readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
 }
 
 export interface FolderCounts {

@@ -6,6 +6,7 @@ import { isWithin } from '@rockpool/client-core/folder-paths';
 import { encodeCbor } from '@rockpool/protocol';
 import { type FolderDefinition, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { isGitignore } from './folder-index/git-rules.ts';
 import { decodeRow, settingsShape } from './row-shapes.ts';
 import { Rows } from './rows.ts';
 
@@ -41,6 +42,11 @@ export interface FolderSettings {
   readonly poolLostMs?: number | undefined;
   /** A copy of `.rockpool/ignore`, for when that vanishes together with the marker. */
   readonly ignoreRules?: string;
+  /** [FOLD-30] States of the `.gitignore` files that hold until the person confirms the present one. */
+  readonly heldRules?: readonly (readonly (readonly [
+    directory: string,
+    patterns: readonly string[],
+  ])[])[];
 }
 
 /** Counts the versions that were dropped from the bin early. The last was dropped at `atMs`. */
@@ -51,8 +57,12 @@ export interface BinLoss {
   readonly files: number;
 }
 
-/** The longest of the wanted and freed paths above a path decides. */
-export function isWanted({ wanted, freed = [] }: FolderSettings, path: string): boolean {
+/** The longest of the wanted and freed paths above a path decides. Rules that the folder obeys are always wanted. */
+export function isWanted(
+  { wanted, freed = [], definition }: FolderSettings,
+  path: string,
+): boolean {
+  if (definition.gitignore && isGitignore(path)) return true;
   const longest = (tops: readonly string[]) =>
     tops.reduce((most, top) => (isWithin(path, top) ? Math.max(most, top.length) : most), -1);
   return longest(wanted) > longest(freed);

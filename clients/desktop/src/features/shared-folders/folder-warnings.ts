@@ -37,6 +37,8 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
     folders.followings(folder).some((it) => it.hasLongRefused) &&
       `${subject} is incomplete. ${NEEDS_WRITER}`,
     parts.ledger.counts.conflicts > 0 && `${subject} has conflict copies. ${more}`,
+    (parts.gitignores?.loosened.length ?? 0) > 0 &&
+      `${subject} keeps its former .gitignore rules here, because another device has loosened them. ${more}`,
     upkeep.hasOtherTool &&
       `${subject} is also synced by another program, which can cause conflicts. Stop that, or let it ignore .rockpool.`,
     (settings.binLoss?.files ?? 0) > 0 &&

@@ -21,6 +21,7 @@ import {
   type OverallFolderState,
   rowsOf,
   type SharedFolder,
+  type SomePaths,
 } from './folder-rows.ts';
 
 const PATHS_SHOWN = 20;
@@ -127,7 +128,7 @@ export function folderLines(rows: readonly FolderRow[]): string {
 }
 
 function linesOf(row: FolderRow, folder: SharedFolder | undefined): readonly string[] {
-  if (row.event === 'folder') return headOf(row);
+  if (row.event === 'folder') return [...headOf(row), ...gitignoreLines(row)];
   if (row.event === 'counts') return countLines(row, shortId(folder?.id ?? ''));
   if (row.event === 'device')
     return [`${deviceInWords(row)}: ${progressInWords(row, folder?.isBackedUp === true)}`];
@@ -141,6 +142,21 @@ function linesOf(row: FolderRow, folder: SharedFolder | undefined): readonly str
   if (row.event !== 'left') return [];
   const lacking = row.hasSecondCopy === false ? ' Keep them: the other devices may lack some.' : '';
   return [`This device has left ${row.name}. The files stay in ${row.path}.${lacking}`];
+}
+
+function pathsInWords({ count, first }: SomePaths): string {
+  return first.join(', ') + (count > first.length ? ` and ${count - first.length} more` : '');
+}
+
+function gitignoreLines({ id, ignored, loosened }: SharedFolder): readonly string[] {
+  if (ignored) return [`Left out, as in git: ${pathsInWords(ignored)}`];
+  if (!loosened) return [];
+  const { files, withheld } = loosened;
+  const effect = withheld.count > 0 ? `, and shares ${pathsInWords(withheld)}` : '';
+  return [
+    `Another device has loosened the rules in ${pathsInWords(files)}. The former rules still hold here.`,
+    `\`rockpool folders confirm ${shortId(id)}\` accepts the new ones${effect}.`,
+  ];
 }
 
 function laterInWords({ hasLater }: { readonly hasLater?: true }): string {

@@ -11,6 +11,7 @@ import type { Finding, FolderParts, FolderPool } from './folder-parts.ts';
 import { type FolderSettings, saveSettings } from './folder-settings.ts';
 import { followFreed } from './free.ts';
 import { Generation } from './generation.ts';
+import { Gitignores } from './gitignores.ts';
 import { Ledger } from './ledger.ts';
 import {
   RESCAN_MS,
@@ -101,6 +102,11 @@ export class Folder {
       wake: (delayMs) => this.#wake(delayMs),
       fail: (error) => this.#fail(error),
     };
+    if (settings.definition.gitignore) {
+      const gitignores = new Gitignores(this.parts);
+      this.parts.gitignores = gitignores;
+      tree.alsoIgnores = (path, isFolder) => gitignores.ignores(path, isFolder);
+    }
     this.scanner = new Scanner(this.parts);
     this.puller = new Puller(this.parts);
     this.upkeep = new Upkeep(this.parts, this.scanner, this.puller);
@@ -124,6 +130,7 @@ export class Folder {
     return (
       this.#turnsOpen > 0 ||
       this.parts.tree.hasFormerRules ||
+      this.parts.gitignores?.isBusy === true ||
       this.scanner.isBusy ||
       this.puller.isBusy
     );
@@ -272,12 +279,15 @@ export class Folder {
       }
       await this.upkeep.run();
     }
+    this.#readGitignores();
+    await this.parts.gitignores?.release();
     await this.#save();
   }
 
   async #scan(): Promise<boolean> {
     if (!this.settings.isRecovering) return this.scanner.scan();
     await learnFormerVersions(this.parts);
+    this.#readGitignores();
     this.scanner.losses.clear();
     this.scanner.suspect('');
     await this.scanner.scan();
@@ -287,7 +297,17 @@ export class Folder {
     return true;
   }
 
-  async #readIgnoreRules(): Promise<void> {
+  #readGitignores(paths?: readonly string[]): void {
+    const isComing = (path: string) => {
+      const plan = this.puller.plan(path);
+      return 'target' in plan && plan.action !== 'adopt' && plan.target.kind === 'file';
+    };
+    if (!this.parts.gitignores?.update(isComing, paths)) return;
+    this.scanner.suspect('');
+    this.#touchAll();
+  }
+
+  async #readIgnoreRules(paths?: readonly string[]): Promise<void> {
     const { tree, timing } = this.parts;
     if (tree.readIgnoreRules(timing.deletionQuietMs)) {
       this.scanner.suspect('');
@@ -295,6 +315,7 @@ export class Folder {
       await this.change({ ignoreRules: tree.ignoreRules });
     }
     if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
+    this.#readGitignores(paths);
   }
 
   #repeatWhatIsDue(): void {
@@ -320,7 +341,7 @@ export class Folder {
     this.#requirePool();
     this.#requireDirectory();
     // A first scan can take hours, and a person may add rules or pause the folder meanwhile.
-    await this.#readIgnoreRules();
+    await this.#readIgnoreRules(findings.map(({ path }) => path));
     if (this.settings.isPaused) throw new Problem('changing');
     await record(this.parts, findings);
   }

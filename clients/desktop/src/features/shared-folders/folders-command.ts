@@ -67,6 +67,9 @@ const OPTIONS = {
   'no-backup': {
     help: 'only computers keep the folder; with set, the backup erases it after 30 days',
   },
+  'no-gitignore': {
+    help: 'also share .git and what .gitignore files name; cannot be changed later',
+  },
   'no-wait': { help: 'do not wait until the files are here' },
   at: { value: 'VERSION', help: 'a number that versions prints (default: the newest)' },
   'as-of': {
@@ -116,7 +119,7 @@ export const foldersCommand = command({
   summary: 'keeps a directory the same on your computers, or on those of a pool',
   forms: [
     '[list [FOLDER [PATH]]]',
-    'share DIR [--to] [--name] [--read-only] [--writer]… [--bin] [--always-on] [--no-backup]',
+    'share DIR [--to] [--name] [--read-only] [--writer]… [--bin] [--always-on] [--no-backup] [--no-gitignore]',
     'join FOLDER DIR [--read-only] [--on-demand] [--bin] [--yes]',
     'status [FOLDER]',
     'wait FOLDER',
@@ -126,7 +129,7 @@ export const foldersCommand = command({
     'versions FOLDER [PATH]',
     'restore FOLDER PATH [--at | --as-of [--dry-run]]',
     'give-up FOLDER [PATH]',
-    'pause|scan|leave FOLDER',
+    'pause|scan|confirm|leave FOLDER',
     'end|bring-back FOLDER',
     'resume FOLDER [--fetch|--send|--delete]',
     'move FOLDER DIR',
@@ -148,6 +151,7 @@ export const foldersCommand = command({
     'give-up': 'stops waiting for content that no connected device has, on all devices',
     'pause, resume': 'stops sending and fetching, and goes on',
     scan: 'compares all files now',
+    confirm: 'accepts the .gitignore rules that another device has loosened',
     move: 'moves the directory, or names the place to which you have moved it',
     leave: 'ends the sharing on this device; the files stay',
     'FOLDER, PERSON':
@@ -159,6 +163,7 @@ export const foldersCommand = command({
   notes: [
     EXIT_CODES,
     '',
+    'A new folder leaves out .git and what its .gitignore files name, on all devices.',
     'DIR/.rockpool/ignore names the files that this device leaves out, as in .gitignore.',
   ].join('\n'),
   run(context) {
@@ -298,6 +303,7 @@ function requestOf(
       ...base,
       path: resolve(first ?? ''),
       ...(writers && { writers }),
+      ...(options['no-gitignore'] && { obeysGitignore: false }),
       ...(name !== undefined && { name }),
     };
   }

@@ -3,6 +3,7 @@
 import { unlinkSync } from 'node:fs';
 import { isLitter, isWithin, parentOf } from '@rockpool/client-core/folder-paths';
 import { isSameContent } from '@rockpool/client-core/folders';
+import { isGitignore } from './folder-index/git-rules.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { isWanted } from './folder-settings.ts';
 import { WANTED_PATHS_MAX } from './limits.ts';
@@ -19,7 +20,7 @@ export async function free(parts: FolderParts, top: string) {
   // The files are chosen at once, because batches keep arriving and no device has confirmed that it has their files.
   const files = [top, ...ledger.below(top)].flatMap((path) => {
     const [held, target] = [ledger.held(path), ledger.index.target(path)];
-    if (held?.kind !== 'file') return [];
+    if (held?.kind !== 'file' || (parts.gitignores && isGitignore(path))) return [];
     const isElsewhere =
       target && isSameContent(held, target) && !held.isUnshared && !isLitter(path);
     if (!isElsewhere) freed.keptFiles++;

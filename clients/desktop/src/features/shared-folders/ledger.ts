@@ -8,6 +8,7 @@ import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { Batches, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
 import type { Known } from './folder-index/decide.ts';
+import { isGitignore } from './folder-index/git-rules.ts';
 import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';
 import { SHARED_VECTORS_MAX } from './limits.ts';
@@ -35,6 +36,8 @@ export class Ledger {
   readonly goneUnfetched = new Map<string, string>();
   /** Totals of what this device holds on its disk. */
   readonly counts = { files: 0, bytes: 0, conflicts: 0, unshared: 0 };
+  /** The paths of the index that are named `.gitignore`. */
+  readonly gitignores = new Set<string>();
   readonly rows: Rows;
   readonly generation: Generation;
   readonly batches: Batches;
@@ -46,6 +49,7 @@ export class Ledger {
   readonly #byData = new Map<string, string | Set<string>>();
   readonly #vectors = new Map<string, VersionVector>();
   readonly #lacked = { files: 0, bytes: 0 };
+  readonly #excused = new Set<string>();
 
   private constructor(rows: Rows, generation: Generation) {
     this.rows = rows;
@@ -82,7 +86,20 @@ export class Ledger {
 
   /** The files and links of the index whose content is not at their path, whether it is wanted or not. */
   get lacked(): { readonly files: number; readonly bytes: number } {
-    return this.#lacked;
+    const lacked = { ...this.#lacked };
+    for (const path of this.#excused) {
+      const target = this.#held.has(path) ? undefined : this.index.target(path);
+      if (target?.kind !== 'file' && target?.kind !== 'link') continue;
+      lacked.files--;
+      lacked.bytes -= target.size;
+    }
+    return lacked;
+  }
+
+  /** [FOLD-29] A path that all computers leave out does not count as lacked, or none would ever have a complete copy. */
+  excuse(path: string, isExcused: boolean): void {
+    if (isExcused && !isLitter(path)) this.#excused.add(path);
+    else this.#excused.delete(path);
   }
 
   held(path: string): Held | undefined {
@@ -147,6 +164,7 @@ export class Ledger {
     );
     for (const path of paths) this.#countLacked(path, 1);
     for (const path of touched) this.touched.add(path);
+    for (const path of touched.filter(isGitignore)) this.gitignores.add(path);
     this.batches.add(id, bytes, unused, times);
     for (const copy of this.owed.copies()) this.owed.settle(copy, unused);
   }

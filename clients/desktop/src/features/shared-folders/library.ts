@@ -60,6 +60,7 @@ function foldersOn(connections: Connections): Folders {
         await ask(how ? 'resume' : 'unpause', folder, { how: how === 'send' ? 'delete' : how }),
       ),
     scan: async (folder) => statusOf(await ask('scan', folder)),
+    confirm: async (folder) => statusOf(await ask('confirm', folder)),
     move: async (folder, directory) =>
       statusOf(await ask('move', folder, { path: resolve(directory) })),
     set: async (folder, { binBytes, backup: isBackedUp }) =>
@@ -72,12 +73,18 @@ function foldersOn(connections: Connections): Folders {
 
 function share(connections: Connections, directory: string, options: ShareFolderOptions = {}) {
   return connections.use(async (agent) => {
-    const { pool: choice, name, binBytes, backup: isBackedUp } = options;
+    const { pool: choice, name, binBytes, backup: isBackedUp, gitignore: obeysGitignore } = options;
     const pool =
       choice === undefined
         ? await agent.request(AGENT.ownPool, {})
         : (await agent.request(AGENT.pool, { choice: typed(choice) })).id;
-    const more = { name, binBytes, isBackedUp, writers: options.writers?.map(typed) };
+    const more = {
+      name,
+      binBytes,
+      isBackedUp,
+      obeysGitignore,
+      writers: options.writers?.map(typed),
+    };
     const rows = await askAboutFolders(agent, {
       action: 'share',
       path: resolve(directory),

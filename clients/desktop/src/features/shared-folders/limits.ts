@@ -56,6 +56,8 @@ export const SHARED_VECTORS_MAX = 1_024;
 /** Once the index has this many versions, further batches of other devices are refused. */
 export const VERSIONS_MAX = 2_000_000;
 export const IGNORE_FILE_BYTES_MAX = 256 * 1024;
+/** How many unconfirmed states of a folder's `.gitignore` files hold at once. The oldest are kept. */
+export const HELD_RULE_SETS_MAX = 16;
 export const WANTED_PATHS_MAX = 1_000;
 
 export const BIN_BYTES = 10 ** 9;

@@ -9,6 +9,7 @@ import { type Downloaded, download, unfinishedPathOf } from './download.ts';
 import { type Plan, planFor } from './folder-index/decide.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { isWanted } from './folder-settings.ts';
+import { followOthers } from './gitignores.ts';
 import { DOWNLOADS_MAX } from './limits.ts';
 import { pace } from './pace.ts';
 import {
@@ -103,7 +104,7 @@ export class Puller {
 
   /** True if a path has changed. */
   async pass(): Promise<boolean> {
-    const { ledger, bin, tree } = this.#parts;
+    const { ledger, bin, tree, gitignores } = this.#parts;
     // Each folder comes before what it contains.
     const paths = [...ledger.touched].sort();
     ledger.touched.clear();
@@ -112,6 +113,7 @@ export class Puller {
     const removals: string[] = [];
     for (const path of paths) {
       await this.#attempt(path, (plan) => {
+        ledger.excuse(path, !ledger.held(path) && gitignores?.isIgnoredByAll(path) === true);
         if (plan.action === 'remove') removals.push(path);
         return 'target' in plan ? this.#put(plan) : undefined;
       });
@@ -136,7 +138,7 @@ export class Puller {
     const { binBytes } = parts.settings();
     let room = paths.length === 0 || binBytes === 0 ? Infinity : bin.roomBytes(binBytes);
     for (const path of paths) {
-      await this.#attempt(path, ({ action }) => {
+      await this.#attempt(path, async ({ action }) => {
         const held = ledger.held(path);
         if (action !== 'remove' || held === undefined) return;
         // The removal of each child touches its folder again.
@@ -144,7 +146,7 @@ export class Puller {
         const [, twin] = ledger.pathsOf(held.data);
         const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
         if (bytes > Math.max(0, room) && !this.#allowed.has(path)) throw new Problem('binFull');
-        remove(parts, path);
+        await followOthers(parts, [path], () => remove(parts, path));
         this.#allowed.delete(path);
         room -= bytes;
       });
@@ -179,15 +181,18 @@ export class Puller {
       unused(parts, path);
       this.#queued.add(path);
     } else if (action === 'setAside') {
-      setAside(parts, path);
+      await followOthers(parts, [path], () => setAside(parts, path));
       this.#replacing.add(path);
       await parts.record([{ path, found: DELETED }]);
     } else {
       if (isReady) unused(parts, path);
       this.#ready.delete(path);
-      if (isReady) placeFile(parts, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
-      else if (oldPath !== undefined) rename(parts, oldPath, target);
-      else create(parts, target);
+      await followOthers(parts, [path, oldPath ?? path], () => {
+        if (isReady)
+          placeFile(parts, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
+        else if (oldPath !== undefined) rename(parts, oldPath, target);
+        else create(parts, target);
+      });
       this.#replacing.delete(path);
     }
   }

@@ -7,6 +7,7 @@ import { sha256 } from './blocks.ts';
 import { versionFor } from './folder-index/decide.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { drawWriter, isWanted } from './folder-settings.ts';
+import { followOthers } from './gitignores.ts';
 import type { Held } from './ledger.ts';
 import { setAsideFound } from './placing.ts';
 
@@ -23,7 +24,7 @@ export async function record(parts: FolderParts, findings: readonly Finding[]): 
     const isFormer = ledger.former.has(path, found);
     const { vector, is } = versionFor(ledger.index, path, { known, found, isFormer }, author);
     if (is === 'new') changes.push({ ...found, path, vector });
-    if (is === 'outdated') setAsideFound(parts, finding);
+    if (is === 'outdated') await followOthers(parts, [path], () => setAsideFound(parts, finding));
     else rows.push([path, disk && { ...found, ...disk, vector, isUnshared: is === 'unshared' }]);
   }
   const staying = new Set(findings.map(({ found }) => found.data));

@@ -56,6 +56,12 @@ export async function undoLosses({ ledger, spares }: FolderParts, { losses }: Sc
   }
 }
 
+/** [FOLD-29] Only the whole index tells which `.gitignore` files there are. */
+function knowsIndex({ sources, backup, ledger }: FolderParts): boolean {
+  if (sources.size > 0) return [...sources].some((it) => it.hasCaughtUp);
+  return ledger.index.size > 0 || (backup?.isOn === true && backup.reading === 'done');
+}
+
 /** Lets the next scan recognise old copies. */
 export async function learnFormerVersions(parts: FolderParts): Promise<void> {
   const { tree, ledger } = parts;
@@ -64,6 +70,8 @@ export async function learnFormerVersions(parts: FolderParts): Promise<void> {
   // Without the index, old copies would count as the newest. A later turn tries again.
   const isBlind = parts.backup?.isOn && parts.backup.reading === 'coming';
   if (isBlind && parts.sources.size === 0) throw new Problem('changing');
+  if (parts.gitignores && parts.mayWrite() && ledger.allHeld().size === 0 && !knowsIndex(parts))
+    throw new Problem('changing');
   await parts.save();
   for (const { changes } of await ledger.batches.history()) {
     for (const it of changes) if (it.kind !== 'deleted') ledger.former.add(it.path, it);

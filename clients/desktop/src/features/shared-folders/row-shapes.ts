@@ -46,6 +46,7 @@ export const settingsShape = fields(
     ignoresLitter: flag,
     historySinceMs: number,
     ignoreRules: text,
+    heldRules: array(array(tuple(text, array(text, Infinity)), Infinity), Infinity),
     isKept: flag,
     poolLostMs: number,
   },

@@ -54,6 +54,8 @@ function markerOf(writer: number): string {
 export class Tree {
   readonly root: string;
   ignoresLitter = false;
+  /** Set if the folder obeys its `.gitignore` files. */
+  alsoIgnores: ((path: string, isFolder: boolean) => boolean) | undefined;
   #marker: string;
   readonly #changedFolders = new Set<string>();
   #fileSystem: number | undefined;
@@ -243,6 +245,7 @@ export class Tree {
 
   /** A rule that begins with `!` can include litter, such as `.DS_Store`, which is otherwise ignored. */
   isIgnored(path: string, isFolder: boolean): boolean {
+    if (this.alsoIgnores?.(path, isFolder)) return true;
     const isLeftOut = this.ignoresLitter && isLitter(path);
     if (this.#rules.length === 0) return isLeftOut;
     const name = (isFolder ? childOf(path, '') : path).normalize('NFC');

@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER_FILE_BYTES_MAX, FOLDER_OWN_NAME, isFolderPath } from '@rockpool/protocol/live';
 import { birthOf } from '../../platform/birth.ts';
+import { GITIGNORE } from './folder-index/git-rules.ts';
 import type { FolderParts } from './folder-parts.ts';
 import { pace } from './pace.ts';
 import { respell } from './placing.ts';
@@ -87,6 +88,7 @@ export class Walk {
     const isListed = this.#list(parentOf(path)).has(nameOf(path));
     const stat = isListed ? tree.stat(path) : undefined;
     const isIgnored = tree.isIgnored(path, stat?.isDirectory() ?? held?.kind === 'folder');
+    if (stat !== undefined) this.#parts.gitignores?.onCompared(path, stat.isDirectory());
     if (isIgnored || !isListed) {
       for (const gone of [...ledger.below(path), ...(held ? [path] : [])]) {
         this.#watcher.remove(gone);
@@ -128,6 +130,7 @@ export class Walk {
       names.add(given).delete(name);
     }
     respell(this.#parts, folder, names);
+    if (names.has(GITIGNORE)) this.#parts.gitignores?.read(folder);
     this.#listings.set(folder, names);
     return names;
   }

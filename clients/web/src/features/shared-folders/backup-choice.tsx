@@ -16,26 +16,30 @@ type Measured = {
   readonly poolId: string;
   readonly folder?: string;
   readonly choice?: string | undefined;
+  readonly obeysGitignore?: boolean;
 };
 type Fit = ReturnType<FolderRequests['backupFit']>['fit'];
 
 /** Undefined until the agent has measured, and if the servers do not tell their room. */
-function useFit({ poolId, folder, choice }: Measured): Fit {
+function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): Fit {
   const ask = useAgent();
   const [fit, setFit] = useState<Fit>();
   useEffect(() => {
     let isWanted = true;
     setFit(undefined);
     // If this fails, the folder's state says later what does not fit.
-    void ask('backupFit', { poolId, ...(folder && { folder }), ...(choice && { choice }) }).then(
-      (it) => {
-        if (isWanted && it.ok) setFit(it.value.fit);
-      },
-    );
+    void ask('backupFit', {
+      poolId,
+      obeysGitignore,
+      ...(folder && { folder }),
+      ...(choice && { choice }),
+    }).then((it) => {
+      if (isWanted && it.ok) setFit(it.value.fit);
+    });
     return () => {
       isWanted = false;
     };
-  }, [ask, poolId, folder, choice]);
+  }, [ask, poolId, folder, choice, obeysGitignore]);
   return fit;
 }
 
@@ -67,7 +71,7 @@ export function NewBackupSwitch(
       <Switch label={t('switch')} {...props}>
         {t(props.isOn ? 'switch.on' : 'switch.off')}
       </Switch>
-      {props.isOn && <FitNote poolId={props.poolId} choice={props.choice} />}
+      {props.isOn && <FitNote {...props} />}
     </div>
   );
 }

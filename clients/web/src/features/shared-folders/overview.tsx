@@ -17,7 +17,7 @@ import { obstacleInWords, t as ofState, stateInWords } from './state-words.ts';
 import { type BrowsingProps, Tabs } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useRequest } from './use-agent.tsx';
-import { facts } from './words.ts';
+import { facts, loosenedInWords } from './words.ts';
 
 const RUNNING = ['upToDate', 'waiting', 'alone', 'working', 'incomplete'];
 
@@ -65,6 +65,13 @@ export function Overview(props: ScreenProps & BrowsingProps) {
       {here.needsWriter && <Note text={t('needsWriter')} />}
       {here.needsSender && <Note text={t('needsSender')} />}
       {here.hasOtherTool && <Note text={t('otherTool')} />}
+      {here.loosened && (
+        <Note text={loosenedInWords(here.loosened)}>
+          <Button onClick={() => request('confirmFolderRules', { folder: id })}>
+            {t('loosened.confirm')}
+          </Button>
+        </Note>
+      )}
       {told && (
         <Note text={t('toldBefore', { count: told.files })}>
           <Button onClick={() => show({ name: 'rewind', timeMs: told.sinceMs - 1 })}>

@@ -1,6 +1,11 @@
 // The two ways in which this computer gets a shared folder. Both choose its directory in the same way.
 
-import type { Chosen, FolderPlace, FolderSummary } from '@rockpool/client-core/window';
+import type {
+  Chosen,
+  FolderPlace,
+  FolderRequests,
+  FolderSummary,
+} from '@rockpool/client-core/window';
 import { FolderOpen } from 'lucide-react';
 import { type FormEvent, useCallback, useEffect, useState } from 'react';
 import { useView } from '../../platform/services.ts';
@@ -20,20 +25,16 @@ import { Lead, Note, usePool, usePoolName } from './parts.tsx';
 import { t as ofState } from './state-words.ts';
 import { t } from './texts.ts';
 import { useFolders, useRequest } from './use-agent.tsx';
-import { writersInWords } from './words.ts';
+import { pathsInWords, writersInWords } from './words.ts';
 
 /** The protocol allows no longer name. */
 const NAME_BYTES_MAX = 100;
 const PREVIEW_POLL_MS = 500;
 
-interface Found {
-  readonly directory: string;
-  readonly files: number;
-  readonly hasMore: boolean;
-}
+type Found = ReturnType<FolderRequests['folderPlace']>;
 
 /** The directory that a folder of this name would get. `found` is undefined until the agent has looked at it. */
-function usePlace(name: string) {
+function usePlace(name: string, obeysGitignore = false) {
   const ask = useAgent();
   const [place, setPlace] = useState<FolderPlace>({});
   const [answer, setAnswer] = useState<{ place: FolderPlace; name: string; found: Found }>();
@@ -41,14 +42,14 @@ function usePlace(name: string) {
     let isWanted = name !== '' || place.choice !== undefined;
     if (isWanted) {
       // If this fails, sharing or joining fails for the same reason, and says so.
-      void ask('folderPlace', { ...place, name }).then((it) => {
+      void ask('folderPlace', { ...place, name, obeysGitignore }).then((it) => {
         if (isWanted && it.ok) setAnswer({ place, name, found: it.value });
       });
     }
     return () => {
       isWanted = false;
     };
-  }, [ask, place, name]);
+  }, [ask, place, name, obeysGitignore]);
   const isFor = answer?.place === place && (name !== '' || place.choice !== undefined);
   return { place, setPlace, found: isFor ? answer.found : undefined };
 }
@@ -112,7 +113,10 @@ export function ShareDialog(
   const isKept = useHasAlwaysOn(poolId) && wantsKept;
   const [isBackedUp, setBackedUp] = useState(true);
   const name = typed.trim();
-  const { place, setPlace, found } = usePlace(name);
+  const { place, setPlace, found } = usePlace(name, true);
+  const [wantsAll, setAll] = useState(false);
+  const ignored = found?.ignored.count ? found.ignored : undefined;
+  const obeysGitignore = !(ignored && wantsAll);
   const { request, busy, failure } = useRequest();
   const isOwn = poolId === useView().ownPool?.id;
   const namesake = useFolders()?.find((it) => {
@@ -128,6 +132,7 @@ export function ShareDialog(
       othersOnlyRead,
       isKept,
       isBackedUp,
+      obeysGitignore,
     });
     if (shared.ok) props.onShared(shared.value);
   };
@@ -163,8 +168,22 @@ export function ShareDialog(
             </Switch>
           </div>
         )}
+        {ignored && (
+          <div>
+            <Switch
+              label={t('gitignore')}
+              isOn={obeysGitignore}
+              busy={busy}
+              onChange={(isOn) => setAll(!isOn)}
+            >
+              {t(obeysGitignore ? 'gitignore.on' : 'gitignore.off', {
+                names: pathsInWords(ignored),
+              })}
+            </Switch>
+          </div>
+        )}
         <NewBackupSwitch
-          {...{ poolId, busy }}
+          {...{ poolId, busy, obeysGitignore }}
           choice={place.choice}
           isOn={isBackedUp}
           onChange={setBackedUp}

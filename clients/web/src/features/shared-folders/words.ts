@@ -1,7 +1,12 @@
 // Words for what the agent reports. Its own texts are English and name commands, so none of them is shown.
 
 import type { ActionError } from '@rockpool/client-core';
-import type { FolderAuthorship, FolderPeer, FolderSummary } from '@rockpool/client-core/window';
+import type {
+  FolderAuthorship,
+  FolderHere,
+  FolderPeer,
+  FolderSummary,
+} from '@rockpool/client-core/window';
 import { bytesInWords, dateInWords, listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -97,4 +102,19 @@ export function nameOf(path: string): string {
 
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+type Loosened = NonNullable<FolderHere['loosened']>;
+const PATHS_SHOWN = 10;
+
+export function pathsInWords({ count, first }: Loosened['files']): string {
+  const shown = first.slice(0, PATHS_SHOWN);
+  const more = count - shown.length;
+  return listInWords(more > 0 ? [...shown, t('morePaths', { more })] : shown);
+}
+
+export function loosenedInWords({ files, withheld }: Loosened): string {
+  const cause = t('loosened', { names: pathsInWords(files) });
+  if (withheld.count === 0) return cause;
+  return `${cause} ${t('loosened.shares', { names: pathsInWords(withheld) })}`;
 }

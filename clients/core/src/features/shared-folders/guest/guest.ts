@@ -223,6 +223,7 @@ export class Guest implements Part {
       name,
       nonce: host.platform.random.bytes(NONCE_BYTES),
       starter: bytesOf(userId),
+      gitignore: 1 as const,
       ...(isReadOnly && { writers: writers.slice(0, FOLDER_WRITERS_MAX).map(bytesOf) }),
     };
     if (!this.#records.mayWrite) return failed('FOLDER_READ_ONLY');

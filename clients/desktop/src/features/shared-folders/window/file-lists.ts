@@ -13,6 +13,7 @@ import {
 import type { FolderFile, FolderLists } from '@rockpool/client-core/window';
 import type { Folder } from '../folder.ts';
 import { conflictsOf, problemsOf, unsharedOf } from '../folder-facts.ts';
+import { isGitignore } from '../folder-index/git-rules.ts';
 import { isWanted } from '../folder-settings.ts';
 import { type Lister, matcher, pageOf } from './page.ts';
 import { authorsIn } from './past-lists.ts';
@@ -57,12 +58,13 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
 };
 
 /** What is on this disk at and below a path, and what this device does not fetch. */
-export function spaceOf({ parts: { ledger, tree }, settings }: Folder, top: string) {
+export function spaceOf({ parts: { ledger, tree, gitignores }, settings }: Folder, top: string) {
   const sizeOf = (files: readonly { readonly size: number }[]) => ({
     files: files.length,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
   });
-  const held = [top, ...ledger.below(top)].flatMap((path) => ledger.held(path) ?? []);
+  const freeable = [top, ...ledger.below(top)].filter((path) => !(gitignores && isGitignore(path)));
+  const held = freeable.flatMap((path) => ledger.held(path) ?? []);
   const isLeftOut = ({ path, kind }: Version) =>
     kind === 'file' &&
     !ledger.held(path) &&

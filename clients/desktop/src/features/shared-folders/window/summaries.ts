@@ -10,6 +10,7 @@ import {
   devicesOf,
   hasSecondCopy,
   isKept,
+  loosenedOf,
   needsSender,
   needsWriter,
   offeredRow,
@@ -79,6 +80,7 @@ function hereOf({ folders, folder }: Subject): FolderHere {
     ...(needsWriter(folders, folder) && { needsWriter: true }),
     ...(needsSender(folders, folder) && { needsSender: true }),
     ...(isKept(folders, folder) && { isKept: true }),
+    ...loosenedOf(folder),
     ...(folder.upkeep.hasOtherTool && { hasOtherTool: true }),
   };
 }

@@ -24,6 +24,7 @@ import { windowRequests } from '../../../agent/window-requests.ts';
 import { AgentError } from '../../../platform/agent-errors.ts';
 import { backupFit } from '../backup-facts.ts';
 import { join, rowsFor } from '../folder-actions.ts';
+import { firstPaths } from '../folder-facts.ts';
 import { restoreVersion } from '../folder-past.ts';
 import type { FolderRequest } from '../folder-request.ts';
 import { type FolderRow, rowsOf } from '../folder-rows.ts';
@@ -32,7 +33,7 @@ import { type FolderTask, freeFiles, want } from '../folder-waits.ts';
 import { hurry, sendLastChanges, withStayingChanges } from '../last-changes.ts';
 import { NAMED_FILES_MAX, PREVIEWED_DIRECTORIES_MAX, WANTED_PATHS_MAX } from '../limits.ts';
 import { reasonOf } from '../problem.ts';
-import { countExistingFiles, EXISTING_FILES_MAX } from '../requests.ts';
+import { countExistingFiles, EXISTING_FILES_MAX, measureDirectory } from '../requests.ts';
 import { settleConflict } from '../settle-conflict.ts';
 import { conflictsIn, filesIn, problemsIn, spaceOf } from './file-lists.ts';
 import type { Lister } from './page.ts';
@@ -66,15 +67,19 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   folderMoments: list(momentList),
   folderConflicts: list(conflictsIn),
   folderProblems: list(problemsIn),
-  folderPlace: request(map({ name }, place), async (input, context) => {
-    const directory = directoryFor(context, input);
-    const files = await countExistingFiles(directory);
-    return { directory, files, hasMore: files === EXISTING_FILES_MAX };
-  }),
+  folderPlace: request(
+    map({ name }, { ...place, obeysGitignore: flag }),
+    async (input, context) => {
+      const directory = directoryFor(context, input);
+      const isEnough = (files: number) => files === EXISTING_FILES_MAX;
+      const { files, leftOut } = await measureDirectory(directory, isEnough, input.obeysGitignore);
+      return { directory, files, hasMore: isEnough(files), ignored: firstPaths(leftOut) };
+    },
+  ),
   shareFolder: request(
     map(
       { name, poolId: anyId, othersOnlyRead: flag },
-      { ...place, isKept: flag, isBackedUp: flag },
+      { ...place, isKept: flag, isBackedUp: flag, obeysGitignore: flag },
     ),
     async (input, context) => {
       const path = directoryFor(context, input);
@@ -86,6 +91,7 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
         pool: input.poolId,
         isKept: input.isKept === true,
         ...(input.isBackedUp !== undefined && { isBackedUp: input.isBackedUp }),
+        obeysGitignore: input.obeysGitignore !== false,
         ...writers,
       };
       const { rockpool, sharedFolders: folders } = context;
@@ -127,21 +133,31 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
       return { text };
     },
   ),
+  confirmFolderRules: request(map({ folder }), async (input, context) => {
+    await runOn(context, input, { action: 'confirm' });
+  }),
   setFolderKept: request(map({ folder, isKept: flag }), async (input, context) => {
     await runOn(context, input, { action: 'set', isKept: input.isKept });
   }),
   setFolderBackedUp: request(map({ folder, isBackedUp: flag }), async (input, context) => {
     await runOn(context, input, { action: 'set', isBackedUp: input.isBackedUp });
   }),
-  backupFit: request(map({ poolId: anyId }, { folder, choice: anyId }), async (input, context) => {
-    const { poolId, folder, choice } = input;
-    const ledger =
-      folder === undefined ? undefined : taskOf(context, { folder }).folder.parts.ledger;
-    const bytes = ledger ? ledger.counts.bytes + ledger.lacked.bytes : 0;
-    const content = choice === undefined ? bytes : chosenPath(context.caller, choice);
-    const fit = await backupFit(context.sharedFolders, poolId, content, context.gone);
-    return fit ? { fit } : {};
-  }),
+  backupFit: request(
+    map({ poolId: anyId }, { folder, choice: anyId, obeysGitignore: flag }),
+    async (input, context) => {
+      const { poolId, folder, choice, obeysGitignore } = input;
+      const ledger =
+        folder === undefined ? undefined : taskOf(context, { folder }).folder.parts.ledger;
+      const bytes = ledger ? ledger.counts.bytes + ledger.lacked.bytes : 0;
+      const { caller, gone, sharedFolders } = context;
+      const chosen =
+        choice === undefined
+          ? undefined
+          : await measureDirectory(chosenPath(caller, choice), () => gone.aborted, obeysGitignore);
+      const fit = await backupFit(sharedFolders, poolId, chosen?.bytes ?? bytes);
+      return fit ? { fit } : {};
+    },
+  ),
   joinFolder: request(
     map({ folder, sharesExisting: flag }, { ...place, leftOut: array(path, WANTED_PATHS_MAX) }),
     async (input, context) => {
