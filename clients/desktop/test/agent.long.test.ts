@@ -201,6 +201,83 @@ t.test('the agent reports each new message once, also if it is too old for the v
   await ada.stop();
 });
 
+type Device = Awaited<ReturnType<typeof adaAndDevice>>['ada'];
+
+/** The texts that a program gets which follows this device from now on. */
+function followedTexts(device: Device): readonly string[] {
+  const [report, texts] = [new EntryReport(0, []), [] as string[]];
+  report.update(device.view);
+  device.rockpool.subscribe(() => {
+    for (const { entry } of report.update(device.view))
+      if (entry.kind === 'text') texts.push(entry.text);
+  });
+  return texts;
+}
+
+function hasText({ view }: Device, text: string): boolean {
+  return view.pools.some(({ entries }) => entries.some((it) => 'text' in it && it.text === text));
+}
+
+t.test('history is no news, also after joining again and on a new device', async (t) => {
+  const { world, ada, place } = await adaAndDevice();
+  const arrives = (device: Device, text: string) =>
+    world.time.until(`${text} arrives`, () => hasText(device, text));
+  const write = async (text: string) => {
+    await ada.sendText(text);
+    await world.time.pass(1_000);
+  };
+  await write('before');
+  const ben = place.open(await ada.inviteFragment());
+  const texts = followedTexts(ben);
+  await ben.succeeds(ben.rockpool.createAccount());
+  await arrives(ben, 'before');
+  await write('first');
+  await arrives(ben, 'first');
+  await ada.succeeds(ada.rockpool.endMembership(ada.pool.id, ben.view.me?.userId ?? ''));
+  await world.time.until('he is out', () => ben.view.pools.length === 0);
+  await write('between');
+  await ben.succeeds(ben.rockpool.acceptInvite(await ada.inviteFragment()));
+  await arrives(ben, 'between');
+  await write('second');
+  await arrives(ben, 'second');
+  t.strictSame(texts, ['first', 'second']);
+  const laptop = world.device().open();
+  const onLaptop = followedTexts(laptop);
+  await addDeviceTo({ world, a: ada }, laptop);
+  await arrives(laptop, 'second');
+  await write('third');
+  await arrives(laptop, 'third');
+  t.strictSame(onLaptop, ['third']);
+  for (const it of [ada, ben, laptop]) await it.stop();
+});
+
+t.test(
+  'what is written to a member whose agent is off is news, though it joins later',
+  async (t) => {
+    const { world, ada, ben, place, pool } = await benWithRequests();
+    const user = ben.view.me?.userId ?? '';
+    await ben.stop();
+    await ada.succeeds(ada.rockpool.createPool('Trip'));
+    const trip = ada.view.pools.find(({ name }) => name === 'Trip')?.id ?? '';
+    await ada.succeeds(ada.rockpool.sendText(trip, 'before'));
+    await world.time.pass(1_000);
+    await ada.succeeds(ada.rockpool.addMember(trip, user));
+    await ada.succeeds(ada.rockpool.sendText(trip, 'added'));
+    const chat = await ada.succeeds(ada.rockpool.startChat(pool, user));
+    await ada.succeeds(ada.rockpool.sendText(chat.poolId, 'private'));
+    await world.time.pass(60_000);
+    const restarted = place.open();
+    const texts = followedTexts(restarted);
+    const all = ['before', 'added', 'private'];
+    await world.time.until('all arrive', () => all.every((it) => hasText(restarted, it)));
+    t.strictSame(
+      all.filter((it) => texts.includes(it)),
+      ['added', 'private'],
+    );
+    for (const it of [ada, restarted]) await it.stop();
+  },
+);
+
 /** A connected command that offers `content`, and the progress events that it gets. */
 function command(content?: Uint8Array) {
   const gone = new AbortController();

@@ -156,6 +156,7 @@ export class RoomView {
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),
       createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
+      joinedMs: this.#room.authors.joiningOf(this.#room.userId)?.timeMs ?? 0,
       role: this.#room.isOwner ? 'owner' : 'member',
       ...(questions.length > 0 && {
         unconfirmed: reuseIfEqual(this.#last?.unconfirmed, questions),

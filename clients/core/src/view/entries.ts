@@ -29,6 +29,8 @@ interface EntryBase {
   readonly heldByOthers: number;
   /** The entry was stored on this device before the engine started. */
   readonly wasStored?: boolean;
+  /** It is dated before the pool's `joinedMs` only because its author's clock is behind. */
+  readonly isAfterJoining?: true;
 }
 
 /** The message that another one answers. It has no fields while that is not on this device. */

@@ -178,6 +178,8 @@ export interface PoolView extends Worded<'name'> {
   readonly keptDaysHere?: number;
   /** When the pool was made, by the servers' time. */
   readonly createdMs?: number;
+  /** When this person last joined, by the servers' time. */
+  readonly joinedMs?: number;
   /** What this person may do from this device. */
   readonly role: 'owner' | 'member';
   readonly members: readonly MemberView[];

@@ -58,7 +58,12 @@ export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent
     case 'renamed':
       return { event: 'renamed', ...facts, nameBefore: entry.nameBefore, name: entry.name };
     case 'joined':
-      return { event: 'joined', ...facts, ...(entry.inviteId && { invite: entry.inviteId }) };
+      return {
+        event: 'joined',
+        ...facts,
+        ...(entry.inviteId && { invite: entry.inviteId }),
+        ...(entry.mine && { isMine: true }),
+      };
     case 'unreadable':
       return { event: 'unreadable', ...facts };
   }

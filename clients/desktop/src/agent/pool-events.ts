@@ -99,6 +99,8 @@ export interface Joined extends OtherFacts {
   readonly event: 'joined';
   /** The id of the invite that they used. */
   readonly invite?: string;
+  /** It is the agent's person who has joined. */
+  readonly isMine?: true;
 }
 
 /** A member left or was removed, became an owner, or is no owner any more. */

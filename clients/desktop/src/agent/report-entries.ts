@@ -51,6 +51,8 @@ export class EntryReport {
   readonly #events: readonly MessageEvents[];
   /** Chooses the entries of earlier runs that are reported all the same. */
   wasMissed: (entry: Entry) => boolean = () => false;
+  /** Also reports what was written before the person joined a pool, or before this device was linked. */
+  hasHistory = false;
 
   /** Entries from before `sinceMs` are not reported. Those that this device wrote are only reported on request. */
   constructor(sinceMs: number, events: readonly MessageEvents[], own?: 'with own entries') {
@@ -61,10 +63,16 @@ export class EntryReport {
 
   /** Returns what is new in this view. */
   update(view: ClientView): readonly News[] {
-    return allPools(view).flatMap((pool) => this.#updatePool(pool, view.me?.deviceId));
+    return allPools(view).flatMap((pool) => this.#updatePool(pool, view.me));
   }
 
-  #updatePool(pool: PoolView, ownDevice: Id | undefined): readonly News[] {
+  #updatePool(pool: PoolView, me: ClientView['me']): readonly News[] {
+    const ownDevice = me?.deviceId;
+    const linkedMs = me?.devices.find(({ isThis }) => isThis)?.addedMs ?? 0;
+    const historyEndMs = (entry: Entry) =>
+      this.hasHistory || entry.deviceId === ownDevice
+        ? 0
+        : Math.max(linkedMs, memberSinceMs(pool, entry));
     const last: ReportedPool = this.#pools.get(pool.id) ?? {
       view: { entries: [], files: [] },
       reported: new Map(),
@@ -82,17 +90,30 @@ export class EntryReport {
       last.reported.set(entry.id, entry);
       const isFromLastRun = before === undefined && entry.wasStored && !this.wasMissed(entry);
       if (entry === before || entry.timeMs < this.#sinceMs || isFromLastRun) continue;
+      const isHistory = entry.timeMs < historyEndMs(entry);
       const isFromChain = entry.kind === 'joined' || entry.kind === 'membership';
       const isOwn = isFromChain ? entry.mine : entry.deviceId === ownDevice;
-      const isNew = before === undefined ? this.#hasOwn || !isOwn : before.kind !== entry.kind;
+      const isNew =
+        before === undefined ? !isHistory && (this.#hasOwn || !isOwn) : before.kind !== entry.kind;
       if (isNew) news.push({ kind: 'entry', pool, entry });
       if (entry.kind === 'file' && !isOwn && isComplete(entry) && !isComplete(before))
         news.push({ kind: 'received', pool, entry });
-      if (before !== undefined) news.push(...changesOf(pool, before, entry, this.#events));
+      if (before === undefined) continue;
+      const isOldEdit =
+        isHistory &&
+        entry.kind === 'text' &&
+        (entry.versions?.at(-1)?.timeMs ?? 0) < historyEndMs(entry);
+      const changes = changesOf(pool, before, entry, this.#events);
+      news.push(...changes.filter(({ kind }) => kind !== 'edited' || !isOldEdit));
     }
     forgetOldest(last);
     return news;
   }
+}
+
+/** Others write to a person in a chat, or in a pool to which they have added them, before an agent that is off can join. */
+function memberSinceMs({ chat, joinedMs = 0, addedMs = joinedMs }: PoolView, entry: Entry): number {
+  return chat || entry.isAfterJoining ? 0 : Math.min(joinedMs, addedMs);
 }
 
 function isComplete(entry: Entry | undefined): boolean {

@@ -39,6 +39,8 @@ declare module '../../view/pool.ts' {
     readonly wasChatUntil?: PersonView;
     /** Who has added this person to the pool without a link. */
     readonly addedBy?: PersonView;
+    /** When they did so. The person's devices join later, if all were off. */
+    readonly addedMs?: number;
     /** Their `messages` are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
     readonly chatRequests?: readonly ChatRequest[];
     /** The whispers here that ask this person into a new pool, while they can be accepted. */

@@ -68,8 +68,8 @@ export class ShownChats {
         const chat = chatIn.get(pool.id);
         const rest = withRequests(this.#sharedPool(pool, facts), poolRequests);
         if (chat !== undefined) return this.#builtChat(rest, chat, byId);
-        const addedBy = additions.find(({ poolId }) => poolId === pool.id)?.whisper.author;
-        const next = addedBy ? { ...rest, addedBy } : rest;
+        const added = additions.find(({ poolId }) => poolId === pool.id)?.whisper;
+        const next = added ? { ...rest, addedBy: added.author, addedMs: added.timeMs } : rest;
         return next === pool ? pool : reuseParts(this.#last.get(pool.id), next);
       });
     this.#last = new Map(shown.map((pool) => [pool.id, pool]));

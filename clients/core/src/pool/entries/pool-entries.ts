@@ -159,6 +159,7 @@ export class PoolEntries {
       self: this.#selfUser,
       person: (user) => this.people.person(user),
       authorOf: authors.authorOf,
+      joining: () => authors.joiningOf(this.#selfUser),
       heldByOthers: ({ logKey, header }) => this.#copiesWithBody([logKey, header.seq], header),
       isRetracted: (record) => logs().showsRetraction(record),
     };

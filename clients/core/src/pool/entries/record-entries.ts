@@ -14,6 +14,8 @@ export interface RecordEntriesHost {
   /** The member (hex) who wrote the record. */
   authorOf(record: HeldRecord): string | undefined;
   person(user: string): PersonView;
+  /** The link by which this person last joined. */
+  joining(): { readonly seq: number; readonly timeMs: number } | undefined;
   heldByOthers(record: HeldRecord): number;
   isRetracted(record: HeldRecord): boolean;
 }
@@ -83,12 +85,15 @@ function messageEntry(
 function baseOf(host: RecordEntriesHost, record: HeldRecord) {
   const user = host.authorOf(record);
   if (user === undefined) return undefined;
+  const [joining, timeMs] = [host.joining(), shownTime(record).ms];
+  const isAfterJoining = joining && timeMs < joining.timeMs && record.header.poolSeq >= joining.seq;
   return {
     id: entryId(record.logKey, record.header.seq),
     author: host.person(user),
     deviceId: deviceOf(record.logKey),
     mine: user === host.self,
-    timeMs: shownTime(record).ms,
+    timeMs,
+    ...(isAfterJoining && { isAfterJoining }),
     heldByOthers: host.heldByOthers(record),
   };
 }

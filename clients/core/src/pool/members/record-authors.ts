@@ -102,6 +102,12 @@ export class RecordAuthors {
     return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
   }
 
+  /** The link by which a member (hex) last joined. */
+  joiningOf(user: string): { readonly seq: number; readonly timeMs: number } | undefined {
+    const seq = this.#members.all().get(user)?.entry.joinedSeq;
+    return seq === undefined ? undefined : { seq, timeMs: this.#states[seq]?.timeMs ?? 0 };
+  }
+
   get owners(): number {
     return this.#members.state.members.filter(({ role }) => role === 'owner').length;
   }

@@ -42,6 +42,7 @@ export function followNews(
   const { sinceMs = 0, wasMissed } = follower;
   gone.throwIfAborted();
   const report = new EntryReport(sinceMs, events, 'with own entries');
+  report.hasHistory = follower.sinceMs !== undefined;
   const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
   let lateRead: Promise<void> = Promise.resolve();
   const update = () => {
