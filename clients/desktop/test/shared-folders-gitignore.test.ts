@@ -105,7 +105,7 @@ t.test('[FOLD-29] a file that becomes ignored stays everywhere, and nobody lacks
   await until('b ignores it', () => !b.folder.parts.ledger.held('dist/app'));
   rmSync(a.at('dist'), { recursive: true });
   await rest(a, b);
-  t.equal(b.tree()['dist/app'], 'one');
+  t.equal(b.tree()?.['dist/app'], 'one');
   t.notOk(isLoosened(b), 'stricter rules need no confirmation');
   await until('there is a second copy', () => hasSecondCopy(a.folders, a.folder));
 });
@@ -146,7 +146,7 @@ t.test(
     const { a, b, connect } = await project(t, { '.gitignore': 'x\n' });
     await connect();
     b.write('.gitignore', 'x\n.env\n');
-    await until('it arrives', () => a.tree()['.gitignore'] === 'x\n.env\n');
+    await until('it arrives', () => a.tree()?.['.gitignore'] === 'x\n.env\n');
     a.write('.env', 'secret');
     b.write('.gitignore', 'x\n');
     await until('a asks', () => isLoosened(a));

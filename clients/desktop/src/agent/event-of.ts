@@ -62,7 +62,7 @@ export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent
         event: 'joined',
         ...facts,
         ...(entry.inviteId && { invite: entry.inviteId }),
-        ...(entry.mine && { isMine: true }),
+        ...(entry.mine && { isMe: true }),
       };
     case 'unreadable':
       return { event: 'unreadable', ...facts };

@@ -100,7 +100,7 @@ export interface Joined extends OtherFacts {
   /** The id of the invite that they used. */
   readonly invite?: string;
   /** It is the agent's person who has joined. */
-  readonly isMine?: true;
+  readonly isMe?: true;
 }
 
 /** A member left or was removed, became an owner, or is no owner any more. */
