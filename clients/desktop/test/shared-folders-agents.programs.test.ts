@@ -50,6 +50,18 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   for (const path of [join(dir, 'Papres'), join(here, 'note')])
     t.match((await folders(a, 'share', path)).errors, /SHARED_FOLDER_NO_DIRECTORY/);
   t.equal((await folders(a, 'resume', 'Papers')).code, 2);
+  const code = join(dir, 'Code');
+  mkdirSync(join(code, '.git'), { recursive: true });
+  for (const name of ['.gitignore', '.env']) writeFileSync(join(code, name), '.env');
+  t.match(
+    (await folders(a, 'share', code, '--no-backup')).out,
+    /^Left out, as in git: \.env, \.git\/$/m,
+  );
+  await folders(a, 'leave', 'Code');
+  const [whole] = (await folders(a, 'share', code, '--no-gitignore', '--no-backup', '--json'))
+    .events;
+  t.match(whole, { name: 'Code', obeysGitignore: undefined, ignored: undefined });
+  await folders(a, 'leave', 'Code');
   const [shared] = (await folders(a, 'share', here, '--json')).events;
   t.match(shared, { event: 'folder', name: 'Papers', path: here, pool: { name: 'My devices' } });
   let listed = '';

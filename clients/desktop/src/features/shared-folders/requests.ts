@@ -82,6 +82,7 @@ export async function measureDirectory(
 /** A folder shares nothing new beside rules that it cannot read. */
 async function patternsAt(directory: string): Promise<readonly string[]> {
   const path = join(directory, GITIGNORE);
+  // A file that has vanished since the listing has no rules.
   const stat = await lstat(path).catch(() => undefined);
   if (!stat?.isFile()) return [];
   return stat.size > IGNORE_FILE_BYTES_MAX ? ['*'] : readFile(path).then(patternsIn, () => ['*']);
