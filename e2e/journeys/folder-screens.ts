@@ -121,7 +121,7 @@ async function share(scene: Scene): Promise<void> {
     await hasFocus(ada.button('Choose a folder'));
     await keyboard.press('Enter');
     await says(ada, here);
-    await says(ada, 'Left out: .git/.');
+    await says(ada, 'Left out: .git/');
     await check('share');
     await ada.page.getByRole('textbox', { name: 'Name' }).press('Enter');
     await says(ada, 'No other computer is connected');
