@@ -21,6 +21,7 @@ import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
 import { AccessEnds } from '../../clients/desktop/src/features/paid-access/access-ends.ts';
+import { loadSettings } from '../../clients/desktop/src/features/shared-folders/folder-settings.ts';
 import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
 import { HEAD_ROWS } from '../../clients/desktop/src/features/shared-folders/parcels/backup.ts';
 import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/owed.ts';
@@ -99,11 +100,15 @@ for (const [commit, forms] of rare.rareSamples()) {
 
   const { silenced } = forms.devices;
   if (silenced)
-    t.test(`${commit}: an owner's settings name the pool and silence a member`, async (t) => {
-      const member = await openAlone(silenced);
-      t.has(member.pool, { name: 'Reef', rules: { silenced: [member.view.me?.userId] } });
-      await member.stop();
-    });
+    t.test(
+      `${commit}: an owner's settings name the pool and silence a member, and a folder's stay`,
+      async (t) => {
+        const member = await openAlone(silenced);
+        t.has(member.pool, { name: 'Reef', rules: { silenced: [member.view.me?.userId] } });
+        t.same(await loadSettings(member.device.store), [rare.GUARDED_FOLDER]);
+        await member.stop();
+      },
+    );
   const { standby, restoredRows } = forms;
   if (restoredRows)
     t.test(`${commit}: a restored cluster has its keys for pushes`, async (t) => {

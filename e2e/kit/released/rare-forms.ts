@@ -162,3 +162,10 @@ export const fakeMachine = (directory: string) => ({
 
 export const FOLDER = { name: 'Charts', nonce: new Uint8Array(16) };
 export const REPORTED_FOLDER = { ...FOLDER, name: 'Reported' };
+/** The settings of a folder that keeps the rules of a `.gitignore` file which another device has loosened. */
+export const GUARDED_FOLDER = {
+  ...{ id: 'guarded', pool: 'pool', root: '/srv/project', writer: 1, wanted: [''], binBytes: 0 },
+  ...{ isReadOnly: false, isEmptied: false },
+  definition: { ...FOLDER, gitignore: 1 },
+  heldRules: [[['', ['.env']]]],
+};

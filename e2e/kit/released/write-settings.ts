@@ -1,8 +1,9 @@
-// Makes a member's device on which an owner's settings have renamed the pool and silenced that member.
+// Makes a member's device on which an owner's settings have renamed the pool and silenced that member. It also has the
+// settings of a shared folder.
 
 import type * as Testing from '@rockpool/client-core/testing';
 import { keptDevice, load } from './kept-device.ts';
-import type { KeptDevice } from './rare-forms.ts';
+import { GUARDED_FOLDER, type KeptDevice } from './rare-forms.ts';
 
 export async function silencedDevice(): Promise<KeptDevice> {
   const { TestWorld, stopAll }: typeof Testing = await load('clients/core/testing/index');
@@ -18,5 +19,7 @@ export async function silencedDevice(): Promise<KeptDevice> {
   await owner.succeeds(owner.rockpool.setSilenced(poolId, member.view.me?.userId ?? '', true));
   await world.time.pass(5_000);
   await stopAll(owner, member);
+  const folders = await load('clients/desktop/src/features/shared-folders/folder-settings');
+  await folders.saveSettings(device.store, GUARDED_FOLDER);
   return device.keep();
 }
