@@ -26,11 +26,14 @@ function collapse(text: string): string {
 
 /**
  * Cleans text of several lines, such as a message: converts it to NFC, ends lines in "\n", removes control
- * characters.
+ * characters. A byte order mark at its start is removed too, because the CBOR decoder drops it and then refuses the encoding.
  */
 export function toCleanLines(text: string): string {
   const unixLines = text.toWellFormed().replace(/\r\n?/g, '\n');
-  return unixLines.replace(forbidden('lines'), '').normalize('NFC');
+  return unixLines
+    .replace(forbidden('lines'), '')
+    .replace(/^\ufeff+/, '')
+    .normalize('NFC');
 }
 
 function forbidden(rule: TextRule): RegExp {

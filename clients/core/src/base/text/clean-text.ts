@@ -7,9 +7,10 @@ const HIDDEN = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]
 
 /** Cleans a text of several lines. Keeps the indentation of the first line, as pasted code needs it. */
 export function cleanLines(text: string): string {
+  // Without its blank lines, the text may begin with a byte order mark again.
   return toCleanLines(text)
     .trimEnd()
-    .replace(/^\s*\n/, '');
+    .replace(/^\s*\n\ufeff*/, '');
 }
 
 /** Whether a text has no visible character. */
