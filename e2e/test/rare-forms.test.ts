@@ -97,7 +97,15 @@ function openAlone(kept: rare.KeptDevice) {
 for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday, extended } = forms.devices;
 
-  const { silenced } = forms.devices;
+  const { silenced, commanded } = forms.devices;
+  if (commanded)
+    t.test(`${commit}: a copy and the mark of a command's text stay`, async (t) => {
+      const a = await openAlone(commanded);
+      const { id = '', entries = [] } = a.view.ownPool ?? {};
+      t.has(await a.succeeds(a.rockpool.readClipboard(id)), { text: '\tcopied\r\n' });
+      t.ok(entries.some((it) => it.kind === 'text' && it.notifiesMe));
+      await a.stop();
+    });
   if (silenced)
     t.test(`${commit}: an owner's settings name the pool and silence a member`, async (t) => {
       const member = await openAlone(silenced);

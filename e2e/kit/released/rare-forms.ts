@@ -33,6 +33,8 @@ export interface RareForms {
     silenced?: KeptDevice;
     /** Not in 819604aa. It has a series of three dates, of which the second is answered and the third cancelled. */
     series?: KeptDevice;
+    /** Not in 819604aa. Its "My devices" has a text that notifies, and a copy. */
+    commanded?: KeptDevice;
   };
   /** The devices of a second cluster, since 08f46f77. */
   readonly later?: Record<

@@ -13,6 +13,7 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
+import { keptOwnPool } from './write-own-pool.ts';
 import { keptSeries } from './write-series.ts';
 import { silencedDevice } from './write-settings.ts';
 
@@ -72,6 +73,7 @@ await session([ben], async (b) => {
 });
 devices.everyday = await ben.keep();
 devices.silenced = await silencedDevice();
+devices.commanded = await keptOwnPool();
 
 /** Runs Ada's device, and keeps it as if it had lost power right after writing this row. */
 async function interrupt(row: string, as: keyof typeof devices) {

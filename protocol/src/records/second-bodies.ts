@@ -11,6 +11,7 @@ import { FOLDERS_KINDS } from './kinds/folders.ts';
 import type { SecondKindRules } from './kinds/kind.ts';
 import { MESSAGES_KINDS } from './kinds/messages.ts';
 import { NOTIFICATIONS_KINDS } from './kinds/notifications.ts';
+import { OWN_DEVICES_KINDS } from './kinds/own-devices.ts';
 import { PINS_KINDS } from './kinds/pins.ts';
 import { POLLS_KINDS } from './kinds/polls.ts';
 import { POOL_KINDS } from './kinds/pool.ts';
@@ -33,6 +34,7 @@ const KINDS = {
   ...WHISPERS_KINDS,
   ...PROFILES_KINDS,
   ...NOTIFICATIONS_KINDS,
+  ...OWN_DEVICES_KINDS,
   ...BOARD_KINDS,
   ...FOLDERS_KINDS,
   ...POOL_KINDS,

@@ -6,6 +6,7 @@ import {
   concatBytes,
   type ErrorCode,
   equalBytes,
+  equalRefs,
   findDevice,
   isDeviceActive,
   type Ref,
@@ -146,7 +147,9 @@ async function refusalOf(
   return (await isMember(commands, request.pool, request.user)) ? undefined : 'SIGNAL_NOT_MEMBER';
 }
 
-function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise<boolean> {
+async function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise<boolean> {
+  // [PUSH-19] A user's own pool has no chain.
+  if (equalRefs(pool, user)) return true;
   const isListed = async () => (await commands.view.poolMembers(pool))?.has(toHex(user[1]));
   return holds(commands, pool, isListed);
 }

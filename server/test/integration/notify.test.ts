@@ -118,6 +118,17 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
   t.notMatch(cluster.logged.join(''), '/send/');
 });
 
+t.test('[PUSH-19] only its user pushes in an own pool, and only to their devices', async (t) => {
+  const { cluster, ada, ben, owner, counted } = await start(t, 1);
+  const node = new NotifyClient(cluster.port('1'), owner.hello.realm, ada.ref);
+  const { endpoint } = stub.subscribe((await node.keys()).vapid!);
+  const push = await node.pushTo(ada, endpoint);
+  t.equal(await node.send(ben, [push]), 'SIGNAL_NOT_MEMBER');
+  t.same(await node.send(ada, [push, await node.pushTo(ben, endpoint)]), []);
+  t.same((await stub.next()).body, push.body);
+  await counted('unwanted', 1);
+});
+
 t.test('[PUSH-11] a node holds a push for its sender, and sends it when it stops', async (t) => {
   const { cluster, ada, ben, node } = await start(t, 1);
   const { vapid, holder } = await node.keys();

@@ -19,7 +19,7 @@ import type { Room } from './room.ts';
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
 export type SendingRoom = Pick<
   Room,
-  Writing | 'host' | 'members' | 'userId' | 'isOwner' | 'rules' | 'message' | 'view'
+  Writing | 'host' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
 >;
 
 export interface SendOptions {
@@ -31,6 +31,8 @@ export interface SendOptions {
   readonly whisperTo?: Id;
   /** A random id, without a slash. A message whose id this device has stored already is not sent again. */
   readonly sendId?: string;
+  /** [PUSH-19] In "My devices", the other devices notify the person only of such a message. Other pools ignore it. */
+  readonly notifiesMe?: boolean;
 }
 
 /** Inside the engine, "everybody" must be said, so that no caller can forget a whisper. */
@@ -50,7 +52,7 @@ export type WriteMessage = (
  */
 export async function prepareMessage(
   room: SendingRoom,
-  { replyTo, mentions, whisperTo, sendId }: Addressed,
+  { replyTo, mentions, whisperTo, sendId, notifiesMe = false }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   // This comes first, because the rules may have changed since the message was stored.
@@ -65,6 +67,7 @@ export async function prepareMessage(
   const answered = replyTo === undefined ? undefined : await findAnswered(room, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
+  const hasNoPush = isUnpushed || (room.isOwn && !notifiesMe);
   const write = async (content: Content, { notesOf, rowsOf }: RecordBatch) => {
     if (recipient !== undefined)
       return room.privateMessages?.write(
@@ -78,6 +81,7 @@ export async function prepareMessage(
       ...(to ? [note('reply', { v: 1, of, to })] : []),
       ...(users ? [note('mention', { v: 1, of, users })] : []),
       ...(preview ? [note('preview', { ...preview, of })] : []),
+      ...(room.isOwn && notifiesMe ? [note('notify', { v: 1, of })] : []),
       ...(notesOf?.(of) ?? []),
     ];
     const batch = { notesOf: allNotesOf, rowsOf };
@@ -89,7 +93,7 @@ export async function prepareMessage(
     const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
       const entryId = await write(content, { notesOf, rowsOf });
       if (entryId !== undefined && !isQuiet)
-        for (const part of room.parts.values()) part.onSent?.(entryId, isUnpushed);
+        for (const part of room.parts.values()) part.onSent?.(entryId, hasNoPush);
       return entryId;
     };
     const entryId = await room.host.sent.once(sendId, writeAndTell);
@@ -97,7 +101,7 @@ export async function prepareMessage(
   };
   return succeeded<WriteMessage>((content, notesOf) => {
     const written = send(content, notesOf);
-    if (!isQuiet && !isUnpushed) for (const part of room.parts.values()) part.onSending?.(written);
+    if (!isQuiet && !hasNoPush) for (const part of room.parts.values()) part.onSending?.(written);
     return written;
   });
 }

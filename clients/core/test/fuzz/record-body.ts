@@ -43,6 +43,8 @@ const RECORDS = [
   ['mention', { v: 1, of: true, users: [new Uint8Array(32)] }],
   ['ring', { v: 1, of: true, step: 'started' }],
   ['forwarded', { v: 1, of: true }],
+  ['notify', { v: 1, of: true }],
+  ['clipboard', { v: 1, of: true, crlf: 1, bom: 0 }],
   ['pushRecords', { v: 1, push: new Uint8Array(32) }],
   [
     'folder',

@@ -45,7 +45,7 @@ export const forwarding = {
         poolId: Id,
         entryIds: readonly Id[],
         toPoolId: Id,
-        options?: Pick<SendOptions, 'whisperTo' | 'sendId'>,
+        options?: Pick<SendOptions, 'whisperTo' | 'sendId' | 'notifiesMe'>,
       ) => Acted<{ readonly entryIds: readonly Id[] }>
     >({ isLocal: true }),
     /** Forwards one text or file to the person's own pool. */

@@ -43,7 +43,7 @@ export async function forward(
     isQuiet = false,
     sendId,
     ...audience
-  }: Pick<SendOptions, 'whisperTo' | 'sendId'> & { readonly isQuiet?: boolean } = {},
+  }: Pick<SendOptions, 'whisperTo' | 'sendId' | 'notifiesMe'> & { readonly isQuiet?: boolean } = {},
 ): Acted<{ readonly entryIds: readonly Id[] }> {
   const isToOwn = engine.rooms.get(toPoolId)?.isOwn === true;
   const originals: Original[] = [];

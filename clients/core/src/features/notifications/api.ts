@@ -23,6 +23,13 @@ declare module '../../view/account.ts' {
   }
 }
 
+declare module '../../view/entries.ts' {
+  interface MessageMarks {
+    /** [PUSH-19] A command or program has sent it to "My devices". */
+    readonly notifiesMe?: true;
+  }
+}
+
 declare module '../../view/pool.ts' {
   interface PoolView {
     /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */

@@ -62,6 +62,8 @@ export class CarriedRecords {
   async #groupsOf(entry: Message): Promise<readonly Group[]> {
     const earlier = this.#ownMessages()
       .filter((it) => it.id !== entry.id && it.whisperTo === undefined)
+      // [OWN-14] A push service may keep a push for a day, and nothing deletes a copy there.
+      .filter((it) => !this.#room.isOwn || it.notifiesMe)
       .slice(-PUSH_EARLIER_MESSAGES_MAX)
       .reverse();
     // A whisper is padded to more than a push holds.

@@ -205,7 +205,9 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
   // The person may have another name in this pool.
   const reader = pool.members.find(({ isMe }) => isMe) ?? me;
   const counts = (entry: TextEntry | FileEntry) =>
-    !(entry.mine || entry.isUnpermitted) && pool.ignored[entry.author.userId] === undefined;
+    (!entry.mine || entry.notifiesMe === true) &&
+    !entry.isUnpermitted &&
+    pool.ignored[entry.author.userId] === undefined;
   const isTold = (entry: TextEntry | FileEntry) =>
     counts(entry) && isWantedBy(levelOf(pool), entry, reader);
   const known = new Map(before.entries.map((entry) => [entry.id, entry]));

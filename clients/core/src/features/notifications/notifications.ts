@@ -3,6 +3,8 @@ import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Marker } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
 import type { Room } from '../../pool/room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { borrowTargets } from './borrowed-targets.ts';
@@ -18,6 +20,14 @@ import { PushSender } from './push-sender.ts';
 
 /** The sections of the shared values that a `push` record repeats. */
 const WISHES = ['notify', 'quiet', 'ignored'];
+
+const NOTIFY = noteKind('notify', { read: () => true, countsUnconfirmed: true });
+/** [PUSH-19] */
+const OWN_POOL_MARKER: Marker = {
+  notes: [NOTIFY],
+  fields: ['notifiesMe'],
+  mark: ({ notes }) => (notes.some(NOTIFY.has) ? { notifiesMe: true } : {}),
+};
 
 declare module '../../pool/sleep/summary.ts' {
   interface Memos {
@@ -101,8 +111,6 @@ async function sendTestPush(
 ): Acted<'gone' | 'taken' | 'noPool'> {
   const keys = await client.serverKeys();
   if (keys === undefined) return failed('OFFLINE');
-  const shared = [...engine.pools.values()].find((it) => it.isMember && !it.isOwn);
-  await engine.sleep.wake(shared?.id ?? '');
   for (const room of engine.rooms.values()) {
     const known = room.isMember && pushRecordsOf.get(room);
     const push = known && (await pushToSelf({ room, records: known }, 'test'));
@@ -128,6 +136,7 @@ function poolPart(
   const joinPush = new JoinPush(client, pool);
   let silenced = '';
   return {
+    ...(room.isOwn && { marker: OWN_POOL_MARKER }),
     actions: {
       setNotifyLevel: async (level) => {
         if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');

@@ -66,7 +66,7 @@ export class NotifyClient {
   /** [PUSH-18] Asks every node, because each knows only the answers to the pushes that it has sent. */
   async hasEnded(endpoint: string): Promise<boolean> {
     const { pools, session } = this.#engine;
-    const pool = [...pools.values()].find((it) => it.isMember && !it.isOwn);
+    const pool = [...pools.values()].find((it) => it.isMember);
     const body = pool && (await this.#signed(pool.ref, { pushes: [], endpoint }));
     if (body === undefined) return false;
     const names = session.hello?.nodes.flatMap(({ name, up }) => (up ? name : [])) ?? [];

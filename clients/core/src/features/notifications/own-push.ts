@@ -126,7 +126,7 @@ export class OwnPush {
 
   /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */
   #hasToTell(room: Room, { user, device }: Account): boolean {
-    if (room.isOwn || !room.isMember || room.isSendingPaused) return false;
+    if (!room.isMember || room.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(room)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
     const devices = [...(room.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];

@@ -136,9 +136,9 @@ export async function pushToSelf(
   return writer && record && sealedPush(room, { writer, record, wishes: record }, payload);
 }
 
-export function isChat({ host, ref }: Room): boolean {
+export function isChat({ host, ref, isOwn }: Room): boolean {
   const chat = chatIn(host.chains.pool(ref)?.links ?? []);
-  return chat !== undefined && !chat.opened;
+  return !isOwn && chat !== undefined && !chat.opened;
 }
 
 /** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */

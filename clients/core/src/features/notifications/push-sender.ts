@@ -153,8 +153,9 @@ export class PushSender {
 
   get #isBehind(): boolean {
     const { room } = this.#pool;
-    const hasOthers = room.isMember && room.members.all().size > 1;
-    return hasOthers && hasUnreadBox(room);
+    const { members, host } = room;
+    const parties = room.isOwn ? members.devicesInUse(host.session.nowMs()) : members.all().size;
+    return room.isMember && parties > 1 && hasUnreadBox(room);
   }
 
   /** Whether the addresses of some recipients must come from elsewhere than this pool's records. */
@@ -188,6 +189,7 @@ export class PushSender {
     const isNewest = entries.newest().findLast(isTextOrFile)?.id === entry.id;
     const isRecent = host.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
     if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
+    if (this.#isSilent(entry)) return;
     // A push that has not left yet is replaced or cancelled anyway.
     const unsent = new Set<string>();
     for (const [key, due] of this.#due) {
@@ -232,8 +234,14 @@ export class PushSender {
     });
   }
 
+  /** [PUSH-19] */
+  #isSilent(entry: Message): boolean {
+    return this.#pool.room.isOwn && !entry.notifiesMe;
+  }
+
   /** `known` has the keys of the targets for which the message was added before. */
   #add(entry: Message, known = new Set<string>()): void {
+    if (this.#isSilent(entry)) return;
     const { room, records } = this.#pool;
     const entries = room.entries.newest();
     const isEarly = this.#isBehind;

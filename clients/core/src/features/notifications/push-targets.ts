@@ -1,4 +1,4 @@
-// [PUSH-13] The browsers of other members that can be woken.
+// [PUSH-13] The browsers that can be woken: those of other members, and in "My devices" the person's other ones.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
@@ -28,11 +28,11 @@ export interface Target {
 export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string, Target> {
   const targets = new Map<string, Target>();
   for (const member of records.size > 0 ? room.view().members : []) {
-    if (member.isMe) continue;
+    if (member.isMe && !room.isOwn) continue;
     const browsers = browsersOf(room, records, member.userId);
     const all = browsers.map(({ record }) => record);
     for (const { deviceId, writer, record } of browsers) {
-      if (record.target === undefined) continue;
+      if (record.target === undefined || deviceId === room.deviceId) continue;
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
       const seemsOnline = path !== 'offline' && !room.away.has(deviceId);
       const state = { isExpired: !room.device(deviceId), seemsOnline, pool: room.ref };

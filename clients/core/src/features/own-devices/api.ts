@@ -1,5 +1,6 @@
 // This device among the others of its person. docs/using/own-devices.md says how people see it.
 
+import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
@@ -36,9 +37,48 @@ declare module '../../view/pool.ts' {
   }
 }
 
+declare module '../../view/entries.ts' {
+  interface MessageMarks {
+    /** [OWN-14] The text is a copy for the person's other devices. `crlf`: its lines ended in CR LF. */
+    readonly clipboard?: 'lf' | 'crlf';
+  }
+}
+
+/** What this device knows of the clipboard that the person's devices share. */
+export interface Clipboard {
+  /** Exactly what was copied last. Omitted if there is no copy, or it was deleted or has not arrived. */
+  readonly text?: string;
+  /**
+   * Why there may be a newer copy. `behind`: this device has not read all that the servers and the devices that are online have.
+   * `unheard`: a device is offline, and no mailbox keeps what it has written.
+   */
+  readonly doubt?: 'behind' | 'unheard';
+}
+
+const ERRORS = {
+  COPY_NOT_EXACT: {
+    message: 'This text cannot be copied exactly.',
+    remedy:
+      'It is blank, mixes line ends, has control characters such as colours, or is not in Unicode NFC. Send it as a file.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly ownDevices: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
 export const ownDevices = {
   name: 'own-devices',
+  errors: ERRORS,
   actions: {
+    /** Puts a text into "My devices" as it is, and deletes the earlier copies. `poolId` must be that of "My devices". */
+    copyText: inPool<(poolId: Id, text: string) => Acted<{ readonly entryId: Id }>>(),
+    /** Asks the mailbox first, for a few seconds at most. */
+    readClipboard: inPool<(poolId: Id) => Acted<Clipboard>>({ isLocal: true }),
     /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
     shareDraft: inPool<(poolId: Id, text: string, replyTo?: Id) => Acted>({ isLocal: true }),
     /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */

@@ -16,6 +16,7 @@ import type { Room } from '../../pool/room.ts';
 import type { Me, OwnDeviceView } from '../../view/account.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ownDevices } from './api.ts';
+import { CLIPBOARD_MARKER, SharedClipboard } from './clipboard.ts';
 import { CopyWatch } from './copy-watch.ts';
 import { Drafts } from './drafts.ts';
 import { FirstSyncState } from './first-sync.ts';
@@ -88,8 +89,12 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   pool(room: Room): PoolPartOf<typeof ownDevices> {
     const drafts = new Drafts(room);
+    const clipboard = room.isOwn ? new SharedClipboard(this.#engine, room) : undefined;
     return {
+      ...(clipboard && { marker: CLIPBOARD_MARKER }),
       actions: {
+        copyText: async (text) => (await clipboard?.copy(text)) ?? failed('CHAIN_UNKNOWN'),
+        readClipboard: async () => (await clipboard?.read()) ?? failed('CHAIN_UNKNOWN'),
         shareDraft: (text, replyTo) => drafts.share(room.view(), text, replyTo),
       },
       view: ({ entries }) => drafts.view(entries),
@@ -103,6 +108,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       },
       onPublished: ({ draft, entries }) => {
         this.#markWriters(entries);
+        clipboard?.deleteOutdated();
         if (draft === undefined)
           this.#log.spawn(
             drafts.endSentDraft(entries),

@@ -84,19 +84,22 @@ function OwnNotifier() {
   const name = lock === undefined ? shown && poolName(shown) : undefined;
   const expiryMs = view.me?.devices.find(({ isThis }) => isThis)?.expiryMs;
   const chats = useMemo(() => chatsByDevice(hasNoLock ? view.pools : []), [hasNoLock, view.pools]);
+  const [ownId, ownName = ''] =
+    hasNoLock && view.ownPool ? [view.ownPool.id, poolName(view.ownPool)] : [];
   useTitle(unread, view.pools.some((pool) => pool.incomingCall) ? t('call.ringing') : name);
   usePush(isOn);
   useOpenedPlace(isOn && isInUse && !isAgentWindow);
   usePushedRecords(view);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
+    const ownPool = ownId === undefined ? undefined : { id: ownId, name: ownName };
     if (runsEngine && isOn)
       saveState(
-        { ...preferences(showsText), unread, expiryMs, chats: JSON.parse(chats) },
+        { ...preferences(showsText), unread, expiryMs, chats: JSON.parse(chats), ownPool },
         hasNoLock,
       ).catch(logged('The state for notifications was not stored.'));
     if (runsEngine) setBadge(unread);
-  }, [runsEngine, isOn, showsText, unread, hasNoLock, expiryMs, chats]);
+  }, [runsEngine, isOn, showsText, unread, hasNoLock, expiryMs, chats, ownId, ownName]);
   const downloaded = useNews(isOn, showsText);
   const notices = document.querySelector('.notices');
   if (downloaded === undefined || notices === null) return null;
@@ -199,10 +202,11 @@ function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): vo
       return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
     }, shownBy),
   );
-  const read = pools.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
-  const withdrawn = useMemo(() => (isOn ? pools.flatMap(withdrawnIds) : []), [isOn, pools]);
+  const all = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
+  const read = all.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
+  const withdrawn = useMemo(() => (isOn ? all.flatMap(withdrawnIds) : []), [isOn, all]);
   // When a message expires, one of these numbers changes.
-  const kept = [ownPool, ...pools].map((pool) => [pool?.unread, pool?.files.length]);
+  const kept = all.map((pool) => [pool.unread, pool.files.length]);
   const state = [isOn, seenId, ...read, ...withdrawn, ...kept].join();
   useEffect(() => {
     if (state) close().catch(logged('Notifications were not closed.'));

@@ -27,9 +27,9 @@ export function mayJoinYet({ me }: ClientView, poolId: Id, timeMs = 0): boolean 
 
 async function isSettled(rockpool: Engine, poolId: string, pushes: readonly KeptPush[]) {
   const view = rockpool.view();
-  const isListed = view.pools.some(
-    ({ id, chat }) => id === poolId || chat?.replaces.includes(poolId),
-  );
+  const isListed =
+    view.ownPool?.id === poolId ||
+    view.pools.some(({ id, chat }) => id === poolId || chat?.replaces.includes(poolId));
   if (!isListed || view.me?.leftPoolIds?.includes(poolId))
     return view.server.status === 'online' && !mayJoinYet(view, poolId, pushes.at(-1)?.timeMs);
   const result = await rockpool.receivePushed(

@@ -10,6 +10,7 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { mayUnlock } from '../restore/passkey-states.ts';
 import { lockedInWords } from '../restore/texts.ts';
 import { InWebClient } from '../window/window-notes.tsx';
+import { CopiedText } from './copied-text.tsx';
 import { firstSyncInWords, poolsSentence } from './first-sync-words.ts';
 import { OwnPoolDetails } from './own-pool-details.tsx';
 import { t } from './texts.ts';
@@ -17,6 +18,7 @@ import './own-pool.css';
 
 export const ownDevices: Feature = {
   pageBars: [atEnd(FirstSyncNote)],
+  messageBodies: [{ takes: (entry) => entry.clipboard !== undefined, Body: CopiedText }],
   ownDetailSections: [OwnPoolDetails],
 };
 

@@ -80,6 +80,8 @@ export interface State extends Preferences {
     | undefined;
   /** The private chats, by the devices of their partners. A locked browser saves none. */
   readonly chats?: Readonly<Record<Id, Id>>;
+  /** [PUSH-19] The id of "My devices", and its name in the person's language. A push has the English one. */
+  readonly ownPool?: { readonly id: Id; readonly name: string } | undefined;
   /** The calls that have rung since a page was last open. */
   readonly rings?: PushedRings;
   /** The pushes whose records no page has taken yet. Undefined if none may be kept, because this browser is locked. */
@@ -113,6 +115,11 @@ export function targetOf({ pool, entry, poolName, author }: PushPayload, state?:
   // A push that tells of no message has an id of zeros.
   if (/^0+$/.test(device)) return { poolId: pool };
   return { poolId: (poolName === author && state?.chats?.[device]) || pool, entryId: entry };
+}
+
+/** [PUSH-19] */
+export function titleOf({ pool, poolName }: PushPayload, state?: State): string {
+  return pool === state?.ownPool?.id ? state.ownPool.name : poolName;
 }
 
 /** [PUSH-13] Once a day in the last days in which a visit extends the sign-in. */

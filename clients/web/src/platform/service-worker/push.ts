@@ -11,6 +11,7 @@ import {
   showMessage,
   showNews,
   targetOf,
+  titleOf,
   withPush,
 } from './notifications.ts';
 import { callNow, withPushedRing } from './pushed-call.ts';
@@ -71,7 +72,14 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
     callState === 'ringing' && !(await countRing(`${message?.pool}/${message?.author}`));
   // A page that got the message through other members has not confirmed it to the sender, and is pushed to all the same.
   const isSilenced = hasRungOften || (await pagesOf(worker)).some(({ focused }) => focused);
-  const told = message && { ...message, call: callState, subject, says, isSilenced };
+  const told = message && {
+    ...message,
+    poolName: titleOf(message, state),
+    call: callState,
+    subject,
+    says,
+    isSilenced,
+  };
   await showMessage(worker.registration, about, told, state);
   if (await tellPages(worker, RECORDS_PUSHED)) return;
   if (state?.paused === undefined || !isReminderDue(state, Date.now())) return;

@@ -1,0 +1,142 @@
+// [OWN-14] The clipboard that a person's devices share: the newest text in "My devices" that has the note `clipboard`.
+
+import { MESSAGE_TEXT_BYTES_MAX, toCleanLines, toHex, utf8 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { succeeded } from '../../base/result.ts';
+import { isBlank } from '../../base/text/clean-text.ts';
+import type { Turns } from '../../base/turns.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import type { Marker } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { Room } from '../../pool/room.ts';
+import { prepareMessage } from '../../pool/write-message.ts';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
+import { note } from '../../records/logs/record-batch.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import type { NewestRecords } from '../../records/readers.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
+import type { Id } from '../../view/entries.ts';
+import { type Clipboard, failed } from './api.ts';
+
+const CLIPBOARD = noteKind('clipboard', {
+  read: ({ crlf }) => (crlf ? 'crlf' : 'lf'),
+  countsUnconfirmed: true,
+});
+
+/** An edit would lose the white space around the text, and would stay a version of it. */
+export const CLIPBOARD_MARKER: Marker = {
+  notes: [CLIPBOARD],
+  fields: ['clipboard', 'isFixed'],
+  mark({ entry, notes }) {
+    const clipboard = notes.findLast(CLIPBOARD.has)?.value;
+    return clipboard && entry.kind === 'text' ? { clipboard, isFixed: true } : {};
+  },
+};
+
+function copyIn(record: HeldRecord) {
+  const body = record.header.kind === 'clipboard' ? secondBodyOf(record) : undefined;
+  if (body?.kind !== 'clipboard') return undefined;
+  const device = toHex(record.header.device);
+  return [device, { ...body, of: body.of.slice(), device, key: keyOf(record) }] as const;
+}
+
+type Copy = NonNullable<ReturnType<typeof copyIn>>[1];
+
+const BOM = '\ufeff';
+
+function exactly(text: string, { crlf, bom }: Pick<Copy, 'crlf' | 'bom'>): string {
+  return (bom ? BOM : '') + (crlf ? text.replaceAll('\n', '\r\n') : text);
+}
+
+export class SharedClipboard {
+  readonly #engine: FeatureContext;
+  readonly #room: Room;
+  /** By device (hex). */
+  readonly #copies: NewestRecords<Copy>;
+  readonly #turns: Turns;
+  readonly #outdated = new WeakSet<Copy>();
+
+  constructor(engine: FeatureContext, room: Room) {
+    this.#engine = engine;
+    this.#room = room;
+    this.#copies = room.newestRecords({ read: copyIn });
+    this.#turns = room.scope.turns();
+  }
+
+  async copy(exact: string): Acted<{ readonly entryId: Id }> {
+    if (utf8(exact).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
+    const text = toCleanLines(exact);
+    const form = {
+      crlf: exact.includes('\r') ? 1 : 0,
+      bom: exact.startsWith(BOM) ? 1 : 0,
+    } as const;
+    if (isBlank(text) || exactly(text, form) !== exact) return failed('COPY_NOT_EXACT');
+    const write = await prepareMessage(this.#room, { whisperTo: undefined });
+    if (!write.ok) return write;
+    return this.#turns.run(async () => {
+      await this.#room.history.read;
+      // The deletion comes first, because only a device's newest copy is found again after a crash.
+      for (const copy of this.#newestFirst()) await this.#delete(copy);
+      return write.value({ text }, (of) => [note('clipboard', { v: 1, of, ...form })]);
+    });
+  }
+
+  async read(): Acted<Clipboard> {
+    const room = this.#room;
+    await room.history.read;
+    if (this.#engine.session.online) await catchUp(room);
+    const [copy] = this.#newestFirst();
+    const entry = copy && (await this.#entryOf(copy));
+    const doubt = copy && entry === undefined ? 'behind' : this.#doubt();
+    const text = copy && entry?.kind === 'text' && exactly(entry.text, copy);
+    return succeeded({ ...(text && { text }), ...(doubt && { doubt }) });
+  }
+
+  /** A device that has copied without knowing this one's copy could not delete it. */
+  deleteOutdated(): void {
+    const { members, deviceId } = this.#room;
+    for (const copy of this.#newestFirst().slice(1)) {
+      if (members.newestId(copy.device) !== deviceId || this.#outdated.has(copy)) continue;
+      this.#outdated.add(copy);
+      logOf(this.#engine.platform, 'own-devices').spawn(
+        this.#turns.run(() => this.#delete(copy)),
+        'An earlier copy was not deleted.',
+      );
+    }
+  }
+
+  #newestFirst(): readonly Copy[] {
+    const { members, userId } = this.#room;
+    const devices = this.#copies.size > 0 ? members.all().get(userId)?.devices.keys() : undefined;
+    return [...(devices ?? [])]
+      .flatMap((device) => this.#copies.of(device) ?? [])
+      .sort((a, b) => compareKeys(b.key, a.key));
+  }
+
+  /** Undefined if only its note has arrived. */
+  async #entryOf({ of }: Copy) {
+    const records = await this.#room.logs.findWithEdits(of);
+    const text = records.find(({ header }) => header.kind === 'text');
+    return text && (await this.#room.message(entryId(text.logKey, text.header.seq))).entry;
+  }
+
+  async #delete(copy: Copy): Promise<void> {
+    const entry = await this.#entryOf(copy);
+    if (entry?.kind === 'text') await this.#room.retract(entry.id);
+  }
+
+  #doubt(): Clipboard['doubt'] {
+    const room = this.#room;
+    const { members, mailbox, unheard } = room.view();
+    const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
+    if (!this.#engine.hasCaughtUp || hasUnreadBox(room)) return 'behind';
+    if (mailbox?.isOn && !mailbox.trouble && !mailbox.waitsForKey) return undefined;
+    const paths = others.map(({ path }) => path).filter((path) => path !== 'offline');
+    const isConnected = paths.every((path) => path !== 'connecting' && path !== 'unreachable');
+    if (paths.length > 0 && !(isConnected && room.peers.hasCaughtUp)) return 'behind';
+    return unheard && 'unheard';
+  }
+}
