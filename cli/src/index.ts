@@ -34,6 +34,7 @@ export {
   readSeconds,
 } from './read-options.ts';
 export { FileTooLongError, readShortFile, UndecodableFileError } from './read-short-file.ts';
+export { RECEIVE_INTO } from './receive-into-option.ts';
 export { type GroupLoader, runCli } from './run-cli.ts';
 export { securityHeaders } from './security-headers.ts';
 export { lastingCommand } from './service/machine.ts';

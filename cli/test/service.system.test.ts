@@ -201,7 +201,7 @@ t.test(
   async (t) => {
     const { run, directory } = machineIn(t, { isRoot: false });
     await run('install agent --disk-limit 1GB', { ROCKPOOL_SERVER: 'pool.example.org' });
-    await run('install agent --always-on --disk-limit 20GB');
+    await run('install agent --always-on --disk-limit 20GB --receive-into /srv/x/../in');
     const [, ...settings] = readFileSync(
       join(directory, 'config/rockpool/agent.env'),
       'utf8',
@@ -210,6 +210,7 @@ t.test(
       'ROCKPOOL_SERVER=pool.example.org',
       'ROCKPOOL_ALWAYS_ON=yes',
       'ROCKPOOL_AGENT_DISK_LIMIT=20GB',
+      'ROCKPOOL_AGENT_RECEIVE_DIR=/srv/in',
       '',
     ]);
     await t.rejects(run('install node --always-on'), /belong to: rockpool service install agent/);

@@ -70,7 +70,7 @@ export const SECTIONS: readonly Section[] = [
   {
     title: 'rockpool agent',
     files:
-      /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|paid-access|pools)\/service/,
+      /cli\/(json-screen|agent-command)|features\/(doctor|files|nearby|paid-access|pools)\/service|files\/receive-into/,
     about:
       'The agent prints the [events of pools](#events-of-pools) and those below. Its `file` has `onRequest: true` if the file comes\nonly with `rockpool receive` or `rockpool files get`.',
     events: {
@@ -89,6 +89,9 @@ export const SECTIONS: readonly Section[] = [
       whisper:
         'A text that only one member may read. It has the same fields as `message`, and another name so that a program which passes on messages does not publish it.',
       progress: 'A file is being downloaded.',
+      saved: 'With --receive-into: a file or folder of "My devices" is saved.',
+      notSaved:
+        'With --receive-into: a file could not be saved. The agent tries again every minute.',
       noRoom: 'A file is not downloaded, because the disk is almost full.',
       cacheFull:
         'The files that this device keeps for its pools exceed the limit of the cache. With `isStopped`, new files come only on request.',

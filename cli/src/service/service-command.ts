@@ -1,11 +1,12 @@
 // `rockpool service`: lets systemd run a node, a mailbox or an agent.
 
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { ALWAYS_ON_DECLARATIONS, alwaysOnVariables } from '../always-on-options.ts';
 import { type Environment, type Subcommand, UsageError } from '../command.ts';
 import { command } from '../declare-command.ts';
 import { readShortFile } from '../read-short-file.ts';
+import { RECEIVE_INTO } from '../receive-into-option.ts';
 import { shellWord } from '../shell-word.ts';
 import { COPIES_OF_NPX, type Machine, thisMachine } from './machine.ts';
 import { type Service, serviceOf, stepsAfterInstall, stepsAfterRemove } from './services.ts';
@@ -24,7 +25,7 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
     name: 'service',
     summary: 'starts a node, a mailbox or an agent with this machine (systemd)',
     forms: [
-      'install|remove [node|mailbox|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit]',
+      'install|remove [node|mailbox|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit] [--receive-into]',
     ],
     terms: {
       agent: 'a service of yours, which runs as you (the default)',
@@ -33,6 +34,7 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
     },
     options: {
       ...ALWAYS_ON_DECLARATIONS,
+      'receive-into': RECEIVE_INTO.option,
     },
     notes: [
       'The ROCKPOOL_ variables that are set now become the first settings of the service.',
@@ -40,7 +42,14 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
     ].join('\n'),
     async run({ env, terminal, options: values, positionals }) {
       const machine = machineOf(env);
-      const chosen = alwaysOnVariables(values);
+      const into = values['receive-into'];
+      if (into !== undefined && /\p{Cc}/u.test(into))
+        throw new UsageError('--receive-into takes a path without control characters');
+      const chosen = {
+        ...alwaysOnVariables(values),
+        // The service runs in another directory. An empty value turns the saving off.
+        ...(into !== undefined && { [RECEIVE_INTO.variable]: into && resolve(into) }),
+      };
       const [action, kind = machine.isRoot ? 'node' : 'agent', ...more] = positionals;
       if (action !== 'install' && action !== 'remove') {
         throw new UsageError('say install or remove');

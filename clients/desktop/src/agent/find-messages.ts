@@ -189,9 +189,11 @@ export async function sendOptions(
   source: Source,
   { pool, replyTo, whisperTo }: Addressing,
 ): Promise<SendOptions> {
-  if (replyTo === undefined) return whisperTo === undefined ? {} : { whisperTo };
+  // [PUSH-19] Only commands and programs send this way, and no window does.
+  const notifiesMe = true;
+  if (replyTo === undefined) return { notifiesMe, ...(whisperTo !== undefined && { whisperTo }) };
   const { entry } = await findPresent(source, { pool, message: replyTo });
   const partner = entry.whisperTo && (entry.mine ? entry.whisperTo : entry.author);
   const to = partner?.userId ?? whisperTo;
-  return { replyTo: entry.id, ...(to !== undefined && { whisperTo: to }) };
+  return { notifiesMe, replyTo: entry.id, ...(to !== undefined && { whisperTo: to }) };
 }

@@ -57,6 +57,7 @@ export interface RunAgentOptions {
   readonly mode?: AgentMode;
   /** The platform must have its fragment as `arrivalFragment`. */
   readonly invite?: AgentInvite | undefined;
+  readonly receiveInto?: AgentHost['receiveInto'];
   /** Aborts when the agent should stop. */
   readonly stop: AbortSignal;
   readonly signOut?: AgentHost['signOut'];
@@ -72,6 +73,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     tell: (notice) => screen.notice?.(notice),
     alwaysOn: options.mode?.isAlwaysOn ? options.mode : undefined,
     signOut: options.signOut,
+    receiveInto: options.receiveInto,
     checkWarnings: () => checkWarnings?.(),
   });
   await features.beforeEngine();
@@ -90,7 +92,8 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     log.info('The control socket listens.');
     try {
       const sinceMs = await signIn(rockpool, options);
-      const message = options.invite && (await joinWithAccount(rockpool, options.invite));
+      const message =
+        options.invite && (await joinWithAccount(rockpool, options.invite, sinceMs > 0));
       if (message) screen.inviteUnused?.(message);
       log.info('This device is signed in.');
       await Promise.all(features.services.map((it) => it.onSignedIn?.()));

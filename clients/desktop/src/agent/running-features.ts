@@ -27,6 +27,8 @@ export interface AgentHost {
   readonly dataDirectory: string;
   /** Set on an always-on device. */
   readonly alwaysOn?: { readonly diskLimitBytes: number } | undefined;
+  /** The absolute path of the directory in which the files of "My devices" are saved as they come. */
+  readonly receiveInto?: string | undefined;
   tell(notice: Notice): void;
   /** Asks all services for their warnings again. That also happens after each change of the view. */
   checkWarnings(): void;

@@ -1,11 +1,13 @@
 // `rockpool agent`: runs this device until SIGINT, SIGTERM or SIGHUP.
 
+import { resolve } from 'node:path';
 import {
   ALWAYS_ON_DECLARATIONS,
   type AlwaysOnChoice,
   type CommandContext,
   command,
   InputLines,
+  RECEIVE_INTO,
   readAlwaysOn,
   type Subcommand,
   UsageError,
@@ -56,6 +58,7 @@ const OPTIONS = {
     value: 'PORT',
     help: 'the TCP port for TLS connections with other agents: a number, any or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
   },
+  'receive-into': RECEIVE_INTO.option,
   ...ALWAYS_ON_DECLARATIONS,
   'sign-out': {
     help: 'remove this device from your account, and delete its keys, messages and files',
@@ -75,13 +78,13 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     summary:
       'makes this machine a device of yours, without a browser; the first start adds it to your account',
     forms: [
-      '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--json] [--verbose]',
+      '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--receive-into] [--json] [--verbose]',
       'LINK [--name] [--data]',
       '--always-on [--for-everybody] [--disk-limit]',
       '--sign-out [--yes] [--server] [--data]',
     ],
     terms: {
-      LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool',
+      LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool; in a terminal, the link of `rockpool invite --first-admin` works too',
     },
     options: OPTIONS,
     notes: [
@@ -94,7 +97,8 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       const hideAddress = yesOrNo('--hide-address', options['hide-address']);
       const joins = yesOrNo('--join-unasked', options['join-unasked']);
       const directPort = readDirectPort(options['direct-port'], env);
-      const invite = readInvite(context.positionals, options);
+      const invite = readInvite(context, options);
+      const receiveInto = options['receive-into'] ?? env[RECEIVE_INTO.variable];
       const stop = new AbortController();
       void stopped.then(() => stop.abort());
       // A closed terminal sends SIGHUP, and systemd sends it right after SIGTERM when it ends a login session.
@@ -115,6 +119,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           joins,
           directPort,
           alwaysOn,
+          receiveInto: receiveInto ? resolve(receiveInto) : undefined,
           invite,
           stop,
         };
@@ -140,16 +145,18 @@ interface AgentStart {
   readonly joins: boolean | undefined;
   readonly directPort: number | 'off';
   readonly alwaysOn: AlwaysOnChoice;
+  readonly receiveInto: string | undefined;
   readonly invite: AgentInvite | undefined;
   readonly stop: AbortController;
 }
 
 /** No message repeats the link, because it is a secret. */
 function readInvite(
-  [link, ...more]: readonly string[],
+  { positionals: [link, ...more], terminal }: CommandContext & { positionals: readonly string[] },
   options: {
     name?: string | undefined;
     server?: string | undefined;
+    json?: boolean | undefined;
     'sign-out'?: boolean | undefined;
   },
 ): (AgentInvite & { readonly origin: string }) | undefined {
@@ -158,7 +165,8 @@ function readInvite(
   if (link === undefined) return undefined;
   const url = URL.parse(link.trim());
   const fragment = url?.hash.slice(1) ?? '';
-  if (url === null || more.length > 0 || readArrival(fragment).kind !== 'invite')
+  const { kind } = readArrival(fragment);
+  if (url === null || more.length > 0 || (kind !== 'invite' && kind !== 'firstAdmin'))
     throw new UsageError(
       'give one whole invite link, in quotes; the address of a server follows --server',
     );
@@ -166,7 +174,10 @@ function readInvite(
   const origin = originOf(`${url.protocol}//${url.host}`);
   if (server !== undefined && originOf(server) !== origin)
     throw new UsageError(`the invite is for ${origin}; leave out --server`);
-  return { origin, fragment, name: toCleanLine(name ?? '') || undefined };
+  // The paper key goes to standard error, and with --json to a program.
+  const hasTerminal = terminal.askSecret !== undefined && options.json !== true;
+  const firstAdmin = kind === 'firstAdmin' && { firstAdmin: { hasTerminal } };
+  return { origin, fragment, name: toCleanLine(name ?? '') || undefined, ...firstAdmin };
 }
 
 function yesOrNo(option: string, text: string | undefined): boolean | undefined {
@@ -206,6 +217,7 @@ async function run(
           hideAddress,
           mode,
           invite: start.invite,
+          receiveInto: start.receiveInto,
           stop: stop.signal,
           signOut() {
             isSigningOut = true;

@@ -98,6 +98,7 @@ export class TextScreen implements AgentScreen {
       this.#line.printMessage(
         `Rockpool, open ${this.#origin} and choose Settings > Account > Add a device.`,
       );
+      this.#line.printMessage('In a terminal, run `rockpool devices add CODE` there instead.');
     }
     const { isVisible, columns, rows } = this.#line;
     const lines = codeLines({ code, link }, isVisible ? { columns, rows } : undefined);

@@ -133,6 +133,14 @@ export const AGENT_ERRORS = {
     'Nobody said whether the digits are the same.',
     'Run `rockpool agent` in a terminal and answer there. With --json, the program that starts it must answer.',
   ),
+  DEVICE_NEEDS_TERMINAL: entry(
+    'A person must compare six digits to add a device, and there is no terminal to ask in.',
+    'Run the command in a terminal, over SSH with `ssh -t`.',
+  ),
+  AGENT_ADMIN_NEEDS_TERMINAL: entry(
+    'The first account is made only in a terminal, so that no log keeps its paper key.',
+    'Run the command in a terminal, without --json and without redirecting it. The link is still unused.',
+  ),
   POOL_UNKNOWN: entry(
     'You are not in a pool with this name.',
     '`rockpool pools` lists your pools.',
@@ -176,6 +184,19 @@ export const AGENT_ERRORS = {
     'Save it as UTF-8.',
   ),
   TEXT_TOO_LONG: entry('The text is longer than 32 KiB.', 'Send the text as a file.'),
+  COPY_EMPTY: entry(
+    'Standard input is empty, so the earlier copy stays.',
+    'Pipe a text into `rockpool copy`.',
+  ),
+  COPY_NOT_UTF8: entry(
+    'The input is not text in UTF-8, so it cannot be copied exactly.',
+    'Send it as a file: `rockpool send - --name NAME --to me`.',
+  ),
+  PASTE_EMPTY: entry('This device has no copy.', 'Run `rockpool copy` on one of your devices.'),
+  PASTE_BEHIND: entry(
+    'This device has no copy so far, but it has not caught up with your other devices.',
+    'Try again in a moment. `rockpool status --agent` says whether it is connected.',
+  ),
   BROADCAST_UNREADABLE: entry(
     'The file or stream cannot be read.',
     'Use MP4, Matroska, WebM, MPEG-TS, Ogg, MP3 or FLAC. `ffmpeg -i FILE -c copy -f matroska -` makes a stream of most others.',

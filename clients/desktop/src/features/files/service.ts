@@ -15,6 +15,7 @@ import type { News } from '../../agent/report-entries.ts';
 import type { AgentHost, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { LostOriginals } from './lost-originals.ts';
+import { ReceiveInto } from './receive-into.ts';
 import { SavedFiles } from './saved-files.ts';
 
 declare module '../../agent/request.ts' {
@@ -24,7 +25,9 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export async function start({ platform, tell }: AgentHost, rockpool: Rockpool): Promise<Service> {
+export async function start(host: AgentHost, rockpool: Rockpool): Promise<Service> {
+  const { platform, tell, receiveInto } = host;
+  const receiver = receiveInto === undefined ? undefined : new ReceiveInto(host, receiveInto);
   const saved = await SavedFiles.load(platform.store);
   const lost = await LostOriginals.load(platform.store);
   const fileLimits = new FileLimits(rockpool);
@@ -34,7 +37,13 @@ export async function start({ platform, tell }: AgentHost, rockpool: Rockpool): 
     provides: { saved, fileLimits },
     onSignedIn: () => fileLimits.load(),
     markNews: (news) => fileLimits.mark(news),
+    async beforeStop() {
+      await receiver?.stop();
+      return [];
+    },
+    stop: () => receiver?.stop(),
     onView(view) {
+      if (view.ownPool) receiver?.start(view.ownPool.id);
       const { storageExcessBytes: excessBytes, isStorageFull } = view.me ?? {};
       const severity = Number(excessBytes !== undefined) + Number(isStorageFull === true);
       if (severity > told) tell(cacheFullNotice(excessBytes ?? 0, isStorageFull));

@@ -20,7 +20,6 @@ import {
   anyId,
   flag,
   noInput,
-  passOn,
   request,
   requestTable,
   typedText,
@@ -88,7 +87,11 @@ export const MESSAGES = requestTable({
   retract: request(map({ message: anyId }, inPool), (input, context) =>
     change(context, input, (pool, entry) => context.rockpool.retract(pool, entry)),
   ),
-  forward: passOn('forward', ['pool', anyId], ['entries', array(anyId, 1)], ['to', anyId]),
+  forward: request(
+    map({ ...inPool, entries: array(anyId, 1), to: anyId }),
+    async ({ pool, entries, to }, { rockpool }) =>
+      unwrap(await rockpool.forward(pool, entries, to, { notifiesMe: true })),
+  ),
 });
 
 /** Resolves to the copy. */

@@ -21,7 +21,7 @@ import {
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
-import { waitForSignals } from '../../platform/sending/end-of-input.ts';
+import { readShortInput } from '../../platform/sending/read-short-input.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
 import { forwardMessage, MESSAGES } from './requests.ts';
 
@@ -168,29 +168,9 @@ function queuedMessage(pool: string): string {
   return `Queued for ${pool}. No other device is online; the agent delivers the message later.`;
 }
 
-/** Rejects when `signal` aborts, because the input may never end. */
 async function readText(input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  const read = async () => {
-    let bytes = 0;
-    for await (const chunk of input) {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      // UTF-16 takes up to twice the bytes of UTF-8, and two for its mark.
-      if (bytes > 2 * MESSAGE_TEXT_BYTES_MAX + 2) throw new AgentError('TEXT_TOO_LONG');
-    }
-    await waitForSignals();
-  };
-  const aborted = Promise.withResolvers<never>();
-  const onAbort = () => aborted.reject(signal.reason);
-  signal.addEventListener('abort', onAbort);
-  if (signal.aborted) onAbort();
-  try {
-    await Promise.race([read(), aborted.promise]);
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-  }
-  const text = decodeText(Buffer.concat(chunks));
+  // UTF-16 takes up to twice the bytes of UTF-8, and two for its mark.
+  const text = decodeText(await readShortInput(input, 2 * MESSAGE_TEXT_BYTES_MAX + 2, signal));
   if (text === undefined) throw new AgentError('TEXT_ENCODING');
   return text;
 }

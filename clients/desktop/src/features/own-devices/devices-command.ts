@@ -1,10 +1,10 @@
 // `rockpool devices`: lists the devices of your account, and changes them. A passkey must confirm some changes, so the
 // command prints a link to the web client, and waits until the change is made there.
 
-import { type CommandContext, command, UsageError } from '@rockpool/cli';
+import { type CommandContext, command, confirm, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import { choose, KIND_WORDS, shortId } from '../../agent/choose.ts';
-import { linkLines } from '../../cli/code-lines.ts';
+import { linkLines, spaced } from '../../cli/code-lines.ts';
 import { LiveLine } from '../../cli/live-line.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
@@ -16,6 +16,7 @@ import {
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { ADDING } from './add-requests.ts';
 import type { AccountSummary } from './requests.ts';
 import { DEVICES } from './requests.ts';
 
@@ -24,9 +25,10 @@ const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', tim
 
 export const devicesCommand = command({
   name: 'devices',
-  summary: 'lists your devices, renames this one, removes a lost one, and manages your passkeys',
-  forms: ['[--json]', 'rename NAME', 'remove DEVICE', 'passkeys'],
+  summary: 'lists, adds and removes your devices, renames this one, and manages your passkeys',
+  forms: ['[--json]', 'add CODE', 'rename NAME', 'remove DEVICE', 'passkeys'],
   terms: {
+    add: 'adds the new device that shows CODE; it always asks you to compare six digits, so it needs a terminal',
     rename: 'gives this device a name; the members of your pools see it',
     remove:
       'signs a lost device out, wherever it is; DEVICE is a name, or the beginning of a name or id',
@@ -41,9 +43,14 @@ export const devicesCommand = command({
   run(context) {
     const { options, positionals } = context;
     const [word, ...given] = positionals;
+    if (word === 'add') {
+      if (given.length === 0) throw new UsageError('rockpool devices add takes CODE');
+      // The new device shows its code with spaces.
+      return withAgent(context, options, (task) => add(context, options, task, given.join('')));
+    }
     const takes = { rename: 'NAME', remove: 'DEVICE', passkeys: '' }[word ?? ''];
     if (word !== undefined && takes === undefined) {
-      throw new UsageError('rockpool devices takes rename, remove, passkeys, or none of them');
+      throw new UsageError('rockpool devices takes add, rename, remove, passkeys, or none of them');
     }
     if (given.length !== (takes ? 1 : 0)) {
       throw new UsageError(`rockpool devices ${word ?? ''} takes ${takes || 'nothing more'}`);
@@ -82,6 +89,29 @@ function list({ terminal }: CommandContext, { json }: AgentOptions, account: Acc
   });
   terminal.out(textTable(['device', 'id', 'kind', 'added', 'last seen'], rows));
   terminal.error(waysBack(account));
+}
+
+async function add(
+  { terminal }: CommandContext,
+  { json }: AgentOptions,
+  task: AgentTask,
+  code: string,
+): Promise<void> {
+  const { agent, signal } = task;
+  if (terminal.askSecret === undefined) throw new AgentError('DEVICE_NEEDS_TERMINAL');
+  const { digits, other } = await agent.request(ADDING.findDevice, { code });
+  if (other !== undefined) {
+    const network = other.nearby ? 'in the same network' : 'in another network';
+    const kind = KIND_WORDS[other.kind];
+    terminal.error(plainLine(`The new device (${kind}) is at ${other.address}, ${network}.`));
+  }
+  terminal.error('It gets all your pools and messages, so add it only if it is yours.');
+  terminal.error(`\n      ${spaced(digits)}\n`);
+  const answer = await confirm(terminal, 'Does it show the same digits?', { signal });
+  if (answer === 'yes') terminal.error('If the new device asks too, answer there.');
+  await agent.request(ADDING.confirmDevice, { same: answer === 'yes' });
+  if (json === true) terminal.out(jsonLine({ event: 'changed', ...(await accountOf(task)) }));
+  else terminal.error('The device is added.');
 }
 
 async function rename(

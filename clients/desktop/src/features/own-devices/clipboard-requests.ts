@@ -1,0 +1,48 @@
+// The requests of `rockpool copy` and `paste`.
+
+import { type ClientView, deliveryMark } from '@rockpool/client-core';
+import { MESSAGE_TEXT_BYTES_MAX, map } from '@rockpool/protocol';
+import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
+import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+/** An agent that has just started needs this long to connect, and to fetch what the others have. */
+const CATCH_UP_MS = 8_000;
+/** Not all that ends a doubt changes the view, so the clipboard is read again after this time. */
+const READ_AGAIN_MS = 500;
+
+export const CLIPBOARD = requestTable({
+  copy: request(
+    map({ text: typedText(MESSAGE_TEXT_BYTES_MAX) }),
+    async ({ text }, { rockpool, view }) => {
+      const pool = ownPoolOf(view).id;
+      return { pool, entry: unwrap(await rockpool.copyText(pool, text)).entryId };
+    },
+  ),
+  /** Whether another device or the servers have the copy. It waits a moment for a device that is online. */
+  copyDelivered: request(map({ entry: anyId }), async ({ entry: id }, context) => {
+    const isOut = await waitForViewUpTo(CATCH_UP_MS, context, context.gone, (view) => {
+      const pool = ownPoolOf(view);
+      const entry = pool.entries.findLast((it) => it.id === id);
+      // A newer copy has replaced it.
+      if (entry?.kind === 'retracted') return true;
+      if (entry?.kind !== 'text') return undefined;
+      if (deliveryMark(entry, pool)?.state !== 'here') return true;
+      return view.me?.devices.some(({ isThis, online }) => online && !isThis) ? undefined : false;
+    });
+    return isOut ?? false;
+  }),
+  paste: request(noInput, async (_, { rockpool, view, clock, gone }) => {
+    const endMs = clock.nowMs() + CATCH_UP_MS;
+    for (;;) {
+      const clipboard = unwrap(await rockpool.readClipboard(ownPoolOf(view).id));
+      if (clipboard.doubt !== 'behind' || clock.nowMs() >= endMs || gone.aborted) return clipboard;
+      await new Promise<void>((resolve) => clock.after(READ_AGAIN_MS, resolve));
+    }
+  }),
+});
+
+function ownPoolOf({ ownPool }: ClientView) {
+  if (ownPool === undefined) throw new AgentError('AGENT_NOT_LINKED');
+  return ownPool;
+}
