@@ -100,6 +100,10 @@ const AGENT: Rows = {
     'any',
     'like --direct-port: the TCP port for TLS connections with other agents, or off',
   ],
+  ROCKPOOL_AGENT_RECEIVE_DIR: [
+    '',
+    'like --receive-into: the directory in which the files of My devices are saved',
+  ],
   ROCKPOOL_ALWAYS_ON: [
     '',
     'yes: like --always-on; no: like --no-always-on. With containers, yes starts such an agent',
