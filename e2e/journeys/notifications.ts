@@ -32,7 +32,7 @@ interface Scene {
 
 journey(
   'a person hears of messages while a tab is open, and by Web Push while none is',
-  tags({ tier: 'ci', features: ['notifications'] }),
+  tags({ tier: 'ci', features: ['notifications', 'own-devices'] }),
   async ({ directory, running }) => {
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
@@ -61,6 +61,8 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   const agent = await AgentDevice.create();
   const pushed = await whileClosed(scene, agent).finally(() => agent.leave());
   await afterSenderHasGone(scene);
+  const own = await AgentDevice.create();
+  await fromOwnCommands(scene, own).finally(() => own.leave());
   await test.step('a test notification takes the way of a push', async () => {
     await inDialog(ben, async () => {
       await ben.press('Send a test notification');
@@ -349,6 +351,44 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
     ben.complaints.push(...complaints.filter((it) => !it.includes('ERR_INTERNET_DISCONNECTED')));
     await browser.shows();
     await choosePool(ben, 'My devices');
+  });
+}
+
+async function fromOwnCommands(
+  { test, stub, ben, browser }: Scene,
+  own: AgentDevice,
+): Promise<void> {
+  const { origin } = test.cluster;
+  await test.step("a command notifies its person's open browser, and a copy does not", async () => {
+    await choosePool(ben, 'Harbour');
+    await own.joinAccount(ben, 2);
+    await own.sendMessage('Backup is done', 'me');
+    await browser.shows('My devices | Ben: Backup is done');
+    const input = '  **not bold**\n\t# no heading\n';
+    assert.equal((await own.agent.run(['copy'], { input })).code, 0);
+    await hasTitle(ben, '(2) Harbour · Rockpool');
+    await browser.shows('My devices | Ben: Backup is done');
+    await choosePool(ben, 'My devices');
+    await ben.page.context().grantPermissions(['clipboard-read', 'clipboard-write'], { origin });
+    await ben.page.locator('.copied-text').getByRole('button', { name: 'Copy' }).click();
+    await ben.page.getByRole('status').getByText('Copied').waitFor();
+    assert.equal(await ben.page.evaluate(() => navigator.clipboard.readText()), input);
+    await hasReadAll(ben);
+    await browser.shows();
+  });
+  await test.step('a command wakes the closed browser, which then has the text', async () => {
+    await ben.open('about:blank');
+    await own.sendMessage('Disk is full', 'me');
+    const { body } = await stub.next();
+    await own.stop();
+    const payload = browser.subscription?.decrypt(body) ?? new Uint8Array();
+    await browser.deliverBytes(payload);
+    await browser.shows('My devices | Ben: Disk is full');
+    const { pool, entry } = decodePush(payload)?.message ?? {};
+    await ben.open(`${origin}/#/pools/${pool}/messages/${entry}`);
+    await ben.reads('Disk is full');
+    await browser.keepsPushes(0);
+    await browser.shows();
   });
 }
 
