@@ -352,6 +352,13 @@ export const ERRORS = {
     'Too many connections.',
     'Close other tabs, or wait a moment.',
   ),
+  APP_TOO_MANY_ENDED: entry(
+    429,
+    0,
+    'never',
+    'This device has ended too many app passes in the last 30 days.',
+    'Sign this device out, which ends all its passes.',
+  ),
   LIMIT_BACKPRESSURE: entry(
     429,
     4429,

@@ -301,3 +301,12 @@ export const PARCEL_BATCHES_MAX = 1024;
 export const PARCEL_RECIPIENTS_MAX = 256;
 /** Payload of one block frame. Five frames hold a block, and each stays below 64 KiB with its header. */
 export const BLOCK_FRAME_PAYLOAD_BYTES = 60 * 1024;
+
+/** The life of an app pass. */
+export const APP_PASS_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
+/** The app passes that one device has ended and that have not expired yet. */
+export const APP_PASSES_ENDED_MAX = 256;
+/** The peers in one room of an app, including oneself. */
+export const ROOM_PEERS_MAX = 16;
+/** One message between the peers of a room. */
+export const ROOM_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;

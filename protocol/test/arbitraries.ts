@@ -189,6 +189,7 @@ export const clientFrame = fc.oneof(
   frame('anchorInvite', { re, to: id, body: upTo(1024, 1) }),
   frame('visit', { re, user: ref, body: upTo(1024, 1) }),
   frame('visitAnswer', { re, to: id, body: upTo(1024, 1) }),
+  frame('endAppPass', { re, pass: id, expiry: re }),
   frame('ping', { re }),
 );
 

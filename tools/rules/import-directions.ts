@@ -210,6 +210,19 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'clients/desktop/testing', files: ['clients/desktop'], packages: 'any', node: true },
   { path: 'clients/desktop/test', files: ['clients/desktop'], packages: 'any', node: true },
 
+  {
+    path: 'clients/room/src',
+    files: ['clients/room/src'],
+    packages: [PROTOCOL, '@rockpool/client-core', 'idb', 'node-datachannel', 'ws'],
+    node: false,
+  },
+  {
+    path: 'clients/room/test',
+    files: ['clients/room', 'server/test/kit'],
+    packages: 'any',
+    node: true,
+  },
+
   { path: 'cli/src', files: ['cli/src'], packages: [PROTOCOL, 'uqr'], node: true },
   { path: 'cli/test', files: ['cli'], packages: 'any', node: true },
   { path: 'bin/test', files: ['bin'], packages: TEST_PACKAGES, node: true },
@@ -311,7 +324,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|room|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -229,6 +229,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'visit':
       case 'visitAnswer':
         return passVisit(this.#cluster.sockets, this, frame);
+      case 'endAppPass':
+        return { type: 'ok' };
       case 'admin':
       case 'anchorOffer':
         return refusal('AUTH_NOT_ADMIN');

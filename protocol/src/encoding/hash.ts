@@ -28,7 +28,10 @@ export type SignTag =
   | 'notify'
   | 'mailboxticket'
   | 'mailboxkey'
-  | 'mailboxstatus';
+  | 'mailboxstatus'
+  | 'apppass'
+  | 'apppeer'
+  | 'appsocket';
 export type HashTag =
   | 'link'
   | 'register'
@@ -48,7 +51,12 @@ export type HashTag =
   | 'meetdigits'
   | 'mailboxkey'
   | 'mailboxlist'
-  | 'mailboxsecret';
+  | 'mailboxsecret'
+  | 'apppass'
+  | 'appname'
+  | 'approom'
+  | 'apppeer'
+  | 'appsignal';
 export type MacTag = 'person' | 'meetmac' | 'mailbox';
 
 /**

@@ -196,6 +196,8 @@ export const clientFrameShape = union('type', {
   visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: visitBody }),
   /** This device has failed to connect to another one that was awake. */
   unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultShape }),
+  /** Ends an app pass that this device has signed. `pass` is its id, and `expiry` its date. The answer is `ok`. */
+  endAppPass: map({ type: oneOf('endAppPass'), re, pass: bytes(32), expiry: uint() }),
   ping: map({ type: oneOf('ping'), re }),
 });
 export type ClientFrame = ShapeType<typeof clientFrameShape>;

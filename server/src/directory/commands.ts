@@ -125,6 +125,15 @@ export const commandShape = union('kind', {
   setPushKey: map({ v, kind: oneOf('setPushKey'), ...pushKeyFields }),
   /** Level 4. Sent to META: like `setPushKey`, and deletes the keys that a restore has brought. */
   renewPushKey: map({ v, kind: oneOf('renewPushKey'), ...pushKeyFields }),
+  /** Level 4. Sent to the user's slot: the device ends an app pass that it has signed. */
+  endAppPass: map({
+    v,
+    kind: oneOf('endAppPass'),
+    user: refShape,
+    device: hash,
+    pass: hash,
+    expiry: uint(),
+  }),
   /** Level 3. Sent to the user's slot. */
   deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refShape }),
   /** Level 3. Sent to META. */

@@ -20,6 +20,7 @@ import { renewPushKey, setPushKey } from './apply-push-key.ts';
 import { settleChain } from './apply-settle.ts';
 import { appendUserLink, dropPending, putUserGenesis } from './apply-user.ts';
 import { type Command, type CommandKind, type CommandOf, decodeCommand } from './commands.ts';
+import { endAppPass } from './ended-passes.ts';
 import { GRACE_KEY, prefixOf } from './keys.ts';
 import {
   type Handler,
@@ -72,6 +73,7 @@ const HANDLERS: Handlers = {
   setAdmin,
   setPushKey,
   renewPushKey,
+  endAppPass,
 };
 
 export function createDirectory(options: DirectoryOptions): StateMachine {

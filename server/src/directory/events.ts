@@ -27,6 +27,8 @@ const eventShape = union('event', {
   userDropped: map({ v, event: oneOf('userDropped'), user: refShape }),
   /** The operator suspended the account. Its sockets must be closed. */
   accountSuspended: map({ v, event: oneOf('accountSuspended'), user: refShape }),
+  /** A device of the user ended an app pass. */
+  appPassEnded: map({ v, event: oneOf('appPassEnded'), user: refShape }),
   /** The operator changed who may create an account, or how much each may have. */
   accountSettingsChanged: map({ v, event: oneOf('accountSettingsChanged') }),
   /** A link was added to the pool's chain. `joined` is the user that it made a member, if any. */

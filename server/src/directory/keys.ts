@@ -23,6 +23,8 @@ export const KEY_PREFIXES = {
   pendingAccount: 0x77,
   /** `m` user id -> how often the user has tried codes of new devices, and since when. */
   pairingTries: 0x6d,
+  /** `z` user id, device id -> the app passes that the device has ended before their date. */
+  endedPasses: 0x7a,
   /** `a` user id -> the day on which the account was last used, and since when it is suspended or deleted. */
   account: 0x61,
   /** `p` pool id -> replayed state of the pool's chain, and its size. */
@@ -76,6 +78,8 @@ export const userPoolsKey = (userId: Bytes): Bytes => key('userPools', userId);
 export const membershipChangesKey = (userId: Bytes): Bytes => key('membershipChanges', userId);
 export const pendingAccountKey = (userId: Bytes): Bytes => key('pendingAccount', userId);
 export const pairingTriesKey = (userId: Bytes): Bytes => key('pairingTries', userId);
+export const endedPassesKey = (userId: Bytes, device: Bytes): Bytes =>
+  key('endedPasses', userId, device);
 export const accountKey = (userId: Bytes): Bytes => key('account', userId);
 export const poolStateKey = (poolId: Bytes): Bytes => key('poolState', poolId);
 export const poolLinksPrefix = (poolId: Bytes): Bytes => key('poolLink', poolId);

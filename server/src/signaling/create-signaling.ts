@@ -160,6 +160,7 @@ export async function notifyHub(
     case 'adminClaimed':
     case 'adminsChanged':
       return view.adminsChanged();
+    case 'appPassEnded':
     case 'outboxAdded':
     case 'pushKeyChanged':
       return;

@@ -3,6 +3,7 @@
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
 import { isChange } from '../admin/administration.ts';
+import { endAppPass } from '../apps/end-pass.ts';
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import type { SignalFrame } from '../node-messages/signal-codec.ts';
@@ -97,6 +98,7 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'statement':
     case 'meet':
     case 'handOver':
+    case 'endAppPass':
       return [['statements', device]];
     case 'fetch':
       // A linearizable read needs a majority of the nodes, like a statement.
@@ -206,6 +208,10 @@ function handle(
     case 'visitAnswer':
       context.hub.visits.answer(session, frame.to, frame.body);
       return { type: 'ok' };
+    case 'endAppPass':
+      return endAppPass(context.commands, session, frame).then((ended) =>
+        ended.ok ? { type: 'ok' } : ended,
+      );
     case 'ping':
       return { type: 'pong' };
   }

@@ -63,6 +63,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'anchor':
     case 'anchorInvite':
     case 'visitAnswer':
+    case 'endAppPass':
       return state.device === undefined ? 'AUTH_REQUIRED' : undefined;
   }
 }

@@ -1,0 +1,119 @@
+// An app pass: a device's word that the holder of a key may enter the rooms of one origin in one pool
+// (docs/internals/protocol/apps.md).
+
+import { findMember } from '../chain/pool-members.ts';
+import { equalRefs, findDevice, isDeviceActive } from '../chain/position.ts';
+import type { PoolState, UserState } from '../chain/state-rows.ts';
+import type { SignatureCheck } from '../chain/validated-link.ts';
+import { type Bytes, equalBytes, utf8 } from '../encoding/bytes.ts';
+import { encodeCbor } from '../encoding/cbor.ts';
+import { signInput, taggedHash } from '../encoding/hash.ts';
+import {
+  bytes,
+  headShape,
+  map,
+  oneOf,
+  refShape,
+  type ShapeType,
+  text,
+  textThat,
+  uint,
+} from '../encoding/shape.ts';
+import { APP_PASS_LIFE_MAX_MS, CLOCK_SKEW_MAX_MS, DISPLAY_NAME_BYTES_MAX } from '../limits.ts';
+import { type AppResult, refuseApp } from './errors.ts';
+
+/** The origin of programs that meet no pages. No page can have it, and every node allows it. */
+export const PROGRAM_ORIGIN = 'rockpool:program';
+export const NAME_SALT_BYTES = 16;
+
+const ORIGIN_CHARS_MAX = 255;
+const PORT = '(?::[1-9][0-9]{0,4})?';
+const LOCAL = new RegExp(
+  `^https?://(?:(?:[a-z0-9-]+\\.)*localhost|127\\.0\\.0\\.1|\\[::1\\])${PORT}$`,
+);
+const SECURE = new RegExp(`^https://(?:[a-z0-9_.-]+|\\[[0-9a-f:]+\\])${PORT}$`);
+
+/** Whether this is the origin of a page on the browser's own computer. */
+export function isLocalOrigin(origin: string): boolean {
+  return LOCAL.test(origin);
+}
+
+/** Whether pages of this origin have WebCrypto: it is https, or local. */
+export function isAppOrigin(origin: string): boolean {
+  return origin.length <= ORIGIN_CHARS_MAX && (SECURE.test(origin) || isLocalOrigin(origin));
+}
+
+export const appPassShape = map({
+  v: oneOf(1),
+  realm: bytes(32),
+  pool: refShape,
+  /** The newest link of the pool's chain that the signing device knew. */
+  head: headShape,
+  user: refShape,
+  device: bytes(32),
+  origin: textThat((it) => it === PROGRAM_ORIGIN || isAppOrigin(it), 'must be an origin'),
+  /** The app's ECDSA P-256 point. */
+  key: bytes(65),
+  /** Nodes read passes, and must not learn names. */
+  nameHash: bytes(32),
+  expiry: uint(),
+  sig: bytes(64),
+});
+export type AppPass = ShapeType<typeof appPassShape>;
+
+export const memberNameShape = map({
+  name: text(DISPLAY_NAME_BYTES_MAX),
+  salt: bytes(NAME_SALT_BYTES),
+});
+/** The member's name in the pool, which the app shows to its peers only. */
+export type MemberName = ShapeType<typeof memberNameShape>;
+
+export const appGrantShape = map({ pass: appPassShape, member: memberNameShape });
+/** What an approval gives to the app. */
+export type AppGrant = ShapeType<typeof appGrantShape>;
+
+export function hashMemberName({ name, salt }: MemberName): Bytes {
+  return taggedHash('appname', salt, utf8(name));
+}
+
+/** What the device signs. */
+export function appPassSignInput(pass: Omit<AppPass, 'sig'>): Bytes {
+  return signInput('apppass', encodeCbor({ ...pass, sig: undefined }));
+}
+
+/** The id leaves out the signature, because anybody can turn an ECDSA signature into a second valid one. */
+export function appPassId(pass: Omit<AppPass, 'sig'>): Bytes {
+  return taggedHash('apppass', appPassSignInput(pass));
+}
+
+export interface PassChains {
+  readonly realm: Bytes;
+  readonly pool: PoolState;
+  readonly user: UserState;
+}
+
+/** [APP-2] The pass is valid only if the returned signature is. */
+export function validateAppPass(
+  pass: AppPass,
+  { realm, pool, user }: PassChains,
+  nowMs: number,
+): AppResult<{ readonly check: SignatureCheck; readonly isOwner: boolean }> {
+  const isOurs =
+    equalBytes(pass.realm, realm) &&
+    equalRefs(pass.pool, pool.ref) &&
+    equalRefs(pass.user, user.ref);
+  if (!isOurs) return refuseApp('APP_PASS_INVALID', 'it is for other servers or another pool');
+  if (pass.expiry <= nowMs) return refuseApp('APP_PASS_EXPIRED', 'its date has passed');
+  if (pass.expiry > nowMs + APP_PASS_LIFE_MAX_MS + CLOCK_SKEW_MAX_MS)
+    return refuseApp('APP_PASS_INVALID', 'it expires too late');
+  const device = findDevice(user, pass.device);
+  if (device === undefined || pass.head[0] > pool.seq)
+    return refuseApp('APP_PASS_INVALID', 'its device or head is unknown');
+  if (!isDeviceActive(device, nowMs)) return refuseApp('APP_PASS_ENDED', 'its device has ended');
+  const member = findMember(pool, pass.user);
+  if (member === undefined || member.joinedSeq > pass.head[0])
+    return refuseApp('APP_PASS_ENDED', 'its membership has ended');
+  const message = appPassSignInput(pass);
+  const check = { kind: 'p256', point: device.keys.sign, message, signature: pass.sig } as const;
+  return { ok: true, value: { check, isOwner: member.role === 'owner' } };
+}

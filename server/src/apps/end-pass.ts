@@ -1,0 +1,17 @@
+// [APP-5] A device ends one of its app passes.
+
+import { type Bytes, type Ref, type Result, refuse } from '@rockpool/protocol';
+import { withCluster } from '../commands/cluster-refusal.ts';
+import { type Appended, type CommandContext, submitCommand } from '../commands/command-context.ts';
+import { APPS_LEVEL } from '../directory/ended-passes.ts';
+
+export async function endAppPass(
+  context: CommandContext,
+  { user, device }: { readonly user: Ref; readonly device: Bytes },
+  { pass, expiry }: { readonly pass: Bytes; readonly expiry: number },
+): Promise<Result<Appended>> {
+  // A node of the previous release would refuse the command with another code.
+  if (context.cluster.level < APPS_LEVEL) return refuse('CHAIN_LEVEL', 'app passes need level 4');
+  const command = { kind: 'endAppPass', user, device, pass, expiry } as const;
+  return await withCluster(() => submitCommand(context, user[0], command));
+}
