@@ -2,6 +2,7 @@
 import { CLIENT_ERRORS } from '../clients/core/src/rockpool.ts';
 import { AGENT_ERRORS } from '../clients/desktop/src/platform/agent-errors.ts';
 import { NODE_ERRORS } from '../cluster/src/node-error.ts';
+import { APP_ERRORS } from '../protocol/src/app/errors.ts';
 import { ERRORS } from '../protocol/src/errors.ts';
 import { OPERATOR_ERRORS } from '../server/src/operator-errors.ts';
 import { STUN_ERRORS } from '../stun/src/stun-error.ts';
@@ -24,6 +25,12 @@ export const ERROR_TABLES: ErrorTables = {
       title: 'The desktop agent',
       isPrinted: true,
       errors: AGENT_ERRORS,
+    },
+    {
+      path: 'protocol/src/app/errors.ts',
+      title: 'Apps (rockpool/room)',
+      isPrinted: true,
+      errors: APP_ERRORS,
     },
     {
       path: 'cluster/src/node-error.ts',

@@ -8,6 +8,7 @@ import { pageLicenses } from './plugins/licenses.ts';
 import { messages } from './plugins/messages.ts';
 import { BUILD_TARGET, tooOldPage } from './plugins/oldest-browsers.ts';
 import { pdfCmaps } from './plugins/pdf-cmaps.ts';
+import { roomModule } from './plugins/room-module.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
 
 /** Files that browsers load; source maps are only for developers. */
@@ -62,6 +63,7 @@ export default defineConfig({
     pdfCmaps(),
     licenses.collect,
     serviceWorker([licenses.collect]),
+    roomModule([licenses.collect]),
     licenses.emit,
     precompress(),
   ],

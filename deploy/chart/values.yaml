@@ -103,7 +103,7 @@ monitoring:
   # A ConfigMap that the sidecar of Grafana's chart loads.
   board: false
 
-# Further settings of the nodes (docs/reference/settings.md), such as { ROCKPOOL_LOG_FORMAT: text }.
+# Further settings of the nodes (docs/reference/settings.md), such as { ROCKPOOL_APP_ORIGINS: https://app.example.org }.
 settings: {}
 # The name of a Secret with further ones, such as ROCKPOOL_ALERT_WEBHOOK.
 settingsSecret: ""

@@ -12,6 +12,8 @@ import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
 import { FailedConnections } from './admin/failed-connections.ts';
 import { addPrivacyRoute } from './admin/privacy-route.ts';
+import { AppGateway } from './apps/app-gateway.ts';
+import type { AppPorts } from './apps/app-socket.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { ClusterBackupKey } from './backup/cluster-backup-key.ts';
 import { type RunningBackups, startBackups } from './backup/start-backups.ts';
@@ -97,6 +99,7 @@ interface Parts {
   readonly commands: CommandContext;
   readonly signaling: Signaling;
   readonly gateway: Gateway;
+  readonly apps: AppGateway;
   readonly administration: Administration;
   readonly limits: RateLimits;
   readonly clock: ClusterClock;
@@ -151,7 +154,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     addresses.start(cluster, network.addressesOf),
     // Devices ask for the keys once for each connection.
     parts.pushSecret.start(greetAnew),
-    new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
+    new CutOffWatch(cluster, () => {
+      parts.gateway.sendToFrontDoor();
+      parts.apps.sendToFrontDoor();
+    }).start(),
   ];
   try {
     const node = await startServices(parts, closers, options);
@@ -176,10 +182,7 @@ function compose(
   const metrics = new Metrics();
   const clock = new ClusterClock(cluster);
   const { nowMs } = clock;
-  const relays = () => {
-    const access = settings.relays();
-    return { ...access, urls: addresses.addTo(access.urls) };
-  };
+  const relays = () => relaysOf(base);
   const view = new DirectoryView(cluster, nowMs);
   const party: RelyingParty = { rpId: config.rpId, origins: config.origins };
   const verify = createSignatureVerifier();
@@ -248,8 +251,30 @@ function compose(
       };
     },
   });
-  const forClients = { signaling, gateway, limits, administration, clock, lost };
+  const apps = composeApps(base, { commands, rooms: signaling.rooms, limits, counters: metrics });
+  const forClients = { signaling, gateway, apps, limits, administration, clock, lost };
   return { ...base, metrics, view, commands, pushSecret, tickets, ...forClients };
+}
+
+function relaysOf({ settings, addresses }: Pick<Parts, 'settings' | 'addresses'>) {
+  const access = settings.relays();
+  return { ...access, urls: addresses.addTo(access.urls) };
+}
+
+function composeApps(
+  { app, settings, addresses }: Pick<Parts, 'app' | 'settings' | 'addresses'>,
+  ports: Pick<AppPorts, 'commands' | 'rooms' | 'limits' | 'counters'>,
+): AppGateway {
+  return new AppGateway({
+    ...ports,
+    log: app.log,
+    origins: () => settings.config.appOrigins ?? [],
+    iceServers: () => {
+      const { urls, username, credential } = relaysOf({ settings, addresses });
+      const turn = { urls, username, credential };
+      return { stun: addresses.addTo(settings.config.stunUrls), turn };
+    },
+  });
 }
 
 async function settingsForHello(view: DirectoryView, { publicOrigin, hidesPaperOffer }: Config) {
@@ -305,8 +330,10 @@ async function startServices(
   if (listener !== undefined) closers.push(() => listener.close());
   await listenHttp(parts, health);
   gateway.start();
+  const stopApps = parts.apps.start(cluster);
   closers.push(async () => {
     gateway.drain();
+    stopApps();
     await app.close();
   });
   const status = async (): Promise<NodeStatus> => ({
@@ -369,6 +396,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
   });
   await websocketRoute(app, {
     gateway,
+    apps: parts.apps,
     limits,
     origins: pageOrigins(config),
     addressOf: (request) => parts.addresses.visitorOf(request),

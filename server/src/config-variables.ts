@@ -20,6 +20,10 @@ export const VARIABLES = {
     '',
     'second origin, https://IP:PORT, for devices without passkeys',
   ),
+  ROCKPOOL_APP_ORIGINS: variable(
+    '',
+    'origins of the apps that members may approve, separated by commas; localhost allows all its ports',
+  ),
   ROCKPOOL_PAPER_OFFER: variable(
     'yes',
     'no: the page does not offer an account with only a paper key to whoever can make no passkey',

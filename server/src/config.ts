@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import type { Place } from '@rockpool/cluster';
 import { readWebhook } from './alerts/webhook-setting.ts';
+import { parseAppOrigins, readAppOrigins } from './apps/app-origins.ts';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { type FormingConfig, readFormingSettings } from './forming-settings.ts';
 import { readHostName } from './host-name.ts';
@@ -56,6 +57,8 @@ export interface Config {
   readonly origins: readonly string[];
   /** An origin with an IP address. Its pages may open sockets, but cannot use passkeys. */
   readonly phoneOrigin: string | undefined;
+  /** The origins of apps. Their pages may enter rooms, and nothing else. */
+  readonly appOrigins?: readonly string[];
   /** The page does not offer accounts with only a paper key. */
   readonly hidesPaperOffer?: true;
   /** Relying party id of passkeys: the first host name that the cluster had. */
@@ -142,6 +145,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const formerHosts =
     read('ROCKPOOL_FORMER_HOSTS', (text) => parseFormerHosts(text, publicOrigin)) ?? [];
   const phoneOrigin = read('ROCKPOOL_PHONE_ORIGIN', parsePhoneOrigin);
+  const apps = readAppOrigins(read('ROCKPOOL_APP_ORIGINS', parseAppOrigins), env);
   const dataDir = read('ROCKPOOL_DATA', parseDataDir);
   const diskFreeMin = read('ROCKPOOL_DISK_FREE_MIN', parseMegabytes);
   const diskBallast = read('ROCKPOOL_DISK_BALLAST', parseMegabytes);
@@ -180,6 +184,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       publicOrigin,
       origins: [...new Set([publicOrigin, ...formerHosts.map((host) => `https://${host}`)])],
       phoneOrigin,
+      ...apps,
       ...(!offersPaper && { hidesPaperOffer: true }),
       rpId: formerHosts[0] ?? hostname,
       dataDir: dataDir ?? '',

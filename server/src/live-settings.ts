@@ -10,7 +10,7 @@ import { openRelayAccess, type RelayAccess, secretDigest } from './turn/relay-ac
 import { secretFileOf } from './turn/turn-settings.ts';
 
 /** All others need a restart. */
-const RELOADED = /^ROCKPOOL_(CONFIG|LOG_LEVEL|STUN_URLS|RELAY\w*|TURN_\w+|BACKUP_\w+)$/;
+const RELOADED = /^ROCKPOOL_(CONFIG|APP_ORIGINS|LOG_LEVEL|STUN_URLS|RELAY\w*|TURN_\w+|BACKUP_\w+)$/;
 const NAMES = Object.keys(VARIABLES) as readonly VariableName[];
 
 const STATIC_TURN_WARNING =

@@ -36,6 +36,7 @@ const LINK_NAME = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_\
 /** Settings of the desktop client, which may run beside a node. */
 const CLIENT_SETTINGS = [
   'ROCKPOOL_SERVER',
+  'ROCKPOOL_APP_PASS',
   'ROCKPOOL_AGENT_DATA',
   'ROCKPOOL_PASSPHRASE_FILE',
   'ROCKPOOL_ALWAYS_ON',

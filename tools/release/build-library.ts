@@ -1,4 +1,4 @@
-// Builds what programs import from the package: one file of JavaScript for the oldest Node of `engines`, and its types.
+// Builds what programs import from the package: the library with its types, and `rockpool/room`, for the oldest Node of `engines`.
 
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -40,6 +40,13 @@ export async function buildLibrary(dist: string, external: readonly string[]): P
   const foreign = output[0].imports.filter((name) => !name.startsWith('node:'));
   if (foreign.length > 0) throw new Error(`the library must not load ${foreign.join(', ')}`);
   writeDeclarations(join(dist, 'types'));
+  await build({
+    input: join(SOURCES, '..', '..', 'room', 'src', 'node.ts'),
+    platform: 'node',
+    external: [...external],
+    transform: { target: 'node20' },
+    output: { file: join(dist, 'library', 'room.js'), format: 'esm', codeSplitting: false },
+  });
 }
 
 /** Writes those of the entry, and of all files that they name. */

@@ -212,13 +212,20 @@ const FOLDER_RULES: readonly FolderRule[] = [
 
   {
     path: 'clients/room/src',
-    files: ['clients/room/src'],
-    packages: [PROTOCOL, '@rockpool/client-core', 'idb', 'node-datachannel', 'ws'],
+    // It shares the engine's verifier and negotiation, and the clients' adapters of WebRTC.
+    files: [
+      'clients/room/src',
+      'clients/core/src/base',
+      'clients/core/src/net/mesh/negotiation.ts',
+      'clients/desktop/src/platform/adapters/peer-connections.ts',
+      'clients/web/src/platform/adapters/peer-connections.ts',
+    ],
+    packages: [PROTOCOL, 'idb', 'ws'],
     node: false,
   },
   {
     path: 'clients/room/test',
-    files: ['clients/room', 'server/test/kit'],
+    files: ['clients/room', 'server'],
     packages: 'any',
     node: true,
   },
@@ -314,6 +321,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'clients/core/src/rockpool.ts',
       'clients/desktop/src/platform/agent-errors.ts',
       'cluster/src/node-error.ts',
+      'protocol/src/app/errors.ts',
       'protocol/src/errors.ts',
       'server/src/operator-errors.ts',
       'stun/src/stun-error.ts',
@@ -324,7 +332,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|room|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -1,5 +1,7 @@
 // The public types of `rockpool/room`. This file imports nothing, so that the package needs no other declarations.
 
+/// <reference lib="dom" />
+
 export type Json =
   | null
   | boolean
@@ -30,7 +32,8 @@ export interface Member {
 }
 
 export interface Peer extends Member {
-  readonly connection: RTCPeerConnection;
+  /** Undefined in Node. */
+  readonly connection: RTCPeerConnection | undefined;
 }
 
 export interface SendOptions {
@@ -50,6 +53,7 @@ export interface RoomEvents {
   leave: (peer: Peer) => void;
   /** Bytes arrive as a Uint8Array. */
   message: (data: Json | Uint8Array, peer: Peer) => void;
+  /** A new listener is also called for the streams that have arrived already. */
   stream: (stream: MediaStream, peer: Peer) => void;
   /** The room has ended for good. `error` is undefined after `leave()`. */
   closed: (error: RoomError | undefined) => void;
@@ -65,7 +69,8 @@ export interface Room {
   readonly iceServers: readonly RTCIceServer[];
   /**
    * Sends JSON or bytes, up to 16 MiB. Resolves when the connections have taken the message, so awaiting it gives
-   * backpressure. Between a peer's `join` and `leave`, messages arrive complete and in order.
+   * backpressure. Between a peer's `join` and `leave`, messages arrive complete and in order. If a peer that `to` names
+   * leaves before, it rejects with APP_PEER_LEFT.
    */
   send(data: unknown, options?: SendOptions): Promise<void>;
   /** Returns a function that removes the listener. */
@@ -77,10 +82,12 @@ export interface Room {
 }
 
 /**
- * Enters a room. A page without a valid pass goes to `server` for approval and is then loaded again, so the promise of that
- * call never settles. A program needs no `server`, because its pass names it. Rejects with a RoomError.
+ * Enters a room. A page without a valid pass goes to `server` for approval and is then loaded again, so that
+ * call never returns. A program needs no `server`, because its pass names it. Rejects with a RoomError.
  */
 export interface Join {
   (server: string, options?: JoinOptions): Promise<Room>;
   (options?: JoinOptions): Promise<Room>;
 }
+
+export declare const join: Join;

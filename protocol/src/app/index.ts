@@ -19,6 +19,29 @@ export {
   refuseApp,
 } from './errors.ts';
 export {
+  APP_FRAME_BYTES_MAX,
+  APP_SOCKET_PATH,
+  APP_WIRE_VERSION,
+  type AppFrame,
+  type AppNodeFrame,
+  type AppQuery,
+  type AppUpdate,
+  appFrameShape,
+  appNodeFrameShape,
+  appSocketSignInput,
+  cardCheck,
+  cardSignInput,
+  HELD_CHAINS_MAX,
+  KNOWN_PEERS_MAX,
+  type PeerCard,
+  peerCardShape,
+  peerIdOf,
+  type RoomSignal,
+  roomHash,
+  roomSignalShape,
+  UPDATE_BYTES,
+} from './frames.ts';
+export {
   type AppGrant,
   type AppPass,
   appGrantShape,
@@ -31,5 +54,6 @@ export {
   type MemberName,
   NAME_SALT_BYTES,
   PROGRAM_ORIGIN,
+  passCheck,
   validateAppPass,
 } from './pass.ts';

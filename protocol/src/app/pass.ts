@@ -3,7 +3,7 @@
 
 import { findMember } from '../chain/pool-members.ts';
 import { equalRefs, findDevice, isDeviceActive } from '../chain/position.ts';
-import type { PoolState, UserState } from '../chain/state-rows.ts';
+import type { DeviceEntry, PoolState, UserState } from '../chain/state-rows.ts';
 import type { SignatureCheck } from '../chain/validated-link.ts';
 import { type Bytes, equalBytes, utf8 } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';
@@ -86,6 +86,15 @@ export function appPassId(pass: Omit<AppPass, 'sig'>): Bytes {
   return taggedHash('apppass', appPassSignInput(pass));
 }
 
+export function passCheck(pass: AppPass, device: DeviceEntry): SignatureCheck {
+  return {
+    kind: 'p256',
+    point: device.keys.sign,
+    message: appPassSignInput(pass),
+    signature: pass.sig,
+  };
+}
+
 export interface PassChains {
   readonly realm: Bytes;
   readonly pool: PoolState;
@@ -113,7 +122,6 @@ export function validateAppPass(
   const member = findMember(pool, pass.user);
   if (member === undefined || member.joinedSeq > pass.head[0])
     return refuseApp('APP_PASS_ENDED', 'its membership has ended');
-  const message = appPassSignInput(pass);
-  const check = { kind: 'p256', point: device.keys.sign, message, signature: pass.sig } as const;
+  const check = passCheck(pass, device);
   return { ok: true, value: { check, isOwner: member.role === 'owner' } };
 }

@@ -12,6 +12,7 @@ import {
   readShortFile,
   UsageError,
 } from '@rockpool/cli';
+import { appOriginsOfCompose } from '../apps/app-origins.ts';
 import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../forming-settings.ts';
 import { readHostName } from '../host-name.ts';
 import { installersOfCompose } from '../installers-setting.ts';
@@ -39,11 +40,13 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
   });
   const content = readIfExists(dotenv);
   const installers = installersOfCompose(env);
+  const apps = appOriginsOfCompose(env);
   return [
     ...(content === '' ? [] : nameProblems(content, env, ownComposeFiles(dirname(dotenv)))),
     ...ignoredOverride(content, dirname(dotenv)),
     ...values,
     ...(installers instanceof Problem ? [`ROCKPOOL_INSTALLERS ${installers.words}`] : []),
+    ...(apps instanceof Problem ? [`ROCKPOOL_APP_ORIGINS ${apps.words}`] : []),
     ...composeMailboxProblems(env),
   ];
 }

@@ -26,6 +26,7 @@ export function nameProblems(content: string, env: Environment, ownFiles: string
   const passed = Object.keys(env).filter((it) => OUR_PREFIX.test(it) || SHARED_PREFIX.test(it));
   if (env['ALERT_WEBHOOK'] !== undefined) passed.push('ROCKPOOL_ALERT_WEBHOOK');
   if (env['INSTALLERS_AT'] !== undefined) passed.push('ROCKPOOL_INSTALLERS');
+  if (env['APP_ORIGINS'] !== undefined) passed.push('ROCKPOOL_APP_ORIGINS');
   if (env['PAPER_OFFER'] !== undefined) passed.push('ROCKPOOL_PAPER_OFFER');
   const known = [...passed, ...COMPOSE_NAMES, ...NEEDED_FILES.keys()];
   const usedByOperator = new Set(ownFiles.match(/\w+/g));

@@ -17,6 +17,7 @@ import {
 } from '@rockpool/protocol';
 import type { AccountRow, StoredSettings } from '../directory/account-rows.ts';
 import type { BranchesRow, PoolBranchState } from '../directory/branch-rows.ts';
+import { endedPassesRow } from '../directory/ended-passes.ts';
 import type { GraceRow } from '../directory/grace.ts';
 import {
   branchesOf,
@@ -28,6 +29,7 @@ import {
   userBranchState,
 } from '../directory/grace-queries.ts';
 import { joinedInBranches } from '../directory/joined-in-branches.ts';
+import { endedPassesKey } from '../directory/keys.ts';
 import {
   account,
   accountSettings,
@@ -172,6 +174,13 @@ export class DirectoryView {
 
   async isSuspended(user: Ref): Promise<boolean> {
     return (await this.account(user)).suspendedMs !== undefined;
+  }
+
+  async isPassEnded([slot, user]: Ref, device: Bytes, pass: Bytes): Promise<boolean> {
+    const row = await this.#cluster.get(slot, endedPassesKey(user, device));
+    return (
+      row !== undefined && endedPassesRow.decode(row).passes.some(([id]) => equalBytes(id, pass))
+    );
   }
 
   accountSettings(): Promise<StoredSettings> {

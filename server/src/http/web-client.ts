@@ -2,12 +2,13 @@
 // each time, so that people get an update.
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
 import { keepAssets, previousAssets } from './previous-assets.ts';
 
 const IMMUTABLE = 'public, max-age=31536000, immutable';
+const ROOM_MODULE = /^room\.js(\.br|\.gz)?$/;
 
 /** A link whose `#` was encoded by another program. A redirect restores it, because the page reads its secret from the fragment. */
 const ENCODED_FRAGMENT = /^\/%(?:25)*23([\w%=.~-]{1,4096})/i;
@@ -53,6 +54,10 @@ export async function webClient(app: FastifyInstance, options: WebClientOptions)
     preCompressed: true,
     setHeaders: (response, path) => {
       response.header('cache-control', isAsset(path) ? IMMUTABLE : 'no-cache');
+      // Pages of any origin import it. Those that are not allowed learn that from the module.
+      if (!ROOM_MODULE.test(basename(path))) return;
+      response.header('access-control-allow-origin', '*');
+      response.header('cross-origin-resource-policy', 'cross-origin');
     },
   });
   // The client opens this page after it has deleted its data. The browser then deletes its own copies too.

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { keepOthersOut } from '@rockpool/system/directories';
+import { LOCALHOST } from '../apps/app-origins.ts';
 import type { VariableName } from '../config-variables.ts';
 import { askStatus } from '../control/control-client.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
@@ -200,6 +201,7 @@ class RunningLocalCluster implements LocalCluster {
     return {
       ROCKPOOL_PUBLIC_ORIGIN: this.origin,
       ROCKPOOL_PHONE_ORIGIN: this.phone?.origin ?? '',
+      ROCKPOOL_APP_ORIGINS: `${LOCALHOST},${process.env['ROCKPOOL_APP_ORIGINS'] ?? ''}`,
       ROCKPOOL_DATA: this.dataDirOf(node),
       ROCKPOOL_CLUSTER_SECRET_FILE: secretFileIn(this.dataDir),
       ROCKPOOL_HTTP_ADDRESS: LOOPBACK,

@@ -14,6 +14,7 @@ const SOURCES = [
   'package-lock.json',
   'protocol/src',
   'clients/core/src',
+  'clients/room/src',
   'clients/web/src',
   'clients/web/messages',
   'clients/web/plugins',

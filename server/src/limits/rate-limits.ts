@@ -33,6 +33,12 @@ export const RATE_LIMITS = {
   visits: { points: 600, seconds: 60 },
   /** Codes of six digits that are tried, by address. */
   takeOvers: { points: 20, seconds: 60 },
+  /** Sockets of apps, by address. Any page can open one, so they must not use up those of devices. */
+  appSockets: { points: 240, seconds: 60 },
+  /** What apps ask, by the member whose passes they have: entries into rooms, updates of chains, and signals. */
+  appEntries: { points: 120, seconds: 60 },
+  appReads: { points: 1200, seconds: 60 },
+  appSignals: { points: 6000, seconds: 60 },
   /** Requests to /notify, by address. Behind one may be an office, or a cluster that uses `rockpool notify`. */
   notifyAddresses: { points: 3000, seconds: 60 },
   /** The same, by the device that signed. */

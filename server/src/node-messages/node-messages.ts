@@ -24,6 +24,7 @@ import {
   uint,
   union,
 } from '@rockpool/protocol';
+import { KNOWN_PEERS_MAX, peerCardShape } from '@rockpool/protocol/app';
 import { choiceShape, heartbeatShape, holdersShape } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
@@ -91,6 +92,23 @@ const nodeMessageShape = union('type', {
   }),
   /** The sender's device has left the pairing. */
   part: map({ v, type: oneOf('part'), id: bytes(16) }),
+  /** All peers of an app's room that are connected to the sender. */
+  room: map({
+    v,
+    type: oneOf('room'),
+    room: bytes(32),
+    cards: array(peerCardShape, KNOWN_PEERS_MAX),
+  }),
+  /** Asks for that of each room. */
+  askRooms: map({ v, type: oneOf('askRooms') }),
+  roomSignal: map({
+    v,
+    type: oneOf('roomSignal'),
+    room: bytes(32),
+    from: bytes(32),
+    to: bytes(32),
+    body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
+  }),
   /** Asks for a report, for the administrators' page. Without `level`, a node of 0.5.0 leaves out `unconnected` and `alerts`. */
   askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }, { level: uint() }),
   /** `away`: peers that the sender does not reach. `committed` and `applied` are sums of the indexes of all groups. */
@@ -134,6 +152,7 @@ export type PresenceUpdate = Extract<NodeMessage, { type: 'reset' | 'delta' | 'l
 export type PresenceMessage = PresenceUpdate | Extract<NodeMessage, { type: 'ask' }>;
 export type SignalMessage = Extract<NodeMessage, { type: 'signal' }>;
 export type PairingMessage = Extract<NodeMessage, { type: 'meet' | 'met' | 'pass' | 'part' }>;
+export type RoomMessage = Extract<NodeMessage, { type: 'room' | 'askRooms' | 'roomSignal' }>;
 export type ReportMessage = Extract<NodeMessage, { type: 'askReport' | 'report' }>;
 export type LostMessage = Extract<NodeMessage, { type: 'lost' | 'lostDismissed' }>;
 export type MailboxMessage = Extract<NodeMessage, { type: 'mailbox' }>;

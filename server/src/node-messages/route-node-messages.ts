@@ -8,6 +8,7 @@ import {
   type PairingMessage,
   type PresenceMessage,
   type ReportMessage,
+  type RoomMessage,
   type SignalMessage,
 } from './node-messages.ts';
 import { readNodeSignals } from './signal-codec.ts';
@@ -17,6 +18,7 @@ export interface NodeMessageHandlers {
   presence(node: string, message: PresenceMessage): void;
   signal(node: string, message: SignalMessage): void;
   pairing(node: string, message: PairingMessage): void;
+  room(node: string, message: RoomMessage): void;
   report(node: string, message: ReportMessage): void;
   lost(message: LostMessage): void;
   mailbox(node: string, message: MailboxMessage): void;
@@ -48,6 +50,10 @@ export function routeNodeMessages(
         return handlers.presence(node, message);
       case 'signal':
         return handlers.signal(node, message);
+      case 'room':
+      case 'askRooms':
+      case 'roomSignal':
+        return handlers.room(node, message);
       case 'askReport':
       case 'report':
         return handlers.report(node, message);

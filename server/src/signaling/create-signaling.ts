@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
 import type { Head } from '@rockpool/protocol';
+import { Rooms } from '../apps/rooms.ts';
 import type { DirectoryView } from '../commands/directory-view.ts';
 import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
 import {
@@ -37,6 +38,7 @@ export interface SignalingOptions {
 export interface Signaling {
   readonly hub: SignalingHub;
   readonly pairings: Pairings;
+  readonly rooms: Rooms;
   presenceCounts(): { readonly local: number; readonly remote: number };
   start(): void;
   stop(): void;
@@ -65,10 +67,12 @@ export function createSignaling(options: SignalingOptions): Signaling {
     touched: (pools) => hub.presenceTouched(pools),
     nowMs: () => performance.now(),
   });
+  const rooms = new Rooms({ send, connected });
   const receive = routeNodeMessages({
     presence: (node, message) => exchange.receive(node, message),
     signal: (_node, message) => void hub.deliver(message),
     pairing: (node, message) => pairings.receive(node, message),
+    room: (node, message) => rooms.receive(node, message),
     report: options.report,
     lost: options.lost,
     mailbox: options.mailbox,
@@ -102,6 +106,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
   return {
     hub,
     pairings,
+    rooms,
     presenceCounts: () => exchange.presence.counts(),
     start: () => {
       cluster.nodes.onMessage(receive);

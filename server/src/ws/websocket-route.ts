@@ -4,6 +4,8 @@
 import websocket, { type WebSocket } from '@fastify/websocket';
 import { type ErrorCode, FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { AppGateway } from '../apps/app-gateway.ts';
+import type { AppSocket } from '../apps/app-socket.ts';
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import type { Gateway } from './gateway.ts';
@@ -23,6 +25,7 @@ const PATHS = ['/ws', '/n/:name/ws'];
 
 export interface WebSocketRouteOptions {
   readonly gateway: Gateway;
+  readonly apps: AppGateway;
   readonly limits: RateLimits;
   readonly origins: readonly string[];
   /** The client's address. */
@@ -32,7 +35,7 @@ export interface WebSocketRouteOptions {
 
 export async function websocketRoute(
   app: FastifyInstance,
-  { gateway, limits, origins, addressOf, refused }: WebSocketRouteOptions,
+  { gateway, apps, limits, origins, addressOf, refused }: WebSocketRouteOptions,
 ): Promise<void> {
   await app.register(websocket, {
     options: {
@@ -56,7 +59,8 @@ export async function websocketRoute(
     void refusal(request, address).then((code) => {
       if (code !== undefined) return turnAway(reply, code);
       if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
-      if (!gateway.mayAccept(address)) return turnAway(reply, 'LIMIT_SOCKETS');
+      if (!(isOfApp(request) ? apps : gateway).mayAccept(address))
+        return turnAway(reply, 'LIMIT_SOCKETS');
       // The connection would keep the unused HTTP answer, and with it the request, in memory.
       if (request.ws) reply.raw.detachSocket(request.socket);
       upgrade();
@@ -68,8 +72,11 @@ export async function websocketRoute(
     void reply.header('connection', 'close');
     void sendError(reply, code);
   };
-  const refusal = async ({ headers }: FastifyRequest, address: string) => {
+  const refusal = async (request: FastifyRequest, address: string) => {
+    const { headers } = request;
     if (gateway.draining) return 'CLUSTER_DRAINING';
+    if (isOfApp(request))
+      return (await limits.take('appSockets', address)) === undefined ? undefined : 'LIMIT_RATE';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
     return (await limits.take('sockets', address)) === undefined ? undefined : 'LIMIT_RATE';
   };
@@ -77,6 +84,10 @@ export async function websocketRoute(
     app.get(path, { websocket: true, preValidation: mayOpen }, (socket, request) => {
       const { headers, query } = request;
       const address = addressKey(addressOf(request));
+      if (isOfApp(request)) {
+        serveApp(socket, apps.accept(socket, { origin: headers.origin, address }), apps, app.log);
+        return;
+      }
       const session = gateway.accept(socket, headers.origin ?? '', address);
       serve(socket, session, gateway, app.log, versionOf(query));
     });
@@ -106,6 +117,22 @@ function serve(
     log.error({ err: error }, 'the hello frame could not be sent');
     session.end('INTERNAL');
   });
+}
+
+function serveApp(socket: WebSocket, own: AppSocket, apps: AppGateway, log: SessionLog): void {
+  socket.removeAllListeners('error').on('error', (error) => {
+    log.debug({ err: error }, 'the WebSocket of an app failed');
+    socket.terminate();
+  });
+  socket.on('message', (data: Buffer | ArrayBuffer | Buffer[]) => own.receive(asBytes(data)));
+  const count = () => own.countFrame();
+  socket.on('ping', count).on('pong', count);
+  socket.on('close', () => apps.close(own));
+}
+
+/** Apps use the same paths, so that no reverse proxy needs another rule. */
+function isOfApp({ query }: FastifyRequest): boolean {
+  return typeof query === 'object' && query !== null && 'app' in query;
 }
 
 function versionOf(query: unknown): number | undefined {

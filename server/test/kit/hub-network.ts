@@ -109,6 +109,7 @@ export class HubNetwork {
       presence: (node, message) => exchange.receive(node, message),
       signal: (_node, message) => void hub.deliver(message),
       pairing: () => {},
+      room: () => {},
       report: () => {},
       lost: () => {},
       mailbox: () => {},

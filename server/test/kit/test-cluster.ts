@@ -11,6 +11,7 @@ import { askFirstAdminInvite } from '../../src/control/control-client.ts';
 import { type Config, type RunningNode, readConfig, startNode } from '../../src/index.ts';
 import type { LocalNode } from '../../src/launcher/launcher-file.ts';
 import { choosePorts, STUN_PORT_SHARED } from '../../src/launcher/local-ports.ts';
+import type { Allowances } from '../../src/limits/rate-limits.ts';
 import { TestClient } from './test-client.ts';
 
 export const ORIGIN = 'http://localhost:8080';
@@ -24,6 +25,8 @@ export class TestCluster {
 
   /** False lets the level of nodes that start from now on rise by itself. */
   keepsLevel = true;
+  /** The rate limits of nodes that start from now on. */
+  allowances: Partial<Allowances> = {};
 
   readonly #settings: Environment;
 
@@ -62,7 +65,7 @@ export class TestCluster {
   async startNode(name: string, more: Environment = {}): Promise<void> {
     const logSink = (line: string) => void this.logged.push(line);
     const options = { config: this.config(name, more), logSink, keepsLevel: this.keepsLevel };
-    this.running.set(name, await startNode(options));
+    this.running.set(name, await startNode({ ...options, allowances: this.allowances }));
   }
 
   async stopNode(name: string): Promise<void> {

@@ -134,8 +134,8 @@ export interface PeerConnection {
   /** Rejects an invalid candidate, or one before a remote description. Neither affects the connection. */
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
-  /** `once` makes an unordered channel without retransmission. */
-  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel;
+  /** `once` makes an unordered channel without retransmission. `agreed` makes the one that both sides create, which saves a round trip. */
+  createChannel(label: string, events: ChannelEvents, sent?: 'once' | 'agreed'): Channel;
   /** Sets the servers for the next ICE restart. False if the platform cannot change them on an open connection. */
   takePaths(paths: IcePaths): boolean;
   /** Restarts ICE. If the platform cannot, it closes the connection and reports that through `onState`. */

@@ -174,10 +174,11 @@ class NativeConnection implements PeerConnection {
     this.#native.addRemoteCandidate(candidate, mid);
   }
 
-  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel {
+  createChannel(label: string, events: ChannelEvents, sent?: 'once' | 'agreed'): Channel {
     if (this.#closed) throw new Error('the connection is closed');
     const delivery = sent === 'once' ? { unordered: true, maxRetransmits: 0 } : {};
-    const channel = new NativeChannel(this.#native.createDataChannel(label, delivery));
+    const options = sent === 'agreed' ? { negotiated: true, id: 0 } : delivery;
+    const channel = new NativeChannel(this.#native.createDataChannel(label, options));
     this.#channels.push(channel);
     channel.listen(events);
     this.#requestNegotiation();

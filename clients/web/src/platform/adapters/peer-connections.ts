@@ -7,6 +7,8 @@ import {
   type IcePaths,
   isPublicAddress,
   type PathMeasurement,
+  type PeerConnection,
+  type PeerConnectionEvents,
   type PeerConnectionPort,
 } from '@rockpool/client-core';
 import { sha256Bytes } from '@rockpool/protocol';
@@ -16,57 +18,63 @@ const BUFFER_LOW_BYTES = 256 * 1024;
 /** How long to wait for the first candidate once gathering has started. In tests, 5 ms were always enough. */
 const GATHERING_START_MS = 250;
 
+const AGREED = { negotiated: true, id: 0 };
+
 export const browserPeers: PeerConnectionPort = {
   // Browsers support TURN over UDP, TCP and TLS.
   canRelay: () => true,
-  create(paths, events) {
-    const connection = new RTCPeerConnection(configurationOf(paths));
-    const gathering = firstCandidate(connection);
-    connection.onnegotiationneeded = () => events.onNegotiationNeeded();
-    connection.onicecandidate = ({ candidate }) => {
-      events.onCandidate(candidate?.candidate ?? '', candidate?.sdpMid ?? '');
-    };
-    connection.onconnectionstatechange = () => events.onState(connection.connectionState);
-    connection.ondatachannel = ({ channel }) => {
-      waitUntilSendable(connection);
-      const wrapped = wrapChannel(connection, channel);
-      events.onChannel(wrapped, (channelEvents) => connectEvents(channel, channelEvents));
-    };
-    return {
-      async setLocalDescription() {
-        await connection.setLocalDescription();
-        const { type, sdp } = connection.localDescription ?? {};
-        if ((type !== 'offer' && type !== 'answer') || sdp === undefined) {
-          throw new Error('the browser created no session description');
-        }
-        return { type, sdp };
-      },
-      async setRemoteDescription(type, sdp) {
-        const isRollback = type === 'offer' && connection.signalingState === 'have-local-offer';
-        if (isRollback) await gathering;
-        await connection.setRemoteDescription({ type, sdp });
-      },
-      addCandidate: (candidate, mid) => connection.addIceCandidate({ candidate, sdpMid: mid }),
-      get signalingState() {
-        return narrowSignalingState(connection.signalingState);
-      },
-      createChannel(label, channelEvents, sent) {
-        const delivery = sent === 'once' ? { ordered: false, maxRetransmits: 0 } : {};
-        const channel = connection.createDataChannel(label, delivery);
-        connectEvents(channel, channelEvents);
-        return wrapChannel(connection, channel);
-      },
-      takePaths(next) {
-        connection.setConfiguration(configurationOf(next));
-        return true;
-      },
-      restartIce: () => connection.restartIce(),
-      remoteFingerprint: () => liveFingerprint(connection),
-      stats: () => selectedPairStats(connection),
-      close: () => connection.close(),
-    };
-  },
+  create: (paths, events) => adaptConnection(new RTCPeerConnection(configurationOf(paths)), events),
 };
+
+export function adaptConnection(
+  connection: RTCPeerConnection,
+  events: PeerConnectionEvents,
+): PeerConnection {
+  const gathering = firstCandidate(connection);
+  connection.onnegotiationneeded = () => events.onNegotiationNeeded();
+  connection.onicecandidate = ({ candidate }) => {
+    events.onCandidate(candidate?.candidate ?? '', candidate?.sdpMid ?? '');
+  };
+  connection.onconnectionstatechange = () => events.onState(connection.connectionState);
+  connection.ondatachannel = ({ channel }) => {
+    waitUntilSendable(connection);
+    const wrapped = wrapChannel(connection, channel);
+    events.onChannel(wrapped, (channelEvents) => connectEvents(channel, channelEvents));
+  };
+  return {
+    async setLocalDescription() {
+      await connection.setLocalDescription();
+      const { type, sdp } = connection.localDescription ?? {};
+      if ((type !== 'offer' && type !== 'answer') || sdp === undefined) {
+        throw new Error('the browser created no session description');
+      }
+      return { type, sdp };
+    },
+    async setRemoteDescription(type, sdp) {
+      const isRollback = type === 'offer' && connection.signalingState === 'have-local-offer';
+      if (isRollback) await gathering;
+      await connection.setRemoteDescription({ type, sdp });
+    },
+    addCandidate: (candidate, mid) => connection.addIceCandidate({ candidate, sdpMid: mid }),
+    get signalingState() {
+      return narrowSignalingState(connection.signalingState);
+    },
+    createChannel(label, channelEvents, sent) {
+      const delivery = sent === 'once' ? { ordered: false, maxRetransmits: 0 } : {};
+      const channel = connection.createDataChannel(label, sent === 'agreed' ? AGREED : delivery);
+      connectEvents(channel, channelEvents);
+      return wrapChannel(connection, channel);
+    },
+    takePaths(next) {
+      connection.setConfiguration(configurationOf(next));
+      return true;
+    },
+    restartIce: () => connection.restartIce(),
+    remoteFingerprint: () => liveFingerprint(connection),
+    stats: () => selectedPairStats(connection),
+    close: () => connection.close(),
+  };
+}
 
 /**
  * Chromium (seen in 153) gathers forever without a result if an offer is rolled back before its first

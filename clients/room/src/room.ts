@@ -1,0 +1,125 @@
+// The API of a room, over its session.
+
+import { toHex } from '@rockpool/protocol';
+import type { JoinOptions, Peer, Room, RoomEvents } from './api.ts';
+import { createKey, ECDH } from './keys.ts';
+import { packData } from './messages.ts';
+import type { NodeSocket } from './node-socket.ts';
+import { RoomError, throwLater } from './room-error.ts';
+import { Session, type SessionOptions } from './session.ts';
+
+type Listener = (...values: never[]) => void;
+
+/** Sorts out the two forms of `join`. */
+export function readArguments(
+  first?: string | JoinOptions,
+  second?: JoinOptions,
+): JoinOptions & { readonly server?: string } {
+  const options = { ...(typeof first === 'object' ? first : second) };
+  for (const name of ['room', 'pass'] as const) {
+    if (typeof (options[name] ?? '') !== 'string')
+      throw new RoomError('APP_USAGE', `${name} must be a string`);
+  }
+  if (typeof first !== 'string') return options;
+  if (!/^https?:\/\//.test(first) || !isUrl(first))
+    throw new RoomError(
+      'APP_USAGE',
+      'the server must be an address such as https://pool.example.org',
+    );
+  return { ...options, server: new URL(first).origin };
+}
+
+/** Safari has URL.canParse only from version 17 on. */
+function isUrl(text: string): boolean {
+  try {
+    return Boolean(new URL(text));
+  } catch {
+    return false;
+  }
+}
+
+export async function enterRoom(
+  options: Omit<SessionOptions, 'emit' | 'ecdh'>,
+  socket: NodeSocket,
+): Promise<{ readonly room: Room; readonly session: Session }> {
+  const listeners = new Set<{ readonly name: keyof RoomEvents; readonly listener: Listener }>();
+  const call = (listener: Listener, values: readonly unknown[]) => {
+    try {
+      listener(...(values as never[]));
+    } catch (error) {
+      throwLater(error);
+    }
+  };
+  const emit: SessionOptions['emit'] = (name, ...values) => {
+    for (const entry of [...listeners]) {
+      if (entry.name === name && listeners.has(entry)) call(entry.listener, values);
+    }
+    if (name === 'closed') listeners.clear();
+  };
+  const session = new Session({ ...options, emit, ecdh: await createKey(ECDH) }, socket);
+  await session.entered;
+  const { pass, member } = options.credentials.grant;
+  const { links, streams } = session;
+  const peers = () => [...links.values()].flatMap(({ peer }) => peer ?? []);
+  const sendStreams = () => {
+    for (const { connection } of links.values()) connection?.setStreams(streams);
+  };
+  const room: Room = {
+    self: {
+      id: toHex(session.id),
+      user: toHex(pass.user[1]),
+      name: member.name,
+      get isOwner() {
+        return session.isOwner;
+      },
+    },
+    pool: toHex(pass.pool[1]),
+    get peers() {
+      return peers();
+    },
+    get iceServers() {
+      const { stun, turn } = session.paths;
+      return [{ urls: stun }, turn].flatMap((it) =>
+        it?.urls.length ? { ...it, urls: [...it.urls] } : [],
+      );
+    },
+    async send(data, { to } = {}) {
+      if (session.isClosed) throw new RoomError('APP_CLOSED');
+      const packed = packData(data);
+      const named = [to ?? peers()]
+        .flat()
+        .map((it: Peer | string) => (typeof it === 'string' ? it : it.id));
+      const sending = [...new Set(named)].map(async (id) => {
+        const connection = links.get(id)?.connection;
+        const isSent = connection?.isOpen && (await connection.outbox.send(packed));
+        // Peers come and go, so a message to everybody is for those who stay.
+        if (!isSent && to !== undefined) throw new RoomError('APP_PEER_LEFT', id);
+      });
+      await Promise.all(sending);
+    },
+    on(name, listener) {
+      if (!/^(join|leave|message|stream|closed)$/.test(name))
+        throw new RoomError('APP_USAGE', `there is no event ${name}`);
+      const entry = { name, listener };
+      listeners.add(entry);
+      for (const peer of peers()) {
+        if (name === 'join') call(listener, [peer]);
+        if (name !== 'stream') continue;
+        for (const stream of links.get(peer.id)?.connection?.received ?? [])
+          call(listener, [stream, peer]);
+      }
+      return () => void listeners.delete(entry);
+    },
+    addStream(stream) {
+      if (!options.platform.hasMedia) throw new RoomError('APP_USAGE', 'streams need a browser');
+      streams.add(stream);
+      sendStreams();
+    },
+    removeStream(stream) {
+      streams.delete(stream);
+      sendStreams();
+    },
+    leave: () => session.close(),
+  };
+  return { room, session };
+}

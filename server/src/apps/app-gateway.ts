@@ -1,0 +1,111 @@
+// All sockets of apps at this node. It has them check their passes whenever one may have ended.
+
+import type { Cluster } from '@rockpool/cluster';
+import { type Ref, toHex } from '@rockpool/protocol';
+import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
+import { HEARTBEAT_MS } from '../ws/gateway.ts';
+import type { SocketPort } from '../ws/session.ts';
+import { type AppPorts, AppSocket, type AppVisitor } from './app-socket.ts';
+
+/** These are counted apart from the sockets of devices, so that apps cannot keep members out. */
+const SOCKETS_MAX = 10_000;
+const SOCKETS_PER_ADDRESS_MAX = 200;
+
+export class AppGateway {
+  readonly #ports: AppPorts;
+  readonly #sockets = new Set<AppSocket>();
+  readonly #byAddress = new Map<string, number>();
+
+  constructor(ports: AppPorts) {
+    this.#ports = ports;
+  }
+
+  /** Returns the function that stops it. */
+  start(cluster: Cluster): () => void {
+    const { rooms, log } = this.#ports;
+    cluster.nodes.onPeerChange(({ node, connected }) => rooms.nodeChanged(node.id, connected));
+    cluster.onReplaced(() => this.sendToFrontDoor());
+    cluster.onEvent(({ event }) => {
+      const decoded = this.#sockets.size > 0 ? decodeEvent(event) : undefined;
+      if (!decoded?.ok) return;
+      this.#applied(decoded.value).catch((err: unknown) => {
+        log.error({ err }, 'apps could not be notified of a change');
+        this.sendToFrontDoor();
+      });
+    });
+    rooms.start();
+    const timer = setInterval(() => this.#heartbeat(), HEARTBEAT_MS).unref();
+    return () => {
+      clearInterval(timer);
+      this.sendToFrontDoor();
+    };
+  }
+
+  mayAccept(address: string): boolean {
+    const own = this.#byAddress.get(address) ?? 0;
+    return this.#sockets.size < SOCKETS_MAX && own < SOCKETS_PER_ADDRESS_MAX;
+  }
+
+  accept(port: SocketPort, from: AppVisitor): AppSocket {
+    const socket = new AppSocket(port, from, this.#ports);
+    this.#sockets.add(socket);
+    this.#byAddress.set(from.address, (this.#byAddress.get(from.address) ?? 0) + 1);
+    return socket;
+  }
+
+  close(socket: AppSocket): void {
+    socket.closed();
+    if (!this.#sockets.delete(socket)) return;
+    const { address } = socket.from;
+    const left = (this.#byAddress.get(address) ?? 1) - 1;
+    if (left > 0) this.#byAddress.set(address, left);
+    else this.#byAddress.delete(address);
+  }
+
+  sendToFrontDoor(): void {
+    for (const socket of this.#sockets) socket.end('APP_UNREACHABLE');
+  }
+
+  /** No event says that a pass or a device has expired, or that an origin is no longer allowed. */
+  #heartbeat(): void {
+    const nowMs = this.#ports.commands.nowMs();
+    this.#ports.rooms.heartbeat();
+    for (const socket of this.#sockets) {
+      socket.heartbeat();
+      if (socket.pass !== undefined) socket.check();
+      else if (nowMs - socket.openedAtMs > HEARTBEAT_MS) socket.end('APP_UNREACHABLE');
+    }
+  }
+
+  async #applied(event: DirectoryEvent): Promise<void> {
+    switch (event.event) {
+      case 'poolChanged':
+        return await this.#changed(event.pool);
+      case 'authorityCollected':
+        return await this.#changed(event.ref);
+      case 'userChanged':
+      case 'userDropped':
+      case 'accountSuspended':
+      case 'appPassEnded':
+        return await this.#changed(event.user);
+      default:
+        return;
+    }
+  }
+
+  /** Each app of the pool hears of it, because the peer whose pass has ended may have closed its socket and kept its connections. */
+  async #changed([, chain]: Ref): Promise<void> {
+    const id = toHex(chain);
+    const isConcerned = new Map<string, boolean>();
+    for (const socket of [...this.#sockets]) {
+      const pool = socket.pass?.pool;
+      if (pool === undefined) continue;
+      const key = toHex(pool[1]);
+      if (!isConcerned.has(key)) {
+        const members = await this.#ports.commands.view.poolMembers(pool);
+        isConcerned.set(key, key === id || members?.has(id) === true);
+      }
+      if (isConcerned.get(key)) socket.check('changed');
+    }
+  }
+}

@@ -1,0 +1,39 @@
+// Whether a pass is valid by this node's state.
+
+import { findDevice, toHex } from '@rockpool/protocol';
+import {
+  type AppPass,
+  type AppRefusal,
+  appPassId,
+  passCheck,
+  refuseApp,
+  validateAppPass,
+} from '@rockpool/protocol/app';
+import type { CommandContext } from '../commands/command-context.ts';
+
+export type Directory = Pick<CommandContext, 'view' | 'realm' | 'verify' | 'nowMs'>;
+
+/** [APP-6] Undefined for a valid pass. */
+export async function judgePass(
+  { view, realm, verify, nowMs }: Directory,
+  pass: AppPass,
+): Promise<AppRefusal | undefined> {
+  const [pool, user, members, isSuspended, isEnded] = await Promise.all([
+    view.pool(pass.pool),
+    view.connectingUser(pass.user),
+    view.poolMembers(pass.pool),
+    view.isSuspended(pass.user),
+    view.isPassEnded(pass.user, pass.device, appPassId(pass)),
+  ]);
+  // Whoever has no signed pass must not learn from the code who is a member.
+  const device = user && findDevice(user, pass.device);
+  const isSigned = device !== undefined && verify([passCheck(pass, device)]);
+  if (pool === undefined || user === undefined || !isSigned)
+    return refuseApp('APP_PASS_INVALID', 'its pool, device or signature is unknown');
+  const valid = validateAppPass(pass, { realm, pool, user }, nowMs());
+  if (!valid.ok) return valid;
+  // After a restore, `members` leaves out those whose removal is not in the chain again yet.
+  if (isSuspended || isEnded || !members?.has(toHex(pass.user[1])))
+    return refuseApp('APP_PASS_ENDED', 'it was ended, or its account is suspended');
+  return undefined;
+}

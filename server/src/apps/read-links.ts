@@ -1,0 +1,61 @@
+// [APP-9] The links that an app lacks to verify its pool and its peers. The node chooses the chains, so an app can name no other.
+
+import {
+  equalRefs,
+  findMember,
+  peekPoolStatement,
+  type Ref,
+  type StoredLink,
+  toHex,
+} from '@rockpool/protocol';
+import { type AppQuery, type AppUpdate, UPDATE_BYTES } from '@rockpool/protocol/app';
+import type { DirectoryView } from '../commands/directory-view.ts';
+
+/** `peers`: the users whose passes the app has to verify. */
+export async function readLinks(
+  view: DirectoryView,
+  ref: Ref,
+  query: AppQuery,
+  peers: readonly Ref[],
+): Promise<Pick<AppUpdate, 'pool' | 'users' | 'more'>> {
+  const page = await view.page('pool', ref, query.pool);
+  const state = await view.pool(ref);
+  const held = new Map(query.users.map(([id, count]) => [toHex(id), count]));
+  const done = new Set<string>();
+  const pool: StoredLink[] = [];
+  const users: [Ref, number, StoredLink[]][] = [];
+  let bytes = 0;
+
+  /** False if the answer is full. */
+  const addUser = async (user: Ref): Promise<boolean> => {
+    const key = toHex(user[1]);
+    if (done.has(key) || state === undefined) return true;
+    done.add(key);
+    // Of a former member, only what the pool's links cite is needed.
+    const former = state.former?.findLast((it) => equalRefs(it.user, user));
+    const last = findMember(state, user) ? Number.POSITIVE_INFINITY : (former?.userHead[0] ?? -1);
+    const from = held.get(key) ?? 0;
+    const links: StoredLink[] = [];
+    let more = from <= last;
+    while (more && bytes < UPDATE_BYTES) {
+      const seq = from + links.length;
+      const next = await view.page('user', user, seq);
+      const taken = next?.links.slice(0, last + 1 - seq) ?? [];
+      for (const link of taken) bytes += link.envelope.length;
+      links.push(...taken);
+      more = next?.more === true && from + links.length <= last;
+    }
+    if (links.length > 0) users.push([user, from, links]);
+    return !more;
+  };
+
+  for (const link of page?.links ?? []) {
+    const opened = peekPoolStatement(link.envelope);
+    if (!opened.ok) throw new Error(`a stored link cannot be read: ${opened.detail}`);
+    if (!(await addUser(opened.value.author.user))) return { pool, users, more: 1 };
+    pool.push(link);
+  }
+  if (page?.more) return { pool, users, more: 1 };
+  for (const user of peers) if (!(await addUser(user))) return { pool, users, more: 1 };
+  return { pool, users, more: 0 };
+}
