@@ -36,6 +36,13 @@ const error = await agent.say('Chess', 'hello').catch((error) => error);
 console.log(error instanceof RockpoolError && error.code);
 `;
 
+const APP = `
+import { join } from 'rockpool/room';
+
+const joining = join({ room: 'tides' }).then((room) => room.peers.map((peer) => peer.name));
+console.log(await joining.catch((error) => error.code));
+`;
+
 journey(
   'the npm package works outside the clone, from its file and from a git URL',
   tags({ tier: 'nightly' }),
@@ -133,11 +140,17 @@ async function useInstallation(
 
 async function runProgram({ project, node }: Installation, data: string, directory: string) {
   await writeFile(join(project, 'program.mjs'), program(data, directory));
+  await writeFile(join(project, 'app.mjs'), APP);
   const checks = ['--noEmit', '--strict', '--allowJs', '--checkJs', '--module', 'nodenext'];
-  const types = await runCommand([...checks, 'program.mjs'], { rockpool: [TSC], cwd: project });
+  const types = await runCommand([...checks, 'program.mjs', 'app.mjs'], {
+    rockpool: [TSC],
+    cwd: project,
+  });
   assert.equal(types.code, 0, types.out);
   const ran = await runCommand(['--no-addons', 'program.mjs'], { rockpool: node, cwd: project });
   assert.equal(ran.out, 'POOL_UNKNOWN\n', ran.errors);
+  const app = await runCommand(['app.mjs'], { rockpool: node, cwd: project });
+  assert.equal(app.out, 'APP_PASS_INVALID\n', app.errors);
 }
 
 async function answersStun([program = '', ...args]: readonly string[]): Promise<void> {

@@ -33,6 +33,7 @@ import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
 import { KeptFiles } from '../../clients/web/src/shell/composer/kept-files.ts';
 import { branchEvidenceRow } from '../../server/src/directory/branch-rows.ts';
+import { endedPassesRow } from '../../server/src/directory/ended-passes.ts';
 import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
 import { prefixOf } from '../../server/src/directory/keys.ts';
 import { restoredPushKeysRow } from '../../server/src/directory/push-key-row.ts';
@@ -525,6 +526,8 @@ for (const [commit, forms] of rare.rareSamples()) {
       const { ref } = (await collectedChains(cluster, 0).next()).value;
       t.ok(await pendingAccount(cluster, ref));
       t.has(await pairingTries(cluster, ref), { count: 1 });
+      const ended = await cluster.scan(ref[0], { prefix: prefixOf('endedPasses'), limit: 9 });
+      for (const { value } of ended) t.equal(endedPassesRow.decode(value).passes.length, 1);
       t.equal(await cluster.settle(ref), 'ok');
       t.equal((await userState(cluster, ref))?.devices.length, 2);
     });

@@ -28,11 +28,15 @@ export class BareApp {
   readonly frames: AppNodeFrame[] = [];
   /** The reason with which the node closes the socket. */
   readonly closed: Promise<string>;
+  reason: string | undefined;
   readonly #socket: WebSocket;
 
   constructor(server: string, origin?: string) {
     this.#socket = new WebSocket(server + APP_SOCKET_PATH, origin ? { origin } : {});
     this.closed = new Promise((resolve) => this.#socket.on('close', (_, why) => resolve(`${why}`)));
+    void this.closed.then((reason) => {
+      this.reason = reason;
+    });
     this.#socket.on('message', (data: Buffer) => {
       const read = decodeCbor(new Uint8Array(data), appNodeFrameShape, APP_FRAME_BYTES_MAX);
       if (!read.ok) throw new Error(read.detail);
@@ -57,9 +61,5 @@ export class BareApp {
     const sig = pass.key.sign(appSocketSignInput(otherNonce ?? nonce, id));
     this.send({ type: 'enter', room, card, sig, ...NO_QUERY });
     return id;
-  }
-
-  close(): void {
-    this.#socket.close();
   }
 }

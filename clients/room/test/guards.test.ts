@@ -3,6 +3,7 @@ import { join as joinPath } from 'node:path';
 import { toHex } from '@rockpool/protocol';
 import { APP_PASS_LIFE_MAX_MS, ROOM_PEERS_MAX } from '@rockpool/protocol/limits';
 import { createTestKey, createTestPool } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { APP_FRAME_LIMIT } from '../../../server/src/apps/app-socket.ts';
 import { RATE_LIMITS } from '../../../server/src/limits/rate-limits.ts';
@@ -24,7 +25,8 @@ async function inside(pass: TestPass, room: string, origin?: string) {
 async function refusalOf(pass: TestPass, origin?: string, nonce?: Uint8Array) {
   const app = open(origin);
   await app.enter(pass, 'room', nonce);
-  return await Promise.race([app.closed, app.next('update').then(() => 'admitted')]);
+  await until('the node answers', () => app.reason !== undefined || app.frames.length > 0);
+  return app.reason ?? 'admitted';
 }
 
 t.test('[APP-1] [APP-6] bad passes get coded errors', async (t) => {

@@ -27,6 +27,8 @@ t.teardown(async () => {
   server.close();
 });
 
+t.afterEach(() => world.leaveAll());
+
 const seen: Buffer[] = [];
 let change = (frame: AppNodeFrame): AppNodeFrame => frame;
 let inject = (_frame: AppNodeFrame) => {};
@@ -92,6 +94,18 @@ t.test('[APP-10] a node reads no name and no description', async (t) => {
   ];
   await Promise.all([a.has(1), b.has(1)]);
   t.notMatch(Buffer.concat(seen).toString('latin1'), /Lovelace|secret plans|fingerprint|candidate/);
+});
+
+t.test('[APP-9] chains may come in several answers', async (t) => {
+  let answers = 0;
+  change = (frame) => {
+    if (frame.type !== 'update') return frame;
+    answers += 1;
+    return { ...frame, pool: frame.pool.slice(0, 1), more: frame.pool.length > 1 ? 1 : 0 };
+  };
+  const { room } = await world.join(world.pass(), 'pages', address);
+  room.leave();
+  t.equal(answers, world.pool.state.seq + 1);
 });
 
 t.test('a node can neither forge a link nor hide one that the pass names', async (t) => {

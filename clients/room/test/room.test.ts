@@ -5,8 +5,11 @@ import { ROOM_MESSAGE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { createTestDevice } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
-import { join } from '../src/node.ts';
-import { ok, startFrontDoor, type TestPass, World } from './kit.ts';
+import { join, nodePlatform } from '../src/node.ts';
+import { NodeSocket } from '../src/node-socket.ts';
+import { readProgramPass } from '../src/program-pass.ts';
+import { enterRoom } from '../src/room.ts';
+import { ok, startFrontDoor, type TestPass, World, watch } from './kit.ts';
 
 const world = await World.start(3);
 const { cluster, owner } = world;
@@ -140,6 +143,22 @@ t.test('a connection outlasts its node, and the peer goes on at another', async 
   await Promise.all([late.has(2), a.has(2), b.has(2)]);
   t.same(a.events, ['join Ben', 'join Late']);
   t.same(b.events, ['join Ada', 'join Late']);
+});
+
+t.test('a lost connection is made anew', async (t) => {
+  const { server, credentials } = await readProgramPass(benPass.line);
+  const socket = new NodeSocket(nodePlatform, server);
+  const { room, session } = await enterRoom(
+    { server, credentials, platform: nodePlatform, room: 'lost' },
+    socket,
+  );
+  t.teardown(() => room.leave());
+  const [a, b] = [await world.join(ada, 'lost'), watch(room)];
+  await Promise.all([a.has(1), b.has(1)]);
+  for (const { connection } of session.links.values()) connection?.end();
+  await until('both have it again', () => a.events.length === 3 && b.events.length === 3);
+  t.same(a.events, ['join Ben', 'leave Ben', 'join Ben']);
+  t.equal(a.room.peers[0]?.id, room.self.id);
 });
 
 t.test('[APP-4] a program needs nothing but its line', async (t) => {

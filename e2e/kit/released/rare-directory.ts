@@ -1,5 +1,5 @@
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
-// code and has a link that was brought back.
+// code, has ended an app pass and has a link that was brought back.
 
 import assert from 'node:assert/strict';
 import type * as Chains from '@rockpool/protocol/testing';
@@ -27,6 +27,8 @@ export async function restoredDirectory() {
     user: pending.ref,
     device: pending.device.id,
   });
+  const pass = { device: pending.device.id, pass: new Uint8Array(32), expiry: NOW + 3_600_000 };
+  restored.apply(pending.ref[0], { kind: 'endAppPass', user: pending.ref, ...pass });
   restored.startGracePeriod();
   for (const branch of [anna.fork(), anna, pending]) {
     branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);

@@ -11,7 +11,7 @@ export const APP_ERRORS = {
   APP_REFUSED: entry('The app was not approved.', 'Call join again to ask once more.'),
   APP_PASS_INVALID: entry('There is no valid pass for this app and these servers.', APPROVE),
   APP_PASS_EXPIRED: entry('The pass has expired.', APPROVE),
-  APP_PASS_ENDED: entry('The pass was ended, or its device, membership or account.', APPROVE),
+  APP_PASS_ENDED: entry('The pass has ended, or its device, membership or account has.', APPROVE),
   APP_CHAIN: entry("The servers' list of members does not match what was signed.", APPROVE),
   APP_ROOM_FULL: entry('The room has 16 peers.', 'Wait until one leaves, or use another room.'),
   APP_RATE: entry('This app has asked the servers too often.', 'Try again in a minute.'),

@@ -66,14 +66,13 @@ export class AppGateway {
     for (const socket of this.#sockets) socket.end('APP_UNREACHABLE');
   }
 
-  /** No event says that a pass or a device has expired, or that an origin is no longer allowed. */
   #heartbeat(): void {
     const nowMs = this.#ports.commands.nowMs();
     this.#ports.rooms.heartbeat();
     for (const socket of this.#sockets) {
       socket.heartbeat();
-      if (socket.pass !== undefined) socket.check();
-      else if (nowMs - socket.openedAtMs > HEARTBEAT_MS) socket.end('APP_UNREACHABLE');
+      if (socket.pass === undefined && nowMs - socket.openedAtMs > HEARTBEAT_MS)
+        socket.end('APP_UNREACHABLE');
     }
   }
 

@@ -6,6 +6,7 @@ import {
   encodeCbor,
   equalRefs,
   FRAME_BYTES_MAX,
+  findDevice,
   readFrame,
   taggedHash,
   toHex,
@@ -74,6 +75,8 @@ export class AppSocket {
   #occupant: Occupant | undefined;
   /** Checks and answers run one after the other. */
   #work: Promise<void> = Promise.resolve();
+  /** When the pass or its device expires. */
+  #validUntilMs = Number.POSITIVE_INFINITY;
   #isAsking = false;
   #isStale = false;
   #isAlive = true;
@@ -120,9 +123,12 @@ export class AppSocket {
     });
   }
 
-  /** Closes the socket if the app has sent nothing since the last heartbeat. */
+  /** Closes a silent socket. No event says that a pass or a device has expired, or that an origin is no longer allowed. */
   heartbeat(): void {
     if (this.#isEnded) return;
+    const { commands, origins } = this.#ports;
+    const isAllowed = this.pass === undefined || allowsApp(origins(), this.pass.origin);
+    if (!isAllowed || commands.nowMs() >= this.#validUntilMs) this.check();
     if (this.#isAlive) this.#socket.ping();
     else this.#socket.terminate();
     this.#isAlive = false;
@@ -186,7 +192,14 @@ export class AppSocket {
   async #judge(pass: AppPass): Promise<AppErrorCode | undefined> {
     const { commands } = this.#ports;
     if (!allowsApp(this.#ports.origins(), pass.origin)) return 'APP_ORIGIN';
-    const first = await judgePass(commands, pass);
+    const [first, user] = await Promise.all([
+      judgePass(commands, pass),
+      commands.view.user(pass.user),
+    ]);
+    this.#validUntilMs = Math.min(
+      pass.expiry,
+      (user && findDevice(user, pass.device))?.expiry ?? 0,
+    );
     if (first === undefined || first.code === 'APP_PASS_EXPIRED') return first?.code;
     if (first.code === 'APP_PASS_ENDED' && this.#occupant !== undefined) return first.code;
     // An app deletes a pass that is refused. This node may lag, be cut off, or wait for links that a restore has lost.

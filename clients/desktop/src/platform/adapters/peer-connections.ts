@@ -2,16 +2,16 @@
 // RTCPeerConnection does not report the fingerprint of a live connection, which the engine has to verify.) This file makes
 // no decisions. It also rejects input with which the library would crash the process.
 
-import {
-  type Channel,
-  type ChannelEvents,
-  type IcePaths,
-  isPublicAddress,
-  type PathMeasurement,
-  type PeerConnection,
-  type PeerConnectionEvents,
-  type PeerConnectionPort,
+import type {
+  Channel,
+  ChannelEvents,
+  IcePaths,
+  PathMeasurement,
+  PeerConnection,
+  PeerConnectionEvents,
+  PeerConnectionPort,
 } from '@rockpool/client-core';
+import { isPublicAddress } from '@rockpool/client-core/candidate';
 import {
   cleanup,
   type IceServer,

@@ -1,16 +1,16 @@
 // Adapts RTCPeerConnection to the engine's port. All decisions (which side yields, what is signed, which
 // description is applied) are made by the engine.
 
-import {
-  type Channel,
-  type ChannelEvents,
-  type IcePaths,
-  isPublicAddress,
-  type PathMeasurement,
-  type PeerConnection,
-  type PeerConnectionEvents,
-  type PeerConnectionPort,
+import type {
+  Channel,
+  ChannelEvents,
+  IcePaths,
+  PathMeasurement,
+  PeerConnection,
+  PeerConnectionEvents,
+  PeerConnectionPort,
 } from '@rockpool/client-core';
+import { isPublicAddress } from '@rockpool/client-core/candidate';
 import { sha256Bytes } from '@rockpool/protocol';
 
 /** The sender continues when fewer bytes than this are buffered. */
