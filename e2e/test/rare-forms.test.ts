@@ -527,7 +527,7 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.ok(await pendingAccount(cluster, ref));
       t.has(await pairingTries(cluster, ref), { count: 1 });
       const ended = await cluster.scan(ref[0], { prefix: prefixOf('endedPasses'), limit: 9 });
-      for (const { value } of ended) t.equal(endedPassesRow.decode(value).passes.length, 1);
+      for (const { value } of ended) t.equal(endedPassesRow.decode(value!).passes.length, 1);
       t.equal(await cluster.settle(ref), 'ok');
       t.equal((await userState(cluster, ref))?.devices.length, 2);
     });

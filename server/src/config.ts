@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import type { Place } from '@rockpool/cluster';
 import { readWebhook } from './alerts/webhook-setting.ts';
-import { parseAppOrigins, readAppOrigins } from './apps/app-origins.ts';
+import { parseAppOrigins, readAppOrigins } from './app-origins.ts';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { type FormingConfig, readFormingSettings } from './forming-settings.ts';
 import { readHostName } from './host-name.ts';

@@ -112,6 +112,10 @@ const AGENT: Rows = {
     '',
     'like --disk-limit: a size such as 20GB, or none (empty: 10GB if it is always on)',
   ],
+  ROCKPOOL_APP_PASS: [
+    '',
+    'for programs that use rockpool/room: the line from rockpool pools app-pass',
+  ],
   ROCKPOOL_AGENT_TRAY: ['', 'off: rockpool open starts no icon in the tray'],
   ROCKPOOL_BROWSER: ['', 'like --browser of rockpool open: the browser that shows the window'],
 };

@@ -55,6 +55,7 @@ export async function createCipher(
   other: Bytes,
 ): Promise<Cipher | undefined> {
   const { subtle } = crypto;
+  // The card of a peer can have any bytes. Such a peer is not connected.
   const theirs = await subtle
     .importKey('raw', source(point), ECDH, false, [])
     .catch(() => undefined);

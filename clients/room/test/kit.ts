@@ -35,7 +35,7 @@ export interface TestPass {
   readonly line: string;
 }
 
-export function createPass(
+function createPass(
   place: { readonly realm: Bytes; readonly pool: TestPool; readonly server: string },
   person: TestPerson,
   { name = 'Somebody', signer = person.device, ...fields }: PassOptions = {},

@@ -5,6 +5,7 @@ import { type Ref, toHex } from '@rockpool/protocol';
 import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
 import { HEARTBEAT_MS } from '../ws/gateway.ts';
 import type { SocketPort } from '../ws/session.ts';
+import type { AcceptedApp } from '../ws/websocket-route.ts';
 import { type AppPorts, AppSocket, type AppVisitor } from './app-socket.ts';
 
 /** These are counted apart from the sockets of devices, so that apps cannot keep members out. */
@@ -46,14 +47,18 @@ export class AppGateway {
     return this.#sockets.size < SOCKETS_MAX && own < SOCKETS_PER_ADDRESS_MAX;
   }
 
-  accept(port: SocketPort, from: AppVisitor): AppSocket {
+  accept(port: SocketPort, from: AppVisitor): AcceptedApp {
     const socket = new AppSocket(port, from, this.#ports);
     this.#sockets.add(socket);
     this.#byAddress.set(from.address, (this.#byAddress.get(from.address) ?? 0) + 1);
-    return socket;
+    return {
+      receive: (message) => socket.receive(message),
+      countFrame: () => socket.countFrame(),
+      closed: () => this.#close(socket),
+    };
   }
 
-  close(socket: AppSocket): void {
+  #close(socket: AppSocket): void {
     socket.closed();
     if (!this.#sockets.delete(socket)) return;
     const { address } = socket.from;

@@ -26,20 +26,20 @@ import {
   cardCheck,
   peerIdOf,
 } from '@rockpool/protocol/app';
+import { allowsApp } from '../app-origins.ts';
 import { withCluster } from '../commands/cluster-refusal.ts';
 import type { CommandContext } from '../commands/command-context.ts';
 import type { RateLimits } from '../limits/rate-limits.ts';
 import { type BucketLimit, TokenBucket } from '../limits/token-bucket.ts';
+import type { Occupant, Rooms } from '../signaling/rooms.ts';
 import {
   type SessionCounters,
   type SessionLog,
   SOCKET_BUFFER_BYTES_MAX,
   type SocketPort,
 } from '../ws/session.ts';
-import { allowsApp } from './app-origins.ts';
 import { judgePass } from './judge-pass.ts';
 import { readLinks } from './read-links.ts';
-import type { Occupant, Rooms } from './rooms.ts';
 
 /** Entering a full room takes some 300 signals. */
 export const APP_FRAME_LIMIT: BucketLimit = { burst: 1000, perSecond: 20 };

@@ -12,7 +12,7 @@ import {
   readShortFile,
   UsageError,
 } from '@rockpool/cli';
-import { appOriginsOfCompose } from '../apps/app-origins.ts';
+import { appOriginsOfCompose } from '../app-origins.ts';
 import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../forming-settings.ts';
 import { readHostName } from '../host-name.ts';
 import { installersOfCompose } from '../installers-setting.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { keepOthersOut } from '@rockpool/system/directories';
-import { LOCALHOST } from '../apps/app-origins.ts';
+import { LOCALHOST } from '../app-origins.ts';
 import type { VariableName } from '../config-variables.ts';
 import { askStatus } from '../control/control-client.ts';
 import type { NodeStatus } from '../control/control-messages.ts';

@@ -4,7 +4,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
 import type { Head } from '@rockpool/protocol';
-import { Rooms } from '../apps/rooms.ts';
 import type { DirectoryView } from '../commands/directory-view.ts';
 import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
 import {
@@ -15,6 +14,7 @@ import { bundleSignals } from '../node-messages/signal-bundles.ts';
 import { bytesOf, connectedPeers, nodeStates } from '../node-states.ts';
 import { Pairings } from '../pairing/pairings.ts';
 import { PresenceExchange } from './presence-exchange.ts';
+import { Rooms } from './rooms.ts';
 import { type HubPorts, SignalingHub } from './signaling-hub.ts';
 
 export interface SignalingOptions {

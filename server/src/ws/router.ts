@@ -3,7 +3,7 @@
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { type ClientFrame, type Result, toHex } from '@rockpool/protocol';
 import { isChange } from '../admin/administration.ts';
-import { endAppPass } from '../apps/end-pass.ts';
+import { endAppPass } from '../commands/end-app-pass.ts';
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import type { SignalFrame } from '../node-messages/signal-codec.ts';

@@ -4,13 +4,11 @@
 import websocket, { type WebSocket } from '@fastify/websocket';
 import { type ErrorCode, FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { AppGateway } from '../apps/app-gateway.ts';
-import type { AppSocket } from '../apps/app-socket.ts';
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import type { Gateway } from './gateway.ts';
 import { pacedUpgrades } from './paced-upgrades.ts';
-import type { Session, SessionLog } from './session.ts';
+import type { Session, SessionLog, SocketPort } from './session.ts';
 
 /**
  * For larger messages the WebSocket library closes the connection with code 1009. The limit is above FRAME_BYTES_MAX, so that a frame
@@ -23,9 +21,24 @@ const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
  */
 const PATHS = ['/ws', '/n/:name/ws'];
 
+/** Takes the sockets of apps, which never become sessions. */
+export interface Apps {
+  mayAccept(address: string): boolean;
+  accept(
+    socket: SocketPort,
+    from: { readonly origin: string | undefined; readonly address: string },
+  ): AcceptedApp;
+}
+
+export interface AcceptedApp {
+  receive(message: Uint8Array): void;
+  countFrame(): void;
+  closed(): void;
+}
+
 export interface WebSocketRouteOptions {
   readonly gateway: Gateway;
-  readonly apps: AppGateway;
+  readonly apps: Apps;
   readonly limits: RateLimits;
   readonly origins: readonly string[];
   /** The client's address. */
@@ -85,7 +98,7 @@ export async function websocketRoute(
       const { headers, query } = request;
       const address = addressKey(addressOf(request));
       if (isOfApp(request)) {
-        serveApp(socket, apps.accept(socket, { origin: headers.origin, address }), apps, app.log);
+        serveApp(socket, apps.accept(socket, { origin: headers.origin, address }), app.log);
         return;
       }
       const session = gateway.accept(socket, headers.origin ?? '', address);
@@ -119,7 +132,7 @@ function serve(
   });
 }
 
-function serveApp(socket: WebSocket, own: AppSocket, apps: AppGateway, log: SessionLog): void {
+function serveApp(socket: WebSocket, own: AcceptedApp, log: SessionLog): void {
   socket.removeAllListeners('error').on('error', (error) => {
     log.debug({ err: error }, 'the WebSocket of an app failed');
     socket.terminate();
@@ -127,7 +140,7 @@ function serveApp(socket: WebSocket, own: AppSocket, apps: AppGateway, log: Sess
   socket.on('message', (data: Buffer | ArrayBuffer | Buffer[]) => own.receive(asBytes(data)));
   const count = () => own.countFrame();
   socket.on('ping', count).on('pong', count);
-  socket.on('close', () => apps.close(own));
+  socket.on('close', () => own.closed());
 }
 
 /** Apps use the same paths, so that no reverse proxy needs another rule. */

@@ -2,7 +2,7 @@
 
 import type { Environment } from '@rockpool/cli';
 import { isAppOrigin, isLocalOrigin, PROGRAM_ORIGIN } from '@rockpool/protocol/app';
-import { Problem, splitList } from '../setting-values.ts';
+import { Problem, splitList } from './setting-values.ts';
 
 /** Stands for every port of the visitor's own computer. */
 export const LOCALHOST = 'localhost';

@@ -1,9 +1,9 @@
 // [APP-5] A device ends one of its app passes.
 
 import { type Bytes, type Ref, type Result, refuse } from '@rockpool/protocol';
-import { withCluster } from '../commands/cluster-refusal.ts';
-import { type Appended, type CommandContext, submitCommand } from '../commands/command-context.ts';
 import { APPS_LEVEL } from '../directory/ended-passes.ts';
+import { withCluster } from './cluster-refusal.ts';
+import { type Appended, type CommandContext, submitCommand } from './command-context.ts';
 
 export async function endAppPass(
   context: CommandContext,
