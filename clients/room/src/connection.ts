@@ -104,6 +104,7 @@ export class Connection {
   }
 
   onSignal(signal: RoomSignal): void {
+    if (signal.type === 'restart') return;
     if (signal.type === 'candidate') {
       this.#negotiation.onRemoteCandidate(signal.candidate, signal.mid);
       return;

@@ -1,7 +1,7 @@
 // All that a peer knows of one other peer: whether its pass is valid, and the connection to it, which it makes anew when it is lost.
 
 import type { SignatureCheck } from '@rockpool/protocol';
-import { type Bytes, equalBytes, toHex } from '@rockpool/protocol';
+import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import {
   type AppPass,
   type AppResult,
@@ -92,7 +92,9 @@ export class Link {
   /** The peer, or this one, is back at a node. Signals may have been lost meanwhile. */
   arrived(): void {
     this.isPresent = true;
-    if (this.#isOfferer && !this.connection?.isOpen) this.connection?.end();
+    if (this.connection?.isOpen) return;
+    if (this.#isOfferer) this.connection?.end();
+    else if (this.#isValid) this.#send(encodeCbor({ type: 'restart', seq: this.#host.nextSeq() }));
     this.#failures = 0;
     this.#stopRetry();
   }
@@ -128,6 +130,10 @@ export class Link {
     const signal = plain && readSignal(plain);
     if (!signal || !this.#isValid || signal.seq <= this.#seq) return;
     this.#seq = signal.seq;
+    if (signal.type === 'restart') {
+      if (this.#isOfferer) this.#connect(this.#host.nextSeq());
+      return;
+    }
     if (signal.type === 'description') {
       if (!equalBytes(hashMemberName(signal.member), this.card.pass.nameHash)) return;
       this.#name = signal.member.name;
@@ -142,23 +148,26 @@ export class Link {
     this.connection?.end();
     // A listener of `leave` may have left the room.
     if (this.#isClosed) return;
+    this.#stopRetry();
     this.connection = new Connection(number, {
       platform: host.platform,
       paths: host.paths(),
       member: host.member,
       isOfferer: this.#isOfferer,
       nextSeq: host.nextSeq,
-      sendSignal: (plain) => {
-        const sealing = this.#cipher?.seal(plain);
-        this.#outgoing = this.#outgoing
-          .then(async () => sealing && host.sendSignal(this.#id, await sealing))
-          .catch(throwLater);
-      },
+      sendSignal: (plain) => this.#send(plain),
       onOpen: () => this.#opened(),
       onMessage: (data) => this.peer && host.emit('message', data, this.peer),
       onStream: (stream) => this.peer && host.emit('stream', stream, this.peer),
       onEnd: () => this.#ended(),
     });
+  }
+
+  #send(plain: Bytes): void {
+    const sealing = this.#cipher?.seal(plain);
+    this.#outgoing = this.#outgoing
+      .then(async () => sealing && this.#host.sendSignal(this.#id, await sealing))
+      .catch(throwLater);
   }
 
   #opened(): void {

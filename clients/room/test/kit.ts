@@ -194,6 +194,10 @@ export async function startFrontDoor(to: number | undefined) {
   const door = {
     to,
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    /** The open connections carry nothing more, as after a change of network. */
+    mute: () => {
+      for (const socket of open) socket.unpipe().resume();
+    },
     cut: () => {
       for (const socket of open) socket.destroy();
     },

@@ -145,8 +145,11 @@ t.test('a connection outlasts its node, and the peer goes on at another', async 
   t.same(b.events, ['join Ada', 'join Late']);
 });
 
-t.test('a lost connection is made anew', async (t) => {
-  const { server, credentials } = await readProgramPass(benPass.line);
+t.test('after a change of network, socket and connection are made anew', async (t) => {
+  const { credentials } = await readProgramPass(benPass.line);
+  const door = await startFrontDoor(cluster.port('3'));
+  t.teardown(door.cut);
+  const server = door.address;
   const socket = new NodeSocket(nodePlatform, server);
   const { room, session } = await enterRoom(
     { server, credentials, platform: nodePlatform, room: 'lost' },
@@ -155,6 +158,7 @@ t.test('a lost connection is made anew', async (t) => {
   t.teardown(() => room.leave());
   const [a, b] = [await world.join(ada, 'lost'), watch(room)];
   await Promise.all([a.has(1), b.has(1)]);
+  door.mute();
   for (const { connection } of session.links.values()) connection?.end();
   await until('both have it again', () => a.events.length === 3 && b.events.length === 3);
   t.same(a.events, ['join Ben', 'leave Ben', 'join Ben']);

@@ -133,6 +133,8 @@ export const roomSignalShape = union('type', {
     },
     { offer: bytes(32) },
   ),
+  /** Asks for a new offer: the sender has no connection, and may have missed signals. */
+  restart: map({ type: oneOf('restart'), seq: uint() }),
   candidate: map({ type: oneOf('candidate'), ...place, candidate: text(1024), mid: text(64) }),
 });
 export type RoomSignal = ShapeType<typeof roomSignalShape>;
