@@ -55,10 +55,9 @@ export async function createCipher(
   other: Bytes,
 ): Promise<Cipher | undefined> {
   const { subtle } = crypto;
+  const importing = subtle.importKey('raw', source(point), ECDH, false, []);
   // The card of a peer can have any bytes. Such a peer is not connected.
-  const theirs = await subtle
-    .importKey('raw', source(point), ECDH, false, [])
-    .catch(() => undefined);
+  const theirs = await importing.catch(() => undefined);
   if (theirs === undefined) return undefined;
   const secret = new Uint8Array(await subtle.deriveBits({ ...ECDH, public: theirs }, own, 256));
   const keyFor = (from: Bytes, to: Bytes, use: KeyUsage) =>
