@@ -210,6 +210,26 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'clients/desktop/testing', files: ['clients/desktop'], packages: 'any', node: true },
   { path: 'clients/desktop/test', files: ['clients/desktop'], packages: 'any', node: true },
 
+  {
+    path: 'clients/room/src',
+    // It shares the engine's verifier and negotiation, and the clients' adapters of WebRTC.
+    files: [
+      'clients/room/src',
+      'clients/core/src/base',
+      'clients/core/src/net/mesh/negotiation.ts',
+      'clients/desktop/src/platform/adapters/peer-connections.ts',
+      'clients/web/src/platform/adapters/peer-connections.ts',
+    ],
+    packages: [PROTOCOL, 'idb', 'ws'],
+    node: false,
+  },
+  {
+    path: 'clients/room/test',
+    files: ['clients/room', 'server'],
+    packages: 'any',
+    node: true,
+  },
+
   { path: 'cli/src', files: ['cli/src'], packages: [PROTOCOL, 'uqr'], node: true },
   { path: 'cli/test', files: ['cli'], packages: 'any', node: true },
   { path: 'bin/test', files: ['bin'], packages: TEST_PACKAGES, node: true },
@@ -307,6 +327,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'clients/core/src/rockpool.ts',
       'clients/desktop/src/platform/agent-errors.ts',
       'cluster/src/node-error.ts',
+      'protocol/src/app/errors.ts',
       'protocol/src/errors.ts',
       'server/src/operator-errors.ts',
       'stun/src/stun-error.ts',
@@ -317,7 +338,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

@@ -14,6 +14,7 @@ import { bundleSignals } from '../node-messages/signal-bundles.ts';
 import { bytesOf, connectedPeers, nodeStates } from '../node-states.ts';
 import { Pairings } from '../pairing/pairings.ts';
 import { PresenceExchange } from './presence-exchange.ts';
+import { Rooms } from './rooms.ts';
 import { type HubPorts, SignalingHub } from './signaling-hub.ts';
 
 export interface SignalingOptions {
@@ -37,6 +38,7 @@ export interface SignalingOptions {
 export interface Signaling {
   readonly hub: SignalingHub;
   readonly pairings: Pairings;
+  readonly rooms: Rooms;
   presenceCounts(): { readonly local: number; readonly remote: number };
   start(): void;
   stop(): void;
@@ -65,10 +67,12 @@ export function createSignaling(options: SignalingOptions): Signaling {
     touched: (pools) => hub.presenceTouched(pools),
     nowMs: () => performance.now(),
   });
+  const rooms = new Rooms({ send, connected });
   const receive = routeNodeMessages({
     presence: (node, message) => exchange.receive(node, message),
     signal: (_node, message) => void hub.deliver(message),
     pairing: (node, message) => pairings.receive(node, message),
+    room: (node, message) => rooms.receive(node, message),
     report: options.report,
     lost: options.lost,
     mailbox: options.mailbox,
@@ -102,6 +106,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
   return {
     hub,
     pairings,
+    rooms,
     presenceCounts: () => exchange.presence.counts(),
     start: () => {
       cluster.nodes.onMessage(receive);
@@ -160,6 +165,7 @@ export async function notifyHub(
     case 'adminClaimed':
     case 'adminsChanged':
       return view.adminsChanged();
+    case 'appPassEnded':
     case 'outboxAdded':
     case 'pushKeyChanged':
       return;
