@@ -367,6 +367,7 @@ async function fromOwnCommands(
     const input = '  **not bold**\n\t# no heading\n';
     assert.equal((await own.agent.run(['copy'], { input })).code, 0);
     await hasTitle(ben, '(2) Harbour · Rockpool');
+    await ben.page.locator('.pool-rail-newest').getByText('Copied text').waitFor();
     await browser.shows('My devices | Ben: Backup is done');
     await choosePool(ben, 'My devices');
     await ben.page.context().grantPermissions(['clipboard-read', 'clipboard-write'], { origin });

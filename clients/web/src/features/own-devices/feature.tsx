@@ -19,6 +19,8 @@ import './own-pool.css';
 export const ownDevices: Feature = {
   pageBars: [atEnd(FirstSyncNote)],
   messageBodies: [{ takes: (entry) => entry.clipboard !== undefined, Body: CopiedText }],
+  // People copy passwords, and the list of pools is always in sight.
+  messageTraits: [({ clipboard }) => clipboard && { words: t('clipboard.words') }],
   ownDetailSections: [OwnPoolDetails],
 };
 
