@@ -2,16 +2,16 @@
 // RTCPeerConnection does not report the fingerprint of a live connection, which the engine has to verify.) This file makes
 // no decisions. It also rejects input with which the library would crash the process.
 
-import {
-  type Channel,
-  type ChannelEvents,
-  type IcePaths,
-  isPublicAddress,
-  type PathMeasurement,
-  type PeerConnection,
-  type PeerConnectionEvents,
-  type PeerConnectionPort,
+import type {
+  Channel,
+  ChannelEvents,
+  IcePaths,
+  PathMeasurement,
+  PeerConnection,
+  PeerConnectionEvents,
+  PeerConnectionPort,
 } from '@rockpool/client-core';
+import { isPublicAddress } from '@rockpool/client-core/candidate';
 import {
   cleanup,
   type IceServer,
@@ -174,10 +174,11 @@ class NativeConnection implements PeerConnection {
     this.#native.addRemoteCandidate(candidate, mid);
   }
 
-  createChannel(label: string, events: ChannelEvents, sent?: 'once'): Channel {
+  createChannel(label: string, events: ChannelEvents, sent?: 'once' | 'agreed'): Channel {
     if (this.#closed) throw new Error('the connection is closed');
     const delivery = sent === 'once' ? { unordered: true, maxRetransmits: 0 } : {};
-    const channel = new NativeChannel(this.#native.createDataChannel(label, delivery));
+    const options = sent === 'agreed' ? { negotiated: true, id: 0 } : delivery;
+    const channel = new NativeChannel(this.#native.createDataChannel(label, options));
     this.#channels.push(channel);
     channel.listen(events);
     this.#requestNegotiation();
