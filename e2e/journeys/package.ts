@@ -39,8 +39,13 @@ console.log(error instanceof RockpoolError && error.code);
 const APP = `
 import { join } from 'rockpool/room';
 
-const joining = join({ room: 'tides' }).then((room) => room.peers.map((peer) => peer.name));
-console.log(await joining.catch((error) => error.code));
+const [one, two] = await Promise.all([join({ room: 'tides' }), join({ room: 'tides' })]);
+one.on('join', (peer) => one.send('low water', { to: peer }));
+two.on('message', (data, peer) => {
+  console.log(peer.name, data);
+  one.leave();
+  two.leave();
+});
 `;
 
 journey(
@@ -127,6 +132,14 @@ async function useInstallation(
         await digest(join(directory, 'shells (2).bin')),
         await digest(join(directory, 'shells.bin')),
       );
+    });
+    await test.step('a program meets itself in a room, with a pass from the agent', async () => {
+      const made = await agent.run(['pools', 'app-pass', POOL]);
+      assert.equal(made.code, 0, made.errors);
+      const { node, project: cwd } = installation;
+      const env = { ROCKPOOL_APP_PASS: made.out };
+      const app = await runCommand(['app.mjs'], { rockpool: node, cwd, env });
+      assert.deepEqual([app.code, app.out], [0, 'Ada low water\n'], app.errors);
       assert.equal(await desk.stop(), 0);
     });
     await Promise.all([ada.page.context().close(), ben.page.context().close()]);
@@ -149,8 +162,6 @@ async function runProgram({ project, node }: Installation, data: string, directo
   assert.equal(types.code, 0, types.out);
   const ran = await runCommand(['--no-addons', 'program.mjs'], { rockpool: node, cwd: project });
   assert.equal(ran.out, 'POOL_UNKNOWN\n', ran.errors);
-  const app = await runCommand(['app.mjs'], { rockpool: node, cwd: project });
-  assert.equal(app.out, 'APP_PASS_INVALID\n', app.errors);
 }
 
 async function answersStun([program = '', ...args]: readonly string[]): Promise<void> {

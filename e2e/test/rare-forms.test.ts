@@ -103,6 +103,8 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: an owner's settings name the pool and silence a member`, async (t) => {
       const member = await openAlone(silenced);
       t.has(member.pool, { name: 'Reef', rules: { silenced: [member.view.me?.userId] } });
+      if (Object.keys(silenced.rows).some((key) => key.startsWith('appPass/')))
+        t.has(member.view.me?.appPasses, [{ origin: 'https://app.example.org' }]);
       await member.stop();
     });
   const { standby, restoredRows } = forms;

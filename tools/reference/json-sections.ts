@@ -129,7 +129,8 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'rockpool pools',
-    files: /pools\/pools-command|mailbox\/mailbox-action|backup\/backup-action/,
+    files:
+      /pools\/pools-command|mailbox\/mailbox-action|backup\/backup-action|apps\/app-pass-actions/,
     events: {
       pool: 'One of your pools. `new` and `rename` print the short form.',
       members:
@@ -146,6 +147,9 @@ export const SECTIONS: readonly Section[] = [
       dismissed: 'The result of `dismiss`.',
       kept: 'The result of `keep` and `drop`.',
       keptOnServer: 'The result of --on-server.',
+      appPass:
+        'A pass of `app-passes`, or the result of `app-pass`, which has the secret in `pass`. `isEnding` means that no node has confirmed its end yet.',
+      appPassEnded: 'The result of `end-app-pass`.',
       backup: 'The result of `backup`.',
       mailbox: 'The result of `mailbox`.',
     },

@@ -5,6 +5,7 @@ import { first, onUse, withAccount } from './engine/feature.ts';
 import { account } from './features/account/api.ts';
 import { admin } from './features/admin/api.ts';
 import { alwaysOn } from './features/always-on/api.ts';
+import { apps } from './features/apps/api.ts';
 import { archive } from './features/archive/api.ts';
 import { backup } from './features/backup/api.ts';
 import { board } from './features/board/api.ts';
@@ -75,6 +76,7 @@ export const FEATURES = [
   withAccount(ringing, () => import('./features/ringing/ringing.ts')),
   withAccount(programTopics, () => import('./features/program-topics/program-topics.ts')),
   withAccount(sharedFolders, () => import('./features/shared-folders/shared-folders.ts')),
+  withAccount(apps, () => import('./features/apps/apps.ts')),
   withAccount(admin, () => import('./features/admin/admin.ts')),
   onUse(account, () => import('./features/account/account.ts')),
   onUse(recovery, () => import('./features/recovery/recovery.ts')),

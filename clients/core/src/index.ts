@@ -94,6 +94,7 @@ export type { ActionInput } from './engine/feature.ts';
 export type { NewPasskey } from './features/account/api.ts';
 export type { AdminAnswer } from './features/admin/api.ts';
 export type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
+export type { AppPassView } from './features/apps/api.ts';
 export type {
   ArchivedFile,
   ArchiveReader,

@@ -22,6 +22,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/files/index.ts'),
     import('./features/mailbox/index.ts'),
     import('./features/backup/index.ts'),
+    import('./features/apps/index.ts'),
     import('./features/nearby/index.ts'),
     import('./features/limits/index.ts'),
     import('./features/shared-folders/index.ts'),

@@ -3,6 +3,7 @@
 import { account } from './features/account/feature.tsx';
 import { admin } from './features/admin/feature.tsx';
 import { alwaysOn } from './features/always-on/feature.tsx';
+import { apps } from './features/apps/feature.tsx';
 import { backup } from './features/backup/feature.tsx';
 import { board } from './features/board/feature.tsx';
 import { broadcasts } from './features/broadcasts/feature.tsx';
@@ -71,6 +72,7 @@ export const FEATURES: readonly Feature[] = [
   mailbox,
   backup,
   alwaysOn,
+  apps,
   doctor,
   admin,
   install,

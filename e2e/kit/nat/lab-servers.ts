@@ -23,20 +23,25 @@ export const STUN_URLS: readonly string[] = [
 ];
 const FIRST_ADMIN = /(http:\/\/localhost:8080\/\S*#\S+)/;
 
+type Settings = Readonly<Record<string, string>>;
+
 export class LabServers {
   readonly directory: string;
   readonly #lab: NatLab;
+  readonly #settings: Settings;
   readonly #nodes = new Map<number, LabProcess>();
   readonly #forwards = new Map<Client, LabProcess>();
   readonly #others: LabProcess[] = [];
 
-  private constructor(lab: NatLab, directory: string) {
+  private constructor(lab: NatLab, directory: string, settings: Settings) {
     this.#lab = lab;
+    this.#settings = settings;
     this.directory = directory;
   }
 
-  static async start(lab: NatLab): Promise<LabServers> {
-    const servers = new LabServers(lab, await mkdtemp(join(tmpdir(), 'rockpool-nat-')));
+  static async start(lab: NatLab, settings: Settings = {}): Promise<LabServers> {
+    const directory = await mkdtemp(join(tmpdir(), 'rockpool-nat-'));
+    const servers = new LabServers(lab, directory, settings);
     try {
       await servers.#start();
       return servers;
@@ -108,6 +113,7 @@ export class LabServers {
           };
     const process = await this.#program(INTERNET, `node-${node}`, [COMMAND, 'node'], {
       ...stun,
+      ...this.#settings,
       ROCKPOOL_PUBLIC_ORIGIN: ORIGIN,
       ROCKPOOL_DATA: this.#data(node),
       ROCKPOOL_HTTP_PORT: `${8100 + node}`,

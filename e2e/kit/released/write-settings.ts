@@ -1,4 +1,4 @@
-// Makes a member's device on which an owner's settings have renamed the pool and silenced that member.
+// Makes a member's device on which an owner's settings have renamed the pool and silenced that member. It has signed an app pass.
 
 import type * as Testing from '@rockpool/client-core/testing';
 import { keptDevice, load } from './kept-device.ts';
@@ -14,6 +14,8 @@ export async function silencedDevice(): Promise<KeptDevice> {
   const member = device.open(await owner.inviteFragment());
   await member.succeeds(member.rockpool.createAccount());
   await world.time.pass(5_000);
+  const pass = { server: 'https://pool.example.org', origin: 'https://app.example.org' };
+  await member.succeeds(member.rockpool.makeProgramPass(poolId, pass));
   await owner.succeeds(owner.rockpool.renamePool(poolId, 'Reef'));
   await owner.succeeds(owner.rockpool.setSilenced(poolId, member.view.me?.userId ?? '', true));
   await world.time.pass(5_000);

@@ -14,6 +14,7 @@ import { isAtPhoneAddress } from '../platform/address-kind.ts';
 import { texts } from '../platform/language/texts.ts';
 import { LoadedOnUse } from '../platform/loaded-on-use.ts';
 import { log, logged } from '../platform/log.ts';
+import { isAppRequest } from '../platform/place/place.ts';
 import { type AppServices, ServicesContext, useServices, useView } from '../platform/services.ts';
 import { Button } from '../ui/button.tsx';
 import { ErrorBoundary } from '../ui/error-boundary.tsx';
@@ -100,12 +101,20 @@ export function loadPanesEarly(): void {
 
 const SignedIn = onUse(panes, ScreenPlaceholder);
 
+const Approval = onUse(
+  new LoadedOnUse(async () => (await import('../features/apps/approval.tsx')).Approval),
+  ScreenPlaceholder,
+);
+
 export function App() {
   const view = useView();
+  const [isAsked] = useState(() => isAppRequest(location.hash));
+  const approves = isAsked && (view.stage === 'signedIn' || view.stage === 'signedOut');
+  const stage = <Stage view={view} />;
   return (
     <>
       <ErrorBoundary fallback={<Incomplete />}>
-        <Stage view={view} />
+        {approves ? <Approval signIn={stage} /> : stage}
       </ErrorBoundary>
       {view.stage !== 'signedIn' && <Notices notices={view.notices} />}
     </>

@@ -11,7 +11,7 @@ import { holdPageBuild, pageBuild } from '../platform/adapters/page-build.ts';
 import { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { texts } from '../platform/language/texts.ts';
 import { logged } from '../platform/log.ts';
-import { isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
+import { isAppRequest, isSecretLink, NEARBY_PAGE } from '../platform/place/place.ts';
 import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
@@ -34,11 +34,12 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
     return show({ kind: 'opening', screen: visitorPage(pagePlatform(), location.hash.slice(1)) });
   }
   keepInstallOffer();
-  if (!isBorrowedComputer) await showStoredScreen();
+  const showsPanes = !isAppRequest(location.hash);
+  if (!isBorrowedComputer && showsPanes) await showStoredScreen();
   const by = await findMissingFeature();
   if (by !== undefined) return show({ kind: 'blocked', by });
   holdPageBuild();
-  loadPanesEarly();
+  if (showsPanes) loadPanesEarly();
   if (!isBorrowedComputer) return startTab(show);
   // That page shares nothing with other tabs.
   const { startBorrowed } = await import('./start-borrowed.ts');
@@ -103,8 +104,9 @@ function servicesOf(tab: Tab<StoredEngine>, engine: StoredEngine | undefined) {
 
 function followLinks(): void {
   // A link that is pasted into this tab only changes the fragment.
-  addEventListener('hashchange', () => {
-    if (isSecretLink(location.hash)) location.reload();
+  addEventListener('hashchange', ({ oldURL }) => {
+    const isOtherPage = [new URL(oldURL).hash, location.hash].some(isAppRequest);
+    if (isOtherPage || isSecretLink(location.hash)) location.reload();
   });
   navigator.serviceWorker?.addEventListener('message', ({ data }: MessageEvent<OpenPlace>) => {
     if (data.type === 'open') location.hash = new URL(data.path, location.href).hash;

@@ -172,6 +172,8 @@ export const rowKeys = {
   /** It exists while files come only on request, because too many must stay. */
   fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
+  /** Prefix that is followed by the id of an app pass that this device has signed. */
+  appPasses: (user: Bytes) => `appPass/${toHex(user)}/`,
   /** Prefix that is followed by the `sendId` of a message that is stored. */
   sent: 'sent/',
   /** Prefixes that are followed by pool, user and key of a file that is not offered yet. */

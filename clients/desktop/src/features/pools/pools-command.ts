@@ -21,6 +21,7 @@ import {
 import { otherMember } from '../../library/choices.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { appPassActions } from '../apps/app-pass-actions.ts';
 import { backupAction } from '../backup/backup-action.ts';
 import { listOf } from '../files/requests.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
@@ -53,6 +54,9 @@ export const poolsCommand = command({
     'silence|unsilence POOL PERSON',
     'owner|member POOL PERSON',
     'dismiss POOL PERSON',
+    'app-pass POOL [--origin] [--days]',
+    'app-passes',
+    'end-app-pass PASS',
   ],
   terms: {
     show: 'lists the members, how their devices are connected, and the open invites',
@@ -71,6 +75,9 @@ export const poolsCommand = command({
     'silence, unsilence': 'says whether a member only reads, votes, and whispers to owners',
     'owner, member': 'says whether a member can invite and remove people',
     dismiss: 'hides the reports that a device of this person has broken the rules',
+    'app-pass': 'prints a secret with which a program uses rockpool/room in this pool',
+    'app-passes': 'lists the passes that this device has made',
+    'end-app-pass': 'makes one of them useless',
     'POOL, PERSON': 'a name, or the beginning of a name or id',
   },
   options: {
@@ -79,7 +86,14 @@ export const poolsCommand = command({
       help: 'invites the always-on device of whoever runs the server, if there is one: it becomes a member, and can read everything that it keeps',
     },
     people: { value: 'N', help: 'how many people the link admits (default: 1)' },
-    days: { value: 'N', help: 'how many days the link works, up to 30 (default: 7)' },
+    days: {
+      value: 'N',
+      help: 'how many days the link or pass works, up to 30 (default: 7 for a link, 30 for a pass)',
+    },
+    origin: {
+      value: 'URL',
+      help: 'the program meets the pages of this app (default: only other programs)',
+    },
     until: {
       value: 'DATE',
       help: 'this agent removes whoever came with the link after that day, such as 2027-06-30, or at that time',
@@ -102,7 +116,9 @@ export const poolsCommand = command({
     }
     const needed = action.takes.filter((name) => !name.startsWith('['));
     if (given.length < needed.length || given.length > action.takes.length) {
-      throw new UsageError(`rockpool pools ${word} takes ${action.takes.join(' ')}`);
+      throw new UsageError(
+        `rockpool pools ${word} takes ${action.takes.join(' ') || 'no arguments'}`,
+      );
     }
     const run = action.prepare(given, options);
     return withAgent(context, options, ({ agent, server, signal }) =>
@@ -157,6 +173,7 @@ export function poolTable(pools: readonly PoolSummary[]): string {
 interface PoolOptions extends AgentOptions {
   readonly people?: string | undefined;
   readonly days?: string | undefined;
+  readonly origin?: string | undefined;
   readonly until?: string | undefined;
   readonly 'no-keep'?: boolean | undefined;
   readonly 'on-server'?: boolean | undefined;
@@ -223,6 +240,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   drop: inPool([], (use, pool, _, options) => setKept(use, pool, false, options)),
   mailbox: mailboxAction,
   backup: backupAction,
+  ...appPassActions,
   join: {
     takes: ['LINK'],
     prepare([link = ''], options) {

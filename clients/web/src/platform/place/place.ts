@@ -28,9 +28,14 @@ export const THE_END = 'end';
 const ADDRESS =
   /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;
 
+/** [APP-3] Whether a fragment, with its `#`, is the request of an app for a pass. */
+export function isAppRequest(hash: string): boolean {
+  return hash.startsWith('#app=');
+}
+
 /** Whether a fragment, with its `#`, is a link for the engine. */
 export function isSecretLink(hash: string): boolean {
-  return hash.length > 1 && !hash.startsWith('#/');
+  return hash.length > 1 && !hash.startsWith('#/') && !isAppRequest(hash);
 }
 
 /** Reads as much of a fragment as is valid, so that punctuation after a copied address does no harm. */

@@ -1,0 +1,131 @@
+// [APP-32] The page that `/#app=…` opens. The request stays in the address, so it outlasts signing in, unlocking and a reload.
+
+import type { PoolView } from '@rockpool/client-core';
+import { type AppRequest, appAnswerAddress, decodeAppRequest } from '@rockpool/protocol/app';
+import { type ReactNode, useEffect, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { DOUBLE_TAP_MS } from '../../ui/second-tap.ts';
+import { SelectField } from '../../ui/select-field.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { usePageInUse } from '../../ui/use-screen.ts';
+import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
+import { t } from './texts.ts';
+import './apps.css';
+
+/** `signIn` is the page for somebody who is signed out. */
+export function Approval({ signIn }: { readonly signIn: ReactNode }) {
+  const { stage } = useView();
+  const [fragment] = useState(() => location.hash.slice(1));
+  const [signsIn, setSignsIn] = useState(false);
+  const request = decodeAppRequest(fragment);
+  // Nodes forbid frames with a header, which a proxy may have dropped.
+  if (!request.ok || window.top !== window) {
+    return (
+      <WelcomeFrame title={t('brokenTitle')}>
+        <p>{t('broken')}</p>
+        <Button onClick={() => location.replace('/')}>{t('toRockpool')}</Button>
+      </WelcomeFrame>
+    );
+  }
+  if (stage !== 'signedIn' && signsIn) return signIn;
+  return (
+    <WelcomeFrame title={t('title')}>
+      <p className="app-origin" dir="ltr">
+        {request.value.origin}
+      </p>
+      {stage === 'signedIn' ? (
+        <Choice fragment={fragment} request={request.value} />
+      ) : (
+        <>
+          <p>{t('signInFirst')}</p>
+          <Button look="primary" onClick={() => setSignsIn(true)}>
+            {t('signIn')}
+          </Button>
+          <Refuse request={request.value} />
+        </>
+      )}
+    </WelcomeFrame>
+  );
+}
+
+function Choice(props: { readonly fragment: string; readonly request: AppRequest }) {
+  const { rockpool } = useServices();
+  const { pools: all, me } = useView();
+  const { busy, error, run } = useAction();
+  const [chosenId, setChosenId] = useState<string>();
+  const [isLeaving, setLeaving] = useState(false);
+  const pools = all.filter(({ chat }) => chat === undefined);
+  const only = pools.length === 1 && !me?.isReadingPools ? pools[0] : undefined;
+  const pool = pools.find(({ id }) => id === chosenId) ?? only;
+  const isArmed = useArmed(pools.length > 0);
+  if (pools.length === 0) {
+    return (
+      <>
+        <p role="status">{t(me?.isReadingPools ? 'reading' : 'noPools')}</p>
+        <Refuse request={props.request} />
+      </>
+    );
+  }
+  const approve = async ({ id }: PoolView) => {
+    const approved = await run(() => rockpool.approveApp(id, props.fragment));
+    if (!approved.ok) return;
+    setLeaving(true);
+    location.replace(approved.value.address);
+  };
+  return (
+    <>
+      <SelectField
+        label={t('pool')}
+        value={pool?.id ?? ''}
+        options={[
+          ...(pool ? [] : [{ value: '', text: t('choose') }]),
+          ...pools.map((it) => ({ value: it.id, text: poolName(it) })),
+        ]}
+        onChoose={setChosenId}
+      />
+      <ul className="app-rights">
+        <li>{t('meets')}</li>
+        <li>{t('sees')}</li>
+        <li>{t('relay')}</li>
+        <li>{t('never')}</li>
+      </ul>
+      <p className="soft small">{t('lasts')}</p>
+      {error !== undefined && <Failure error={error} />}
+      <Button
+        look="primary"
+        busy={busy || isLeaving || undefined}
+        aria-disabled={!isArmed || pool === undefined}
+        onClick={() => isArmed && pool && approve(pool)}
+      >
+        {t('approve')}
+      </Button>
+      <Refuse request={props.request} busy={busy || isLeaving} />
+    </>
+  );
+}
+
+function Refuse({ request, busy }: { readonly request: AppRequest; readonly busy?: boolean }) {
+  return (
+    <Button busy={busy} onClick={() => location.replace(appAnswerAddress(request, 'refused'))}>
+      {t('refuse')}
+    </Button>
+  );
+}
+
+/** The app chooses when this page comes to the front, which may be between the two taps of a double tap. */
+function useArmed(isShown: boolean): boolean {
+  const isSeen = usePageInUse() && isShown;
+  const [hasWaited, setWaited] = useState(false);
+  useEffect(() => {
+    if (!isSeen) return;
+    const timer = setTimeout(setWaited, 2 * DOUBLE_TAP_MS, true);
+    return () => {
+      clearTimeout(timer);
+      setWaited(false);
+    };
+  }, [isSeen]);
+  return isSeen && hasWaited;
+}

@@ -1,0 +1,4 @@
+import english from '../../../messages/en/apps.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+
+export const t = texts('apps', english);
