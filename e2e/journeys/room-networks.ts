@@ -54,9 +54,16 @@ journey(
     await ada.createAccount(await servers.firstAdminLink(), 'Ada');
     await ada.createPool('Harbour');
     await ben.joinAsNewcomer(await ada.invite(), 'Ben');
+    await journey.step('Ben locks his browser', async () => {
+      await ben.openSetting('Account');
+      await ben.pressAdvanced('Lock this browser');
+      await ben.press('Lock with your passkey');
+      await ben.button('Unlock with your passkey').waitFor();
+    });
     await journey.step('video plays through the relay', async () => {
       for (const person of [ada, ben]) {
         await person.open('http://localhost:5173/video/');
+        if (person === ben) await ben.press('Unlock with your passkey');
         await person.press('Approve');
         await startCamera(person);
       }

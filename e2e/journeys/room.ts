@@ -3,8 +3,8 @@ import { runCommand } from '@rockpool/desktop/testing';
 import {
   addItem,
   itemOf,
-  seesMoving,
   REPOSITORY,
+  seesMoving,
   serveExamples,
   startCamera,
   statusSays,
@@ -44,19 +44,26 @@ journey(
     // Ada keeps Rockpool open beside the app. Ben has one tab.
     const home = await test.person('ada', { reducedMotion: 'reduce' });
     const ben = await test.person('ben', { ...SMALL, colorScheme: 'dark' });
-    await test.step('two people are in a pool', async () => {
+    const harbour = await test.step('two people are in a pool', async () => {
       await home.createAccount(await cluster.firstAdminLink(), 'Ada');
       await home.createPool('Harbour');
       await ben.joinAsNewcomer(await home.invite(), 'Ben');
+      const address = home.page.url();
       await home.createPool('Committee');
+      return address;
     });
     const ada = await Person.in(home.page.context(), 'ada in the app');
-    await test.step('a refusal returns to the app', async () => {
+    await test.step('a refusal returns to the app, which cannot frame the approval', async () => {
       await ada.open(list);
       await ada.page.getByText(examples.origin, { exact: true }).waitFor();
+      const request = ada.page.url();
       await ada.press('Refuse');
       await statusSays(ada, 'APP_REFUSED');
       assert.equal(ada.page.url(), list);
+      await ada.page.evaluate((src) => {
+        document.body.append(Object.assign(document.createElement('iframe'), { src }));
+      }, request);
+      await expect.poll(() => ada.complaints.join()).toContain("frame-ancestors 'none'");
     });
     await test.step('a member of two pools chooses one', async () => {
       await ada.reload();
@@ -114,7 +121,8 @@ journey(
       });
       await itemOf(ben, 'Charts').waitFor();
       const listed = (await pools('app-passes')).out;
-      const [, id = ''] = new RegExp(`^(\\w{8}) +Harbour +${examples.origin} `, 'm').exec(listed) ?? [];
+      const [, id = ''] =
+        new RegExp(`^(\\w{8}) +Harbour +${examples.origin} `, 'm').exec(listed) ?? [];
       assert.equal((await pools('end-app-pass', id)).code, 0, listed);
       const { code, out, errors } = await program;
       assert.deepEqual([code, out], [0, 'APP_PASS_ENDED\n'], errors);
@@ -131,7 +139,7 @@ journey(
       await keepShot(ada, 'room-video');
     });
     await test.step('a removed member is out of the room', async () => {
-      await home.list('Pools').getByText('Harbour').click();
+      await home.open(harbour);
       await changeMember(home, 'Ben', 'Remove from this pool');
       await statusSays(ben, 'APP_PASS_ENDED');
       await statusSays(ada, 'Nobody else is here');

@@ -60,7 +60,9 @@ export async function seesMoving({ page }: Person, name: string): Promise<void> 
   const seen = await page.evaluateHandle(() => new Map<HTMLVideoElement, number>());
   await page.waitForFunction(
     ([name, first]) => {
-      const tile = [...document.querySelectorAll('figure')].find((it) => it.textContent?.trim() === name);
+      const tile = [...document.querySelectorAll('figure')].find(
+        (it) => it.textContent?.trim() === name,
+      );
       const video = tile?.querySelector('video');
       if (!video) return false;
       const frames = video.getVideoPlaybackQuality().totalVideoFrames;

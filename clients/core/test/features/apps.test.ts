@@ -89,7 +89,9 @@ t.test('[APP-31] an end is done once a node has it, and may be repeated', async 
 t.test('[APP-31] an end without servers outlasts the device’s stop', async (t) => {
   const { b, placeB, world, nodes, id } = await approved();
   world.cluster.keepOut(b.tab);
-  t.match(await world.time.settled(b.rockpool.endAppPass(id)), { error: { code: 'APP_END_WAITS' } });
+  t.match(await world.time.settled(b.rockpool.endAppPass(id)), {
+    error: { code: 'APP_END_WAITS' },
+  });
   t.match(passesOf(b), [{ id, isEnding: true }]);
   t.same(nodes.ends, []);
   const again = await restart(b, placeB);
