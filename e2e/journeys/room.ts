@@ -89,6 +89,7 @@ journey(
       const early = await ben.page.evaluateHandle(tapApproveAtOnce);
       await ben.press('Sign in with a passkey');
       await expect(ben.page.getByLabel('Pool')).toHaveText('Harbour');
+      await ben.page.getByText('It connects you, as Ben,').waitFor();
       await expect(ben.button('Approve')).toBeEnabled();
       assert.deepEqual(await early.jsonValue(), { taps: 1 });
       assert.deepEqual(await accessibilityFaults(ben.page), []);

@@ -32,7 +32,9 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof app
     // The expiry is by the servers' time, and a page that has just opened does not know that yet.
     if ((await engine.session.connection('auth')) === undefined) return failed('OFFLINE');
     const { realm, user, device, expiry: signedInUntilMs } = room.self;
-    const { name } = room.people.person(room.userId);
+    const person = room.people.person(room.userId);
+    // A new device may know the person's name before it has their records in this pool.
+    const { name } = (person.isNameUnknown && engine.view().me) || person;
     const member = { name, salt: engine.platform.random.bytes(NAME_SALT_BYTES) };
     const untilMs = Math.floor(engine.session.nowMs() + lifeMs);
     const unsigned = {

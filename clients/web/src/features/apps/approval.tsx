@@ -69,6 +69,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
       </>
     );
   }
+  const person = pool?.members.find((it) => it.isMe && !it.isNameUnknown) ?? me;
   const approve = async ({ id }: PoolView) => {
     const approved = await run(() => rockpool.approveApp(id, props.fragment));
     if (!approved.ok) return;
@@ -87,7 +88,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
         onChoose={setChosenId}
       />
       <ul className="app-rights">
-        <li>{t('meets')}</li>
+        <li>{t('meets', { name: person?.name ?? '' })}</li>
         <li>{t('sees')}</li>
         <li>{t('relay')}</li>
         <li>{t('never')}</li>
