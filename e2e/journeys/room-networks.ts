@@ -30,6 +30,8 @@ journey(
       ...[...lab.spaces.enter(INTERNET), 'turnserver', '-n', '--no-tls', '--no-dtls', '--no-cli'],
       ...[`--listening-ip=${RELAY}`, `--relay-ip=${RELAY}`, `--listening-port=${RELAY_PORT}`],
       ...['--realm=pool', '--use-auth-secret', `--static-auth-secret=${SECRET}`, '-m', '1'],
+      // The lab's internet has no route into the homes, and coturn closes a relay whose sending fails.
+      '--denied-peer-ip=10.0.0.0-10.255.255.255',
       ...['--log-file=stdout', '--pidfile=pid', '--userdb=turndb'],
     ];
     const relay = spawn(program, args, { cwd: directory, stdio: 'ignore' });
