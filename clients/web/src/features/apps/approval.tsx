@@ -60,7 +60,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
   const pools = all.filter(({ chat }) => chat === undefined);
   const only = pools.length === 1 && !me?.isReadingPools ? pools[0] : undefined;
   const pool = pools.find(({ id }) => id === chosenId) ?? only;
-  const isArmed = useArmed(pools.length > 0);
+  const isArmed = useArmed(pool !== undefined);
   if (pools.length === 0) {
     return (
       <>
