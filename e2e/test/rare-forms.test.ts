@@ -110,11 +110,12 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   if (silenced)
     t.test(
-      `${commit}: an owner's settings name the pool and silence a member, and a folder's stay`,
+      `${commit}: a pool's name, a silence, a folder's rules and an app pass stay`,
       async (t) => {
         const member = await openAlone(silenced);
         t.has(member.pool, { name: 'Reef', rules: { silenced: [member.view.me?.userId] } });
         t.same(await loadSettings(member.device.store), [rare.GUARDED_FOLDER]);
+        t.has(member.view.me?.appPasses, [{ origin: 'https://app.example.org' }]);
         await member.stop();
       },
     );
