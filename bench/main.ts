@@ -40,6 +40,7 @@ import { photosBench } from './src/photos/photos-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
 import { restBench } from './src/rest/rest-bench.ts';
+import { roomBench } from './src/room/room-bench.ts';
 import { scaleBench } from './src/scale/scale-bench.ts';
 import { shareBench } from './src/share/share-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
@@ -75,6 +76,7 @@ const BENCHES: readonly Bench[] = [
   photosBench,
   reconnectBench,
   restBench,
+  roomBench,
   scaleBench,
   shareBench,
   signalBench,

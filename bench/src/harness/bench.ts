@@ -41,7 +41,11 @@ export interface RatioSpec {
   readonly figure: string;
   /** The contestant to divide, if it is not `ours`. */
   readonly of?: string;
-  readonly peer: string;
+  /** A contestant, or that of several whose median is the best. */
+  readonly peer:
+    | string
+    | { readonly lowestOf: readonly string[] }
+    | { readonly highestOf: readonly string[] };
 }
 
 export interface Bench {

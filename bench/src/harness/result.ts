@@ -49,7 +49,8 @@ export function resultOf({
   for (const [key, rounds] of samples) spread[key] = spreadsOf(rounds);
   const ratioSpread: Record<string, Spread> = {};
   for (const { key, figure, of: ours = 'ours', peer } of ratios) {
-    const inRounds = ratiosOf(figure, samples.get(ours) ?? [], samples.get(peer) ?? []);
+    const theirs = samples.get(chosen(peer, (it) => spread[it]?.[figure]?.median ?? Number.NaN));
+    const inRounds = ratiosOf(figure, samples.get(ours) ?? [], theirs ?? []);
     ratioSpread[key] = rounded(spreadOf(inRounds));
   }
   const peers = contestants.filter(({ key }) => key !== 'ours');
@@ -65,6 +66,12 @@ export function resultOf({
     contestants: Object.fromEntries(contestants.map(({ key, description }) => [key, description])),
     ...context,
   };
+}
+
+function chosen(peer: RatioSpec['peer'], medianOf: (key: string) => number): string {
+  if (typeof peer === 'string') return peer;
+  const [keys, sign] = 'lowestOf' in peer ? [peer.lowestOf, 1] : [peer.highestOf, -1];
+  return keys.reduce((best, key) => (sign * medianOf(key) < sign * medianOf(best) ? key : best));
 }
 
 function spreadsOf(rounds: readonly Sample[]): Record<string, Spread> {

@@ -19,7 +19,7 @@ export function roomModule(plugins: readonly Plugin[]): Plugin {
   };
 }
 
-async function bundleRoom(plugins: readonly Plugin[]): Promise<string> {
+export async function bundleRoom(plugins: readonly Plugin[]): Promise<string> {
   const built = (await build({
     root: ROOT,
     configFile: false,

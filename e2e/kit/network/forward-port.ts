@@ -1,20 +1,26 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, type Server } from 'node:net';
+import { connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 
 const DOOR = join(import.meta.dirname, 'namespace-door-main.ts');
 
 /** Makes a port on this machine's loopback address reachable under the same address in a network namespace. */
-export async function forwardPort([command = '', ...args]: readonly string[], port: number) {
+export async function forwardPort(
+  [command = '', ...args]: readonly string[],
+  port: number,
+  carry = (inside: Socket) => pipeTo(inside, port),
+) {
   const door = spawn(command, [...args, process.execPath, DOOR, `${port}`], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
   const [, server] = (await once(door, 'message')) as [string, Server];
-  return server.on('connection', (inside) => {
-    const outside = connect(port, 'localhost');
-    inside.on('error', () => outside.destroy());
-    outside.on('error', () => inside.destroy());
-    inside.pipe(outside).pipe(inside);
-  });
+  return server.on('connection', carry);
+}
+
+function pipeTo(inside: Socket, port: number): void {
+  const outside = connect(port, 'localhost');
+  inside.on('error', () => outside.destroy());
+  outside.on('error', () => inside.destroy());
+  inside.pipe(outside).pipe(inside);
 }
