@@ -98,6 +98,28 @@ t.test('a ratio is the median of the ratios in each round', async (t) => {
   t.match(tableOf(result), /commit abc with changes/);
 });
 
+t.test('a ratio to several peers is to the one with the best median', async (t) => {
+  const costs = { ours: [4, 4, 4], steady: [2, 2, 2], uneven: [1, 8, 8] };
+  const peers = ['uneven', 'steady'];
+  const { ratio } = resultOf({
+    name: 'test',
+    contestants: [],
+    ratios: [
+      { key: 'lowest', figure: 'cost', peer: { lowestOf: peers } },
+      { key: 'highest', figure: 'cost', peer: { highestOf: peers } },
+    ],
+    samples: new Map(
+      Object.entries(costs).map(([key, all]) => [key, all.map((cost) => ({ cost }))]),
+    ),
+    rounds: 3,
+    seconds: 1,
+    machine: MACHINE,
+    commit: undefined,
+    date: '2026-01-01T00:00:00.000Z',
+  });
+  t.same(ratio, { lowest: 2, highest: 0.5 });
+});
+
 t.test(
   'every figure that a peer shares is paired by round, also without a named ratio',
   async (t) => {

@@ -4,6 +4,8 @@ import { LIBRARIES, type Library, type Meeting, type Send } from './libraries.ts
 export interface Load {
   readonly count: number;
   readonly bytes: number;
+  /** Whether the host sends all messages at once, without awaiting each. */
+  readonly isBurst?: boolean;
 }
 
 const RANDOM_BYTES_MAX = 65_536;
@@ -12,9 +14,10 @@ const greeted = Promise.withResolvers<number>();
 let outgoing: Uint8Array<ArrayBuffer>[] = [];
 let onBytes = (_bytes: Uint8Array<ArrayBuffer>) => {};
 
-async function sendAll(): Promise<void> {
+async function sendAll(isBurst: boolean): Promise<void> {
   const send = await peer.promise;
-  for (const message of outgoing) await send(message);
+  if (isBurst) await Promise.all(outgoing.map(send));
+  else for (const message of outgoing) await send(message);
 }
 
 async function digestOf(parts: Uint8Array<ArrayBuffer>[]): Promise<string> {
@@ -25,8 +28,9 @@ async function digestOf(parts: Uint8Array<ArrayBuffer>[]): Promise<string> {
 const app = {
   /** A guest gets the milliseconds until the host's greeting. */
   async join(library: Library, place: Pick<Meeting, 'server' | 'room' | 'isHost'>) {
+    const join = await LIBRARIES[library]();
     const startMs = performance.now();
-    await LIBRARIES[library]({
+    await join({
       ...place,
       onPeer(send) {
         if (place.isHost) send('hello');
@@ -34,7 +38,7 @@ const app = {
       },
       onMessage(data) {
         if (data === 'hello') greeted.resolve(performance.now());
-        else if (data === 'begin') void sendAll();
+        else if (typeof data === 'string') void sendAll(data === 'burst');
         else onBytes(data instanceof ArrayBuffer ? new Uint8Array(data) : (data as never));
       },
     });
@@ -51,7 +55,7 @@ const app = {
     return digestOf(outgoing);
   },
 
-  async fetch({ count, bytes }: Load) {
+  async fetch({ count, bytes, isBurst }: Load) {
     const send = await peer.promise;
     const parts: Uint8Array<ArrayBuffer>[] = [];
     let missing = count * bytes;
@@ -62,7 +66,7 @@ const app = {
         missing -= part.length;
         if (missing <= 0) resolve(performance.now());
       };
-      send('begin');
+      send(isBurst ? 'burst' : 'each');
     });
     return { ms: endMs - startMs, digest: await digestOf(parts) };
   },

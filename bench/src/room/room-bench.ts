@@ -46,7 +46,9 @@ export const roomBench: Bench = {
           await using pair = await near(key);
           return {
             mibPerSecond: LARGE.bytes / MIB / (await pair.transfer(LARGE)),
-            smallPerSecond: SMALL.count / (await pair.transfer(SMALL)),
+            'smallPerSecond.awaited': SMALL.count / (await pair.transfer(SMALL)),
+            'smallPerSecond.burst':
+              SMALL.count / (await pair.transfer({ ...SMALL, isBurst: true })),
           };
         },
       }),

@@ -17,10 +17,9 @@ import { carryDelayed } from './delayed-connection.ts';
 import type { Library } from './libraries.ts';
 import type { Load } from './page-main.ts';
 
-const PAGE = `<!doctype html><script type="module" src="/app.js"></script>
-<script type="module">import { join } from '/room.js'; globalThis.joinRockpool = join;</script>`;
+const PAGE = '<!doctype html><script type="module" src="/app.js"></script>';
 /** The host's last frames reach its server, and both pages finish loading, before the guest's clock starts. */
-const SETTLE_MS = 400;
+const SETTLE_MS = 500;
 const STEP_MAX_MS = 60_000;
 
 export interface Servers {
@@ -138,10 +137,11 @@ function inTime<Value>(what: string, work: Promise<Value>): Promise<Value> {
 
 async function bundleApp(): Promise<string> {
   const input = join(import.meta.dirname, 'page-main.ts');
+  const rolldownOptions = { input, output: { codeSplitting: false } };
   const built = await build({
     configFile: false,
     logLevel: 'warn',
-    build: { write: false, modulePreload: false, target: 'esnext', rolldownOptions: { input } },
+    build: { write: false, modulePreload: false, target: 'esnext', rolldownOptions },
   });
   return (built as Rolldown.RolldownOutput).output[0].code;
 }

@@ -5,7 +5,7 @@ import { type MemberName, type RoomSignal, roomSignalShape } from '@rockpool/pro
 import type { IcePaths, PeerConnection } from '../../core/src/base/ports.ts';
 import { Negotiation } from '../../core/src/net/mesh/negotiation.ts';
 import type { Json } from './api.ts';
-import { Inbox, KIND, Outbox, pack } from './messages.ts';
+import { Inbox, KIND, type Message, Outbox, pack } from './messages.ts';
 import type { Platform } from './platform.ts';
 
 const CONNECT_TIMEOUT_MS = 15_000;
@@ -181,8 +181,13 @@ export class Connection {
   #receive(piece: Bytes): void {
     // The first message may come before the event that says that the channel is open.
     this.#opened();
-    const message = this.#isEnded ? undefined : this.#inbox.add(piece);
-    if (message === undefined) return;
+    for (const message of this.#inbox.add(piece)) {
+      if (this.#isEnded) return;
+      this.#take(message);
+    }
+  }
+
+  #take(message: Message | 'broken'): void {
     if (message === 'broken' || message.kind === KIND.bye) this.end();
     else if (message.kind === KIND.bytes) this.#host.onMessage(message.content);
     else if (message.kind === KIND.json) {

@@ -1,6 +1,6 @@
-// [APP-12] Messages of any size over one data channel. The first piece of each begins with its kind and its length.
+// [APP-12] Messages of any size over one data channel. Each begins with its kind and its length.
 
-import type { Bytes } from '@rockpool/protocol';
+import { type Bytes, concatBytes } from '@rockpool/protocol';
 import { ROOM_MESSAGE_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { Channel } from '../../core/src/base/ports.ts';
 import { RoomError } from './room-error.ts';
@@ -52,50 +52,75 @@ export class Outbox {
   /** False if the connection ends before it has taken the whole message. */
   send(packed: Bytes): Promise<boolean> {
     return new Promise((done) => {
-      this.#queue.push({ rest: packed, done });
-      this.flush();
+      // A channel's cost is mostly per piece, so messages that are sent together share one. A longer queue has its flush coming.
+      if (this.#queue.push({ rest: packed, done }) === 1) queueMicrotask(() => this.flush());
     });
   }
 
   flush(): void {
+    const queue = this.#queue;
+    let taken = 0;
     for (
-      let next = this.#queue[0];
-      next && this.#channel.bufferedBytes < BUFFERED_BYTES_MAX;
-      next = this.#queue[0]
+      let first = queue[0];
+      first && this.#channel.bufferedBytes < BUFFERED_BYTES_MAX;
+      first = queue[taken]
     ) {
+      const start = first.rest.subarray(0, PIECE_BYTES);
+      const whole = this.#fitting(taken + 1, PIECE_BYTES - start.length);
       // Only a channel that is closing refuses, and its end follows.
-      if (!this.#channel.send(next.rest.subarray(0, PIECE_BYTES))) return;
-      next.rest = next.rest.subarray(PIECE_BYTES);
-      if (next.rest.length === 0) this.#queue.shift()?.done(true);
+      if (!this.#channel.send(whole.length > 0 ? concatBytes(start, ...whole) : start)) break;
+      first.rest = first.rest.subarray(PIECE_BYTES);
+      if (first.rest.length === 0) taken += 1 + whole.length;
     }
+    for (const { done } of queue.splice(0, taken)) done(true);
   }
 
   end(): void {
     for (const { done } of this.#queue.splice(0)) done(false);
   }
+
+  /** The messages from `index` on that have at most `bytes` together. */
+  #fitting(index: number, bytes: number): Bytes[] {
+    const found: Bytes[] = [];
+    let free = bytes;
+    for (let next = this.#queue[index]; next; next = this.#queue[index + found.length]) {
+      free -= next.rest.length;
+      if (free < 0) break;
+      found.push(next.rest);
+    }
+    return found;
+  }
+}
+
+export interface Message {
+  readonly kind: number;
+  readonly content: Bytes;
 }
 
 export class Inbox {
-  #message: { readonly kind: number; readonly content: Bytes } | undefined;
+  #message: Message | undefined;
   #filled = 0;
 
-  /** Returns the message that this piece completes, if any. */
-  add(piece: Bytes): { readonly kind: number; readonly content: Bytes } | 'broken' | undefined {
-    let rest = piece;
-    if (this.#message === undefined) {
-      if (piece.length < HEADER_BYTES) return 'broken';
-      const header = new DataView(piece.buffer, piece.byteOffset);
-      if (header.getUint32(1) > ROOM_MESSAGE_BYTES_MAX) return 'broken';
-      this.#message = { kind: header.getUint8(0), content: new Uint8Array(header.getUint32(1)) };
-      this.#filled = 0;
-      rest = piece.subarray(HEADER_BYTES);
+  /** Yields the messages that this piece completes. */
+  *add(piece: Bytes): Generator<Message | 'broken'> {
+    const view = new DataView(piece.buffer, piece.byteOffset, piece.length);
+    for (let at = 0; at < piece.length; ) {
+      if (this.#message === undefined) {
+        if (piece.length - at < HEADER_BYTES) return yield 'broken';
+        const length = view.getUint32(at + 1);
+        if (length > ROOM_MESSAGE_BYTES_MAX) return yield 'broken';
+        this.#message = { kind: view.getUint8(at), content: new Uint8Array(length) };
+        this.#filled = 0;
+        at += HEADER_BYTES;
+      }
+      const message = this.#message;
+      const part = piece.subarray(at, at + message.content.length - this.#filled);
+      message.content.set(part, this.#filled);
+      this.#filled += part.length;
+      at += part.length;
+      if (this.#filled < message.content.length) return;
+      this.#message = undefined;
+      yield message;
     }
-    const message = this.#message;
-    if (this.#filled + rest.length > message.content.length) return 'broken';
-    message.content.set(rest, this.#filled);
-    this.#filled += rest.length;
-    if (this.#filled < message.content.length) return undefined;
-    this.#message = undefined;
-    return message;
   }
 }
