@@ -1,6 +1,5 @@
 // Measures `rockpool/room` between two browsers, beside PeerJS, Trystero and a bare data channel.
 import { gzipSync } from 'node:zlib';
-import { bundleRoom } from '../../../clients/web/plugins/room-module.ts';
 import type { Bench, Contestant } from '../harness/bench.ts';
 import { missingBrowser } from '../transfer/measured-browser.ts';
 import { missingForNetworks } from '../transfer/two-networks.ts';
@@ -24,10 +23,12 @@ let running = new AsyncDisposableStack();
 export const roomBench: Bench = {
   name: 'room',
   summary: 'the first message and 16 MiB with rockpool/room, beside PeerJS and Trystero',
-  defaultRounds: 9,
+  defaultRounds: 7,
   missingRequirement: async () => (await missingForNetworks()) ?? missingBrowser(),
   async contestants() {
     running = new AsyncDisposableStack();
+    // Vite is slow to load, and the other benches do not need it.
+    const { bundleRoom } = await import('../../../clients/web/plugins/room-module.ts');
     const module = await bundleRoom([]);
     const servers = await startServers(running, module);
     const far = await openBrowsers(running, servers, DELAY_MS);

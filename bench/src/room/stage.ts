@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { forwardPort, joinBySlowLink } from '@rockpool/e2e';
 import { freeTcpPort } from '@rockpool/server';
-import { build, type Rolldown } from 'vite';
+import type { Rolldown } from 'vite';
 import { Child } from '../harness/child.ts';
 import { LOOPBACK } from '../signal/loopback.ts';
 import { waitForHttp } from '../signal/wait-for-http.ts';
@@ -138,6 +138,7 @@ function inTime<Value>(what: string, work: Promise<Value>): Promise<Value> {
 async function bundleApp(): Promise<string> {
   const input = join(import.meta.dirname, 'page-main.ts');
   const rolldownOptions = { input, output: { codeSplitting: false } };
+  const { build } = await import('vite');
   const built = await build({
     configFile: false,
     logLevel: 'warn',

@@ -65,8 +65,6 @@ async function expectWelcome(server: string, first: NodeSocket): Promise<void> {
   }
 }
 
-let warming: Promise<void> | undefined;
-
 /** A page's first connection starts the threads of WebRTC. This does that while the socket opens, and sends no packet. */
 async function warmUp(): Promise<void> {
   const rtc = new RTCPeerConnection();
@@ -80,7 +78,7 @@ async function enter(
   options: JoinOptions,
   socket: NodeSocket,
 ): Promise<Room> {
-  warming ??= warmUp().catch((error) => console.warn(error));
+  warmUp().catch((error) => console.warn(error));
   const { room, session } = await enterRoom({ ...options, server, credentials, platform }, socket);
   const listening = new AbortController();
   const { signal } = listening;
