@@ -272,6 +272,17 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: [],
     node: true,
   },
+  ...['bench/src/room', 'bench/test/room.test.ts'].map((path) => ({
+    path,
+    files: [
+      'bench',
+      'clients/room/src/api.ts',
+      'clients/room/test/kit.ts',
+      'clients/web/plugins/room-module.ts',
+    ],
+    packages: 'any' as const,
+    node: true,
+  })),
   {
     path: 'tools/release',
     files: [
