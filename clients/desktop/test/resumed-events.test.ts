@@ -2,6 +2,7 @@
 
 import { MemoryStore, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
+import { NAME_WAIT_MS } from '../src/agent/news-delay.ts';
 import type { PoolEvent } from '../src/agent/pool-events.ts';
 import type { News } from '../src/agent/report-entries.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
@@ -9,11 +10,11 @@ import { EventJournal } from '../src/features/messages/event-journal.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
 /** Ada owns the pool, and Ben's device is the agent. */
-async function adaAndAgent(t: Test) {
+async function adaAndAgent(t: Test, { isNamed = true } = {}) {
   const world = new TestWorld();
   const ada = world.device().open(world.adminFragment);
   await ada.succeeds(ada.rockpool.createAccount());
-  await ada.succeeds(ada.rockpool.renameMe('Ada', 1));
+  if (isNamed) await ada.succeeds(ada.rockpool.renameMe('Ada', 1));
   await ada.succeeds(ada.rockpool.createPool('Harbour'));
   const place = Object.assign(world.device(), { entriesShown: 10 });
   let ben = place.open(await ada.inviteFragment());
@@ -68,7 +69,7 @@ async function adaAndAgent(t: Test) {
     await settle();
   };
   const resume = (name: string) => world.time.settled(ask({ op: 'resume', name }));
-  return { ada, pool: ada.pool.id, place, settle, say, read, restart, resume };
+  return { ada, pool: ada.pool.id, place, settle, ask, say, read, restart, resume };
 }
 
 t.test('each name goes on where it stopped, also after restarts of the agent', async (t) => {
@@ -100,6 +101,26 @@ t.test('messages that have left the view, or were stored without a note, come on
     await read('a'),
     [...texts, 'unnoted'].map((text) => `Ada: ${text}`),
   );
+});
+
+t.test('only the first message of a person without a name waits for one', async (t) => {
+  const { ada, pool, ask, settle, resume } = await adaAndAgent(t, { isNamed: false });
+  await resume('a');
+  let input = {};
+  const isPrompt = async (text: string) => {
+    let hasCome = false;
+    const next = ask({ op: 'resumedEvent', name: 'a', ...input }).then((answer) => {
+      hasCome = true;
+      input = { handled: (answer as { position: number }).position };
+    });
+    await ada.succeeds(ada.rockpool.sendText(pool, text));
+    await ada.world.time.pass(NAME_WAIT_MS / 2);
+    const wasPrompt = hasCome;
+    await settle();
+    await next;
+    return wasPrompt;
+  };
+  t.same([await isPrompt('one'), await isPrompt('two')], [false, true]);
 });
 
 t.test('the text of a deleted message is neither kept nor passed on', async (t) => {

@@ -1,6 +1,7 @@
 // The events of a program that resumes: the agent's side, and the program's, which outlasts restarts of the agent.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClientView } from '@rockpool/client-core';
 import { map, uint } from '@rockpool/protocol';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { eventOf } from '../../agent/event-of.ts';
@@ -19,7 +20,7 @@ import {
 } from '../../agent/request.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
-import type { Note } from './event-journal.ts';
+import type { EventJournal, Note } from './event-journal.ts';
 import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-news.ts';
 
 const RECONNECT_MS = 500;
@@ -55,18 +56,35 @@ export const RESUMING = requestTable({
   ),
 });
 
+/** The time of the first event that lacked a name, by `pool/user`. Later ones do not wait anew, because a name may never come. */
+const namelessSinceMs = new WeakMap<EventJournal, Map<string, number>>();
+
 /** The link of a reply and the names of a new member or pool arrive a moment after the entry. */
 async function waitForDetails(note: Note, context: RequestContext): Promise<void> {
-  const { clock, gone } = context;
-  const leftOf = (waitMs: number) => Math.min(waitMs, note.notedMs + waitMs - clock.nowMs());
-  if (leftOf(NOTES_WAIT_MS) > 0)
-    await waitForViewUpTo(leftOf(NOTES_WAIT_MS), context, gone, () => undefined);
-  if (leftOf(NAME_WAIT_MS) <= 0) return;
-  await waitForViewUpTo(leftOf(NAME_WAIT_MS), context, gone, ({ pools }) => {
-    const pool = pools.find(({ id }) => id === note.pool);
-    const author = pool?.entries.findLast(({ id }) => id === note.entry)?.author;
-    return pool?.hasInventedName || author?.hasInventedName ? undefined : true;
-  });
+  const { clock, gone, journal, rockpool } = context;
+  const leftOf = (waitMs: number, sinceMs: number) =>
+    Math.min(waitMs, sinceMs + waitMs - clock.nowMs());
+  const notesMs = leftOf(NOTES_WAIT_MS, note.notedMs);
+  if (notesMs > 0) await waitForViewUpTo(notesMs, context, gone, () => undefined);
+  if (leftOf(NAME_WAIT_MS, note.notedMs) <= 0) return;
+  const key = namelessIn(rockpool.view(), note);
+  if (key === undefined) return;
+  const since = namelessSinceMs.get(journal) ?? new Map<string, number>();
+  const sinceMs = since.get(key) ?? note.notedMs;
+  namelessSinceMs.set(journal, since.set(key, sinceMs));
+  const nameMs = leftOf(NAME_WAIT_MS, sinceMs);
+  if (nameMs <= 0) return;
+  await waitForViewUpTo(nameMs, context, gone, (view) =>
+    namelessIn(view, note) === undefined ? true : undefined,
+  );
+}
+
+/** `pool/user`, if the pool or the author of the entry has an invented name. */
+function namelessIn({ pools }: ClientView, note: Note): string | undefined {
+  const pool = pools.find(({ id }) => id === note.pool);
+  const author = pool?.entries.findLast(({ id }) => id === note.entry)?.author;
+  const isNameless = pool?.hasInventedName || author?.hasInventedName;
+  return isNameless ? `${note.pool}/${author?.userId}` : undefined;
 }
 
 /** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
