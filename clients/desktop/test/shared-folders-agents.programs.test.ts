@@ -116,6 +116,7 @@ t.test('two agents of one person keep a folder the same, also after kill -9', as
   const typing = (answer: string) => ({ isTyped: true, input: [Buffer.from(`${answer}\n`)] });
   const refused = await runHere(b.data, ['folders', 'join', 'Papers', there], typing('n'));
   t.match(refused, { code: 1, errors: /has 1 file already.*everybody in My devices/ });
+  t.match(refused.errors, 'except .git and what .gitignore files name?');
   const [ofA, ofB] = [await connect({ data: a.data }), await connect({ data: b.data })];
   t.teardown(() => [ofA, ofB].map((it) => it.close()));
   await t.rejects(ofB.folders.join('Papers', there), { code: 'SHARED_FOLDER_NOT_EMPTY' });

@@ -5,6 +5,7 @@ import t from 'tap';
 import { hasSecondCopy, loosenedOf } from '../src/features/shared-folders/folder-facts.ts';
 import { GitRules, patternsIn } from '../src/features/shared-folders/folder-index/git-rules.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
+import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { IGNORE_FILE_BYTES_MAX } from '../src/features/shared-folders/limits.ts';
 import { measureDirectory } from '../src/features/shared-folders/requests.ts';
 import type { TestDevice } from './kit/folder-devices.ts';
@@ -168,4 +169,16 @@ t.test('nothing new is shared beside rules that cannot be read', async (t) => {
   t.strictSame(shared(a), ['in/old', 'out']);
   a.write('in/.gitignore', '');
   await until('it is shared', () => shared(b).includes('in/new'));
+});
+
+t.test('the offer to confirm says that a file here may give way to another device’s', async (t) => {
+  const some = (path: string) => ({ count: 1, first: [path] });
+  const words = folderLines([
+    {
+      ...{ event: 'folder', id: 'ab', name: 'Site', state: 'offered', devices: 1 },
+      pool: { id: 'cd', name: 'Club' },
+      loosened: { files: some('.gitignore'), withheld: some('.env') },
+    } as const,
+  ]);
+  t.match(words, /shares \.env\.\nIf another device .* yours may become a conflict copy\./);
 });

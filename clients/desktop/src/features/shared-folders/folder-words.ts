@@ -156,6 +156,9 @@ function gitignoreLines({ id, ignored, loosened }: SharedFolder): readonly strin
   return [
     `Another device has loosened the rules in ${pathsInWords(files)}. The former rules still hold here.`,
     `\`rockpool folders confirm ${shortId(id)}\` accepts the new ones${effect}.`,
+    ...(withheld.count > 0
+      ? ['If another device has shared a file of the same name, yours may become a conflict copy.']
+      : []),
   ];
 }
 

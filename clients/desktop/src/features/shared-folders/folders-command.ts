@@ -203,9 +203,10 @@ async function agreeToExisting(
   if (count === 0) return;
   const all = rowsOf(await askAboutFolders(agent, { action: 'list' }), 'folder');
   const offered = all.filter(({ state }) => state === 'offered');
-  const { pool } = choose(offered, folder);
+  const { pool, obeysGitignore } = choose(offered, folder);
   const files = `${count === EXISTING_FILES_MAX ? 'at least ' : ''}${countInWords(count, 'file', 'files')}`;
-  const question = `${path} has ${files} already. Share all of it with everybody in ${pool.name}?`;
+  const except = obeysGitignore ? ', except .git and what .gitignore files name' : '';
+  const question = `${path} has ${files} already. Share all of it with everybody in ${pool.name}${except}?`;
   if (!(await askPerson(terminal, question, { signal })))
     throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
 }
