@@ -98,7 +98,9 @@ t.test('a directory gets each file of My devices once, also after a pause', asyn
   await server.event('file', ({ name }) => name === 'club.txt');
   writeFileSync(into, 'a file is in the way');
   await send('first');
-  t.has(await server.event('notSaved'), { name: 'a.txt' });
+  const notSaved = await server.event('notSaved');
+  t.has(notSaved, { name: 'a.txt' });
+  t.notMatch(notSaved['remedy'], '--into', 'the agent has no such option');
   t.equal(await server.end('SIGTERM'), 0);
   rmSync(into);
   mkdirSync(into);

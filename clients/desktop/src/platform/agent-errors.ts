@@ -322,7 +322,7 @@ export const AGENT_ERRORS = {
   ),
   SAVE_FAILED: entry(
     'The file could not be saved.',
-    'With --into, name a directory that you may write to; the agent still has the file.',
+    'Choose a directory that you may write to; the agent still has the file.',
   ),
   IMPORT_UNREADABLE: entry(
     'The export cannot be read.',
