@@ -20,7 +20,7 @@ import {
 } from '../../agent/request.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
-import type { EventJournal, Note } from './event-journal.ts';
+import type { Note } from './event-journal.ts';
 import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-news.ts';
 
 const RECONNECT_MS = 500;
@@ -57,7 +57,7 @@ export const RESUMING = requestTable({
 });
 
 /** The time of the first event that lacked a name, by `pool/user`. Later ones do not wait anew, because a name may never come. */
-const namelessSinceMs = new WeakMap<EventJournal, Map<string, number>>();
+const namelessSinceMs = new WeakMap<RequestContext['journal'], Map<string, number>>();
 
 /** The link of a reply and the names of a new member or pool arrive a moment after the entry. */
 async function waitForDetails(note: Note, context: RequestContext): Promise<void> {
