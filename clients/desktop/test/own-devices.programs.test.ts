@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
-import { AgentProcess, TestNode } from '../testing/index.ts';
+import { AgentProcess } from '../testing/index.ts';
 import { createCheapMasterKey } from './kit/link-agent.ts';
+import { startNodeWithMailbox } from './kit/node-with-mailbox.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood } from './kit/test-person.ts';
 
 const dir = shortDirectory(t);
-const node = await TestNode.start(join(dir, 'server'));
+const node = await startNodeWithMailbox(join(dir, 'server'));
 const link = `${node.origin}/#${await node.adminFragment()}`;
 const [server, laptop] = [await agentIn('server'), await agentIn('laptop')];
 const into = join(dir, 'into');
@@ -44,6 +45,8 @@ t.test('the first account is made only in a terminal', async (t) => {
   t.notMatch(made.errors, 'not used');
   server.start(link, '--receive-into', into);
   t.match(await server.event('inviteUnused'), { message: /has an account already/ });
+  t.match(made.errors, 'The server keeps a copy of My devices');
+  t.match((await runHere(data, ['pools', 'backup', 'me'])).out, / is on/);
 });
 
 t.test('a terminal adds a device, and only after the digits', async (t) => {

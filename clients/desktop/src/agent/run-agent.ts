@@ -31,6 +31,8 @@ export interface AgentScreen {
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
   /** Shows the paper key of the account that is about to be made. Nothing else keeps it. */
   paperKey?(text: string): void;
+  /** Whether the servers keep a backup of "My devices" for the first account. */
+  restorable?(isOn: boolean): void;
   /** Says why the agent runs on without the invite link that it was started with. */
   inviteUnused?(message: string): void;
   linked(view: ClientView): void;
@@ -150,6 +152,8 @@ async function signIn(
   // A device whose sign-in has ended still has the data of its account.
   if (invite !== undefined && view.signInEndedMs === undefined) {
     await createInvitedAccount(rockpool, invite, (text) => screen.paperKey?.(text));
+    // The first account is a person's, and gets the page's default. A bot has no other devices.
+    if (invite.firstAdmin) screen.restorable?.((await rockpool.setRestorable(true)).ok);
     screen.linked(rockpool.view());
     return platform.clock.nowMs();
   }

@@ -140,6 +140,14 @@ export class TextScreen implements AgentScreen {
     );
   }
 
+  restorable(isOn: boolean): void {
+    this.#line.printMessage(
+      isOn
+        ? 'The server keeps a copy of My devices that it cannot read. `rockpool pools backup me off` ends that.'
+        : 'The server keeps no copy of My devices, so your devices must be online together. If it has a mailbox, run `rockpool pools backup me on`.',
+    );
+  }
+
   inviteUnused(message: string): void {
     this.#line.printMessage(plainLine(message));
   }

@@ -1,6 +1,7 @@
 // Turns saving on and off, and opens what is saved with a key that the person shows.
 
 import { type Bytes, readPaperText } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -29,6 +30,11 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
   if (!isOn) return switchOwnPool(room, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
+  // An account that was made a moment ago has not asked the servers yet.
+  if (visits.service.offer === undefined)
+    await visits.service
+      .readInfo()
+      .catch(logOf(engine.platform, 'restore').warning('The mailbox has not described itself.'));
   if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
   // The paper key needs no opener.
   if (passkeysOf(chain).length === 0) return switchOwnPool(room, true).then(() => succeeded());
