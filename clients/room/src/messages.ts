@@ -31,14 +31,20 @@ export function packData(data: unknown): Bytes {
 function jsonOf(data: unknown): string {
   let cause: unknown;
   try {
-    // JSON.stringify would turn these into an empty object.
-    const isOpaque = data instanceof Blob || data instanceof Map || data instanceof Set;
-    const text: string | undefined = isOpaque ? undefined : JSON.stringify(data);
+    const text: string | undefined = JSON.stringify(data, refuseOpaque);
     if (text !== undefined) return text;
   } catch (error) {
     cause = error;
   }
-  throw new RoomError('APP_USAGE', 'send takes JSON or bytes', cause);
+  throw new RoomError('APP_USAGE', 'send takes JSON or bytes, and no bytes within JSON', cause);
+}
+
+/** JSON.stringify would turn these into plain objects. `value` is what `toJSON` has made of a Buffer. */
+function refuseOpaque(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  if (typeof value !== 'object') return value;
+  const isOpaque = [Blob, Map, Set, ArrayBuffer].some((kind) => value instanceof kind);
+  if (isOpaque || ArrayBuffer.isView(this[key])) throw new TypeError(`"${key}" is not JSON`);
+  return value;
 }
 
 export class Outbox {

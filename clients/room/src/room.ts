@@ -15,7 +15,10 @@ export function readArguments(
   first?: string | JoinOptions,
   second?: JoinOptions,
 ): JoinOptions & { readonly server?: string } {
-  const options = { ...(typeof first === 'object' ? first : second) };
+  const given = typeof first === 'object' ? first : second;
+  const options = readOptions(given, ['room', 'redirect', 'iceTransportPolicy', 'pass']);
+  if (!/^(all|relay)$/.test(options.iceTransportPolicy ?? 'all'))
+    throw new RoomError('APP_USAGE', "iceTransportPolicy must be 'all' or 'relay'");
   for (const name of ['room', 'pass'] as const) {
     if (typeof (options[name] ?? '') !== 'string')
       throw new RoomError('APP_USAGE', `${name} must be a string`);
@@ -27,6 +30,17 @@ export function readArguments(
       'the server must be an address such as https://pool.example.org',
     );
   return { ...options, server: new URL(first).origin };
+}
+
+/** Other libraries take a peer or a room's name in this place. If that were ignored, data would reach the wrong peers. */
+function readOptions<Options extends object>(
+  given: Options | undefined,
+  names: readonly string[],
+): Partial<Options> {
+  const options = given ?? {};
+  const isPlain = typeof options === 'object' && !Array.isArray(options);
+  if (isPlain && Object.keys(options).every((name) => names.includes(name))) return { ...options };
+  throw new RoomError('APP_USAGE', `the options are { ${names.join(', ')} }`);
 }
 
 /** Safari has URL.canParse only from version 17 on. */
@@ -83,8 +97,9 @@ export async function enterRoom(
         it?.urls.length ? { ...it, urls: [...it.urls] } : [],
       );
     },
-    async send(data, { to } = {}) {
+    async send(data, options) {
       if (session.isClosed) throw new RoomError('APP_CLOSED');
+      const { to } = readOptions(options, ['to']);
       const packed = packData(data);
       const named = [to ?? peers()]
         .flat()
@@ -100,6 +115,8 @@ export async function enterRoom(
     on(name, listener) {
       if (!/^(join|leave|message|stream|closed)$/.test(name))
         throw new RoomError('APP_USAGE', `there is no event ${name}`);
+      if (typeof listener !== 'function')
+        throw new RoomError('APP_USAGE', 'the listener must be a function');
       const entry = { name, listener };
       listeners.add(entry);
       for (const peer of peers()) {
@@ -112,6 +129,8 @@ export async function enterRoom(
     },
     addStream(stream) {
       if (!options.platform.hasMedia) throw new RoomError('APP_USAGE', 'streams need a browser');
+      if (typeof stream?.getTracks !== 'function')
+        throw new RoomError('APP_USAGE', 'addStream takes a MediaStream');
       streams.add(stream);
       sendStreams();
     },

@@ -45,6 +45,23 @@ t.test('[APP-8] peers at three nodes meet, and know who is who', async (t) => {
   await t.rejects(tab.room.send(1), { code: 'APP_CLOSED' });
 });
 
+t.test('calls in the manner of other libraries are refused, and send nothing', async (t) => {
+  const [a, b] = await meet(benPass, 'habits');
+  const usage = { code: 'APP_USAGE' };
+  const { room } = a;
+  for (const target of [room.peers[0], b.room.self.id, room.peers, [], { target: 'x' }])
+    await t.rejects(room.send('secret', target as never), { ...usage, message: /\{ to \}/ });
+  for (const inner of [new Uint8Array(2), Buffer.of(1), new ArrayBuffer(2), new Map()])
+    await t.rejects(room.send({ list: [inner] }), usage);
+  const pass = ada.line;
+  for (const options of ['lobby', { pass, roomId: 'lobby' }, { pass, iceTransportPolicy: 'turn' }])
+    await t.rejects(join(world.address(), options as never), usage);
+  t.throws(() => room.on('join', undefined as never), usage);
+  await room.send({ at: new Date(0) });
+  await until('it has arrived', () => b.messages.length > 0);
+  t.same(b.messages, [{ at: '1970-01-01T00:00:00.000Z' }]);
+});
+
 t.test('[APP-12] 16 MiB arrive whole and in order, also just before leave()', async (t) => {
   const [a, b] = await meet(benPass, 'large');
   const large = randomBytes(ROOM_MESSAGE_BYTES_MAX);
