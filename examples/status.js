@@ -14,5 +14,5 @@ export function showPeers(room) {
 }
 
 export function showError(error) {
-  status.textContent = `${error.message} (${error.code || error.name})`;
+  status.textContent = error.message;
 }
