@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { runCommand } from '@rockpool/desktop/testing';
+import { encodeAppRequest } from '@rockpool/protocol/app';
 import {
   addItem,
   itemOf,
@@ -65,8 +66,16 @@ journey(
       }, request);
       await expect.poll(() => ada.complaints.join()).toContain("frame-ancestors 'none'");
     });
+    await test.step('an origin that the servers do not allow cannot be approved', async () => {
+      const request = { returnTo: 'https://app.invalid/', key: new Uint8Array(65).fill(4) };
+      await ada.open(`${cluster.origin}/#${encodeAppRequest(request)}`);
+      await ada.page.getByLabel('Pool').selectOption({ label: 'Harbour' });
+      await ada.press('Approve');
+      await expect(ada.page.getByRole('alert')).toContainText('do not allow this app');
+      await keepShot(ada, 'room-not-allowed');
+    });
     await test.step('a member of two pools chooses one', async () => {
-      await ada.reload();
+      await ada.open(list);
       await expect(ada.page.getByLabel('Pool')).toHaveValue('');
       await expect(ada.button('Approve')).toBeDisabled();
       await ada.page.getByLabel('Pool').selectOption({ label: 'Harbour' });

@@ -14,6 +14,7 @@ import { FailedConnections } from './admin/failed-connections.ts';
 import { addPrivacyRoute } from './admin/privacy-route.ts';
 import { AppGateway } from './apps/app-gateway.ts';
 import type { AppPorts } from './apps/app-socket.ts';
+import { addAppOriginRoute } from './apps/origin-route.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { ClusterBackupKey } from './backup/cluster-backup-key.ts';
 import { type RunningBackups, startBackups } from './backup/start-backups.ts';
@@ -412,6 +413,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
   await app.register(endedRoute, { commands: parts.commands, secret: config.forming.secret });
   await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
   addPrivacyRoute(app, parts.view);
+  addAppOriginRoute(app, () => settings.config.appOrigins ?? []);
   await app.register(installersRoutes, {
     place: config.installers,
     limits,

@@ -60,6 +60,14 @@ t.test('an origin that is not allowed learns which setting allows it', async (t)
   });
 });
 
+t.test('[APP-32] a node tells the approval whether it allows an origin', async (t) => {
+  const ask = async (query: string) =>
+    (await fetch(`${world.address()}/app-origin${query}`)).json();
+  t.same(await ask(`?origin=${encodeURIComponent(APP)}`), { isAllowed: true });
+  for (const query of ['?origin=https://third.example.org', '', `?origin=${APP}&origin=${APP}`])
+    t.same(await ask(query), { isAllowed: false }, query);
+});
+
 t.test('the origin of an app gets neither the socket of a device nor passkeys', async (t) => {
   await t.rejects(cluster.client('1', APP), /the socket closed/);
   t.notOk(cluster.config('1').origins.includes(APP));

@@ -10,6 +10,8 @@ import { type AppGrant, appGrantShape, isAppOrigin } from './pass.ts';
 
 /** An app opens `SERVER/#app=REQUEST`. */
 export const APP_REQUEST_PREFIX = 'app=';
+/** `GET PATH?origin=` answers `{isAllowed}`. */
+export const APP_ORIGIN_PATH = '/app-origin';
 const ANSWER_PREFIX = 'rockpool-pass=';
 const REFUSED = 'refused';
 const PROGRAM_PREFIX = 'rockpool-pass-';

@@ -1,6 +1,7 @@
 // App passes and rooms (docs/internals/protocol/apps.md).
 
 export {
+  APP_ORIGIN_PATH,
   APP_REQUEST_PREFIX,
   type AppRequest,
   appAnswerAddress,

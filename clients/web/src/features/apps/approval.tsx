@@ -12,6 +12,7 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
+import { checkOrigin } from './check-origin.ts';
 import { t } from './texts.ts';
 import './apps.css';
 
@@ -71,7 +72,10 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
   }
   const person = pool?.members.find((it) => it.isMe && !it.isNameUnknown) ?? me;
   const approve = async ({ id }: PoolView) => {
-    const approved = await run(() => rockpool.approveApp(id, props.fragment));
+    const approved = await run(async () => {
+      const error = await checkOrigin(props.request.origin);
+      return error ? { ok: false, error } : await rockpool.approveApp(id, props.fragment);
+    });
     if (!approved.ok) return;
     setLeaving(true);
     location.replace(approved.value.address);
