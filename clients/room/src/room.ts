@@ -99,11 +99,14 @@ export async function enterRoom(
     },
     async send(data, options) {
       if (session.isClosed) throw new RoomError('APP_CLOSED');
-      const { to } = readOptions(options, ['to']);
+      const chosen = readOptions(options, ['to']);
+      const { to } = chosen;
       const packed = packData(data);
-      const named = [to ?? peers()]
-        .flat()
-        .map((it: Peer | string) => (typeof it === 'string' ? it : it.id));
+      // A `to` without a value comes from a search that has failed, and must not mean everybody.
+      const named = ['to' in chosen ? to : peers()].flat().map((it: Peer | string | undefined) => {
+        if (!it) throw new RoomError('APP_USAGE', '`to` names no peer');
+        return typeof it === 'string' ? it : it.id;
+      });
       const sending = [...new Set(named)].map(async (id) => {
         const connection = links.get(id)?.connection;
         const isSent = connection?.isOpen && (await connection.outbox.send(packed));

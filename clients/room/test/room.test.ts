@@ -51,6 +51,8 @@ t.test('calls in the manner of other libraries are refused, and send nothing', a
   const { room } = a;
   for (const target of [room.peers[0], b.room.self.id, room.peers, [], { target: 'x' }])
     await t.rejects(room.send('secret', target as never), { ...usage, message: /\{ to \}/ });
+  for (const to of [undefined, null, [undefined]])
+    await t.rejects(room.send('secret', { to } as never), usage);
   for (const inner of [new Uint8Array(2), Buffer.of(1), new ArrayBuffer(2), new Map()])
     await t.rejects(room.send({ list: [inner] }), usage);
   const pass = ada.line;
