@@ -9,9 +9,9 @@ const items = doc.getArray('items');
 
 function sync(room) {
   showPeers(room);
-  const send = (update, to) => room.send(update, { to }).catch(console.warn);
+  const send = (update, options) => room.send(update, options).catch(console.warn);
   // A peer that comes back joins again, so this also repairs a lost connection.
-  room.on('join', (peer) => send(Y.encodeStateAsUpdate(doc), peer));
+  room.on('join', (peer) => send(Y.encodeStateAsUpdate(doc), { to: peer }));
   room.on('message', (update) => Y.applyUpdate(doc, update, room));
   doc.on('update', (update, origin) => origin !== room && send(update));
 }
