@@ -24,7 +24,13 @@ t.test(
       ...Object.fromEntries(examples.map(([, code = ''], at) => [`example-${at + 1}.ts`, code])),
       'package.json': '{ "type": "module" }',
       'tsconfig.json': JSON.stringify({ compilerOptions }),
-      node_modules: { rockpool: { 'package.json': read('package.json') } },
+      node_modules: {
+        rockpool: {
+          'package.json': read('package.json'),
+          // The package has the types of `rockpool/room` as they are.
+          clients: { room: { src: { 'api.ts': read('clients/room/src/api.ts') } } },
+        },
+      },
     });
     writeDeclarations(join(project, 'node_modules', 'rockpool', 'dist', 'types'));
     const tsc = join(ROOT, 'node_modules', '.bin', 'tsc');
