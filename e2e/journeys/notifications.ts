@@ -98,7 +98,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   });
 }
 
-async function afterLosses({ test, stub, ben, browser }: Scene): Promise<void> {
+async function afterLosses({ test, stub, ada, ben, browser }: Scene): Promise<void> {
   await test.step('the next start replaces a subscription that its service has ended', async () => {
     const { endpoint = '' } = browser.subscription ?? {};
     stub.unsubscribe(endpoint);
@@ -111,6 +111,7 @@ async function afterLosses({ test, stub, ben, browser }: Scene): Promise<void> {
   });
   await test.step('an open page subscribes anew when the operator renews the keys', async () => {
     const { endpoint = '' } = browser.subscription ?? {};
+    for (const person of [ada, ben]) expectRefusedTickets(person);
     const command = [COMMAND_PATH, 'renew-key', '--push', '--data', test.cluster.dataDirectory];
     await promisify(execFile)(process.execPath, command);
     await becomes(() => (browser.subscription?.endpoint ?? endpoint) !== endpoint, true);
@@ -121,6 +122,14 @@ async function afterLosses({ test, stub, ben, browser }: Scene): Promise<void> {
     await ben.page.getByText('Notifications have stopped').waitFor();
     await ben.press('Turn on notifications');
     await inDialog(ben, () => ben.page.getByText('Also while Rockpool is closed').waitFor());
+  });
+}
+
+/** The mailbox must refuse the tickets of a former key. A page then fetches new ones, but its browser logs each refusal. */
+function expectRefusedTickets({ page, complaints }: Person): void {
+  page.on('console', (message) => {
+    const isOfMailbox = message.location().url.includes('/mailbox/');
+    if (isOfMailbox && message.text().includes('status of 401')) complaints.pop();
   });
 }
 
