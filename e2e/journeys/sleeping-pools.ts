@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { advance, allowAdvancing, STEP_MS } from '../kit/browser/page-time.ts';
 import { openHeld, placesOfTexts, stopWithScreen } from '../kit/browser/stored-screen.ts';
+import { attachPhotos } from '../kit/files/photos.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { inviteGroup } from '../kit/pools/membership.ts';
+import { askPoll, vote } from '../kit/season/club.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
 const DRAWN_PER_KEY_MAX = 40;
@@ -117,6 +119,34 @@ async function opensFromStoredScreen(ada: Person): Promise<void> {
   await expect(ada.messageField).toHaveValue('At the');
 }
 
+async function opensAtPhotosAndDraft(ada: Person): Promise<void> {
+  const { page } = ada;
+  const address = page.url();
+  await attachPhotos(ada, { first: 1, count: 2, sidePixels: 200 });
+  await ada.press('Send');
+  await ada.showsPicture('IMG_2.jpg');
+  await askPoll(ada, 'Which day?', ['Friday', 'Sunday']);
+  await vote(ada, 'Sunday');
+  await attachPhotos(ada, { first: 4, count: 1, sidePixels: 200 });
+  await ada.press('Send');
+  await ada.showsPicture('IMG_4.jpg');
+  await ada.messageField.fill('Low tide\nat');
+  await stopWithScreen(page, String.raw`hasDraft\":true`);
+  const held = await openHeld(page, address);
+  await becomes(held.field, 'Low tide\nat');
+  assert.match(await held.text(), /under the mat.*At the.*Which day\?.*Sunday1 vote/s);
+  assert.equal(await held.pictures(), 3);
+  const places = await held.places();
+  await keepShot(ada, 'sleeping-pools-stored-photos');
+  await page.keyboard.type(' noon');
+  await held.release();
+  await expect(ada.messageField).toHaveValue('Low tide\nat noon');
+  await becomes(held.isShown, false);
+  // The panes draw only the rows near the screen.
+  const [title, ...lower] = await page.evaluate(placesOfTexts, false);
+  assert.deepEqual([title, ...lower.slice(-4)], [places[0], ...places.slice(-4)]);
+}
+
 journey(
   'a sleeping pool is listed, gets its messages, is searched, and opens whole',
   tags({ tier: 'ci', features: ['pool-list'] }),
@@ -176,6 +206,8 @@ journey(
     });
     await test.step('it opens from its stored screen, keeps early typing, and nothing moves', () =>
       opensFromStoredScreen(ada));
+    await test.step('the stored screen also has photos, a poll and the draft', () =>
+      opensAtPhotosAndDraft(ada));
     await test.step('a key draws only the composer', async () => {
       const counts: number[] = [];
       for (const letter of 'Thanks') {

@@ -8,14 +8,24 @@ import { openChatFor } from '../src/features/chats/open-chat-for.ts';
 import { chatTraits } from '../src/features/chats/traits.ts';
 import { sendRecording } from '../src/features/files/voice/send-recording.ts';
 import { audiencesOf, forwardTo } from '../src/features/forwarding/send-forward.ts';
+import type { PageStorage } from '../src/platform/adapters/borrowed-computer.ts';
 import { audienceQuestion } from '../src/shell/composer/choose-audience.ts';
-import type { Draft } from '../src/shell/composer/draft.ts';
+import { type Draft, Drafts } from '../src/shell/composer/draft.ts';
 import { earlyTarget, earlyTexts } from '../src/shell/composer/early-texts.ts';
 import type { Outbox } from '../src/shell/composer/outbox.ts';
 import { passOnEarlyTexts } from '../src/shell/composer/use-early-texts.ts';
 import { sendLeftRecording } from '../src/shell/composer/use-sending.ts';
 import { setTraitSources } from '../src/shell/traits.ts';
-import { members, newDraft, newOutbox, pool, pressSend, submitForm } from './send-kit.ts';
+import { plainDraft } from '../src/start/plain-draft.ts';
+import {
+  members,
+  newDraft,
+  newOutbox,
+  newStorage,
+  pool,
+  pressSend,
+  submitForm,
+} from './send-kit.ts';
 
 interface Page {
   readonly pool: PoolView;
@@ -166,6 +176,72 @@ t.test('what was sent before its pool was there waits as a draft after a whisper
     t.same([await after(passOn), draftOf().text, earlyTexts.get()], [audiences, draft, others]);
   }
 });
+
+t.test('an early text replaces the draft that its field has shown, and no other', async (t) => {
+  const early = { userId: 'me', target: 'pool', draft: 'Low', text: 'Low tide' };
+  for (const [stored, changes, audiences, draft] of [
+    ['Low', {}, [], 'Low tide'],
+    ['Low', { text: '' }, [], ''],
+    ['Low', { sendId: 'id' }, ['everybody'], ''],
+    ['High', {}, [], 'High\nLow tide'],
+    ['High', { sendId: 'id' }, ['everybody'], 'High'],
+  ] as const) {
+    const { after, page, draftOf } = open({ send() {} }, 'plain');
+    draftOf().write(stored);
+    earlyTexts.set([{ ...early, ...changes }]);
+    const sent = await after(() => passOnEarlyTexts('me', [pool], page()));
+    t.same([sent, draftOf().text], [audiences, draft]);
+  }
+});
+
+t.test('an early text notifies the members whom it tags', async (t) => {
+  const { page, nextCall } = open({ send() {} }, 'plain');
+  earlyTexts.set([{ userId: 'me', target: 'pool', text: 'Come, @Ann', sendId: 'id' }]);
+  passOnEarlyTexts('me', [pool], page());
+  t.same(Object((await nextCall()).args.at(-1)).mentions, ['ann']);
+});
+
+t.test(
+  'the stored screen shows only a draft that Send would send to everybody, and once',
+  async (t) => {
+    const shown = (change: (draft: Draft, storage: PageStorage) => void, lastSentMs = 0) => {
+      const storage = newStorage();
+      const draftOf = () => new Drafts(storage).of('me', 'pool', () => {});
+      draftOf().write('Low');
+      change(draftOf(), storage);
+      return plainDraft(storage, 'pool', { userId: 'me', lastSentMs });
+    };
+    t.equal(
+      shown(() => {}),
+      'Low',
+    );
+    t.equal(
+      shown((draft) => draft.to('ann').write('psst')),
+      'Low',
+    );
+    t.equal(
+      shown((draft) => draft.whisper('ann')),
+      undefined,
+    );
+    t.equal(
+      shown((draft) => draft.reply('question')),
+      undefined,
+    );
+    t.equal(
+      shown((draft) => draft.setEdit({ entryId: 'first', text: 'a', original: 'b' })),
+      undefined,
+    );
+    t.equal(
+      shown(() => {}, 1),
+      undefined,
+      'a text was sent after the draft was stored',
+    );
+    t.equal(
+      shown((_, storage) => storage.setItem('rockpool-early/page', '[]')),
+      undefined,
+    );
+  },
+);
 
 t.test('what was typed while a chat opened goes into that chat', async (t) => {
   const { page, draftOf } = open({ send() {} }, 'plain');

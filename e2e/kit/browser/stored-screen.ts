@@ -23,6 +23,8 @@ export async function openHeld(page: Page, address: string) {
   return {
     text: () => page.evaluate(() => heldStart.tree?.textContent ?? ''),
     places: () => page.evaluate(placesOfTexts, true),
+    field: () => page.evaluate(() => heldStart.tree?.querySelector('textarea')?.value),
+    pictures: () => page.evaluate(() => heldStart.tree?.querySelectorAll('img').length),
     isShown: () => page.evaluate(() => heldStart.tree?.host.isConnected === true),
     release: () => page.evaluate(() => void Object.assign(heldStart, { isHeld: false })),
   };
@@ -54,7 +56,7 @@ async function freezeStoreIfScreenHas(text: string): Promise<boolean> {
   return true;
 }
 
-/** Runs in the page, before its scripts. The engine waits for the key of the drafts, and this holds that database. */
+/** Runs in the page, before its scripts. The engine starts once its tab has a lock, and this delays the request for it. */
 function holdStart(flag: string): void {
   if (!isSecureContext || sessionStorage.getItem(flag) === null) return;
   sessionStorage.removeItem(flag);
@@ -70,11 +72,12 @@ function holdStart(flag: string): void {
   const later = (run: () => void, delayMs = 0, ...rest: unknown[]) =>
     original(run, heldStart.isHeld && delayMs >= 8_000 ? 600_000 : delayMs, ...rest);
   Object.assign(window, { setTimeout: later });
-  const opening = indexedDB.open('rockpool-draft-key');
-  opening.addEventListener('success', () => {
-    const rows = opening.result.transaction('rows', 'readwrite').objectStore('rows');
-    const hold = () => heldStart.isHeld && rows.get('KEY').addEventListener('success', hold);
-    hold();
-    opening.result.close();
-  });
+  const { locks } = navigator;
+  const request = locks.request.bind(locks) as (name: string, ...rest: unknown[]) => unknown;
+  const requestWhenReleased = async (name: string, ...rest: unknown[]) => {
+    while (name === 'rockpool-engine' && heldStart.isHeld)
+      await new Promise((resolve) => original(resolve, 10));
+    return request(name, ...rest);
+  };
+  Object.assign(locks, { request: requestWhenReleased });
 }

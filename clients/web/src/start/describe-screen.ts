@@ -1,21 +1,28 @@
 // Says what `StoredScreen` draws of a pool. The list is aligned at its end, so the rows go back only as far as their heights are
-// certain. What lies above a picture or a poll appears with the engine, and moves nothing.
+// certain. What lies above an event or a file's card appears with the engine, and moves nothing.
 
-import { type Entry, isUnread, type PoolView, type TextEntry } from '@rockpool/client-core';
+import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
+import { describeAlbum } from '../features/files/albums/album.tsx';
+import { FileBody } from '../features/files/file-body.tsx';
+import { describePoll, PollCard } from '../features/polls/poll-card.tsx';
+import { firstPoolId } from '../platform/first-screen.ts';
 import { zoneKey } from '../platform/language/formatter.ts';
 import { language } from '../platform/language/language.ts';
+import { lastSentMs } from '../shell/composer/sent-since.ts';
 import { earlyLabels } from '../shell/composer/texts.ts';
 import { changeInWords } from '../shell/conversation/change-in-words.ts';
 import { continues } from '../shell/conversation/entry-row.tsx';
 import { type RowFacts, rowFacts } from '../shell/conversation/row-facts.ts';
 import { t } from '../shell/conversation/texts.ts';
 import type { Slots } from '../shell/feature.ts';
+import { filesOf, hasPart, withAlbums } from '../shell/message/albums.ts';
 import { foldedText } from '../shell/message/folded-text.ts';
 import { withoutMarks } from '../shell/message/markdown.ts';
 import { shownBlocks } from '../shell/message/message-text.tsx';
 import { deviceOf } from '../shell/message/people-in-words.ts';
 import { t as ofMessages } from '../shell/message/texts.ts';
-import { mayWrite } from '../shell/rights.ts';
+import { isPicture } from '../shell/pictures/preview-kind.ts';
+import { type Message, mayWrite } from '../shell/rights.ts';
 import { poolTraits } from '../shell/traits.ts';
 import { DEVICE_KINDS } from '../ui/device-words.ts';
 import { shownName } from '../ui/distinct-name.ts';
@@ -28,14 +35,31 @@ const ROWS_MAX = 24;
 const CHARACTERS_MAX = 5_000;
 /** Further ones may take another line, or are folded. */
 const REACTIONS_MAX = 4;
+/** Only the pool that opens next stores previews, the newest first. */
+const PREVIEW_BYTES_MAX = 64 * 1024;
+
+const NO_TEXT = { text: '', mentions: undefined, poll: undefined };
+
+type Body = Pick<ScreenMessage, 'blocks' | 'album' | 'poll'>;
 
 export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined {
   // The field would have another height.
-  if (!mayWrite(pool) || pool.draft || pool.alarm) return undefined;
-  const { entries } = pool;
-  const stop = entries.findLastIndex(withinLimits((entry) => isCertain(entry, pool, slots)));
-  const firstUnread =
-    pool.unread > 0 ? entries.findIndex(({ id }) => isUnread(pool, id)) : Infinity;
+  if (!mayWrite(pool) || pool.alarm) return undefined;
+  const entries = withAlbums(pool.entries);
+  let spareBytes = pool.id === firstPoolId() ? PREVIEW_BYTES_MAX : 0;
+  const mayStore = (bytes: number) => {
+    spareBytes -= bytes;
+    return spareBytes >= 0;
+  };
+  const bodies = new Map<Entry, Body | undefined>();
+  const isCertain = (entry: Entry) => {
+    if (entry.kind !== 'text' && entry.kind !== 'file') return entry.kind !== 'retracted';
+    if (isPlain(entry, pool, slots)) bodies.set(entry, bodyOf(entry, pool, slots, mayStore));
+    return bodies.get(entry) !== undefined;
+  };
+  const stop = entries.findLastIndex(withinLimits(isCertain));
+  const unreadId = pool.entries.find(({ id }) => pool.unread > 0 && isUnread(pool, id))?.id;
+  const firstUnread = pool.unread > 0 ? entries.findIndex((it) => hasPart(it, unreadId)) : Infinity;
   // The pool opens at its first unread message, so other rows would be replaced.
   const from = firstUnread > stop && isWritten(pool) ? stop + 1 : entries.length;
   const facts = rowFacts(pool);
@@ -46,10 +70,11 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
     const isFirstUnread = from + offset === firstUnread;
     const lines = { ...(isNewDay && { day }), ...(isFirstUnread && { unread: t('unreadLine') }) };
     const time = timeInWords(entry.timeMs);
-    if (entry.kind === 'file') throw new Error('the height of a file is not known');
-    if (entry.kind !== 'text') return { ...lines, change: `${changeInWords(entry)} · ${time}` };
+    if (entry.kind !== 'text' && entry.kind !== 'file')
+      return { ...lines, change: `${changeInWords(entry)} · ${time}` };
     const startsGroup = isNewDay || isFirstUnread || !continues(entry, before);
-    return { ...lines, message: messageOf(entry, pool, { ...facts.of(entry), startsGroup, time }) };
+    const message = messageOf(entry, pool, { ...facts.of(entry), startsGroup, time });
+    return { ...lines, message: { ...message, ...bodies.get(entry) } };
   });
   return {
     userId: pool.members.find(({ isMe }) => isMe)?.userId ?? '',
@@ -60,10 +85,14 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
     hue: pool.hue,
     isPair: poolTraits(pool).pair !== undefined,
     labels: { back: t('allPools'), ...earlyLabels() },
+    hasDraft: !!pool.draft,
+    lastSentMs: pool.entries.some(isOwnText) ? lastSentMs(pool.entries) : 0,
     hasMore: from > 0 || pool.hasOlder === true,
     rows,
   };
 }
+
+const isOwnText = ({ mine, kind }: Entry) => mine && kind === 'text';
 
 /** Without any message, the pool shows an invitation instead of the list. */
 function isWritten({ entries }: PoolView): boolean {
@@ -79,34 +108,50 @@ function withinLimits(isDrawn: (entry: Entry) => boolean): (entry: Entry) => boo
   };
 }
 
-function isCertain(entry: Entry, { entries, ignored }: PoolView, slots: Slots): boolean {
-  if (entry.kind !== 'text') return entry.kind !== 'file' && entry.kind !== 'retracted';
+/** Whether all that lies around the message's body is drawn here too. */
+function isPlain(entry: Message, { entries, ignored }: PoolView, slots: Slots): boolean {
   // A whisper may be stored in another pool, and deleting it there would not remove this screen.
-  const isOpen = (it: Entry | undefined) =>
-    it?.kind === 'text' && !it.whisperTo && ignored[it.author.userId]?.how !== 'blocked';
+  const isOpen = (it: Message) => !it.whisperTo && ignored[it.author.userId]?.how !== 'blocked';
   const { replyTo, reactions = [] } = entry;
+  const quoted = replyTo && entries.findLast(({ id }) => id === replyTo.entryId);
   return (
-    isOpen(entry) &&
-    (replyTo === undefined || isOpen(entries.findLast(({ id }) => id === replyTo.entryId))) &&
+    [entry, ...filesOf(entry)].every(isOpen) &&
+    (replyTo === undefined || (quoted?.kind === 'text' && isOpen(quoted))) &&
     !(entry.isUnpermitted || entry.isUnconfirmed || entry.importance) &&
     reactions.length <= REACTIONS_MAX &&
-    foldedText(entry.text) === undefined &&
-    !slots.messageBodies.some(({ takes }) => takes(entry)) &&
     !slots.messageLabels.some(({ text }) => text(entry))
   );
 }
 
+/** Undefined if the body's height is not certain. */
+function bodyOf(
+  entry: Message,
+  { members }: PoolView,
+  slots: Slots,
+  mayStore: (bytes: number) => boolean,
+): Body | undefined {
+  const { Body } = slots.messageBodies.find(({ takes }) => takes(entry)) ?? {};
+  const { text, mentions, poll } = entry.kind === 'text' ? entry : NO_TEXT;
+  if (Body === PollCard && poll && poll.editedText === undefined)
+    return { poll: describePoll(poll) };
+  if (foldedText(text) !== undefined) return undefined;
+  const words = entry.kind === 'text' && { blocks: shownBlocks(text, { members, mentions }) };
+  if (Body === undefined) return words || undefined;
+  const files = filesOf(entry);
+  const album = Body === FileBody && files.every(isPicture) && describeAlbum(files, mayStore);
+  return album ? { album, ...words } : undefined;
+}
+
 function messageOf(
-  entry: TextEntry,
+  entry: Message,
   { members }: PoolView,
   facts: RowFacts & { readonly startsGroup: boolean; readonly time: string },
 ): ScreenMessage {
-  const { author, mine, replyTo, mentions, reactions } = entry;
+  const { author, mine, replyTo, reactions } = entry;
   const { startsGroup, time, markWords } = facts;
   const device = startsGroup && facts.changesDevice ? deviceOf(entry, members) : undefined;
   return {
     ...{ mine, startsGroup, time },
-    blocks: shownBlocks(entry.text, { members, mentions }),
     ...(startsGroup && !mine && { author: [shownName(author), author.hue] as const }),
     ...(device && { device: device.name ?? DEVICE_KINDS[device.kind].name }),
     ...(replyTo && {
@@ -115,7 +160,7 @@ function messageOf(
         withoutMarks(replyTo.text ?? ''),
       ] as const,
     }),
-    ...(entry.versions && { edited: ofMessages('edited') }),
+    ...(entry.kind === 'text' && entry.versions && { edited: ofMessages('edited') }),
     ...(facts.mark && { mark: (facts.isMarkSpelled && markWords) || '' }),
     ...(reactions && { reactions: reactions.map((it) => [it.emoji, it.userIds.length] as const) }),
   };

@@ -4,6 +4,7 @@ import { type Id, screenInSummary } from '@rockpool/client-core';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { openDatabase } from '../platform/adapters/database.ts';
+import { erasableStorage, loadDraftKey } from '../platform/adapters/erasable-storage.ts';
 import { readSummary } from '../platform/adapters/store.ts';
 import { firstPoolId } from '../platform/first-screen.ts';
 import { zoneKey } from '../platform/language/formatter.ts';
@@ -14,6 +15,7 @@ import { places } from '../platform/place/use-place.ts';
 import { earlyTarget, earlyTexts } from '../shell/composer/early-texts.ts';
 import { MESSAGE_FIELD } from '../shell/focus.ts';
 import { isTouchScreen } from '../ui/touch.ts';
+import { plainDraft } from './plain-draft.ts';
 import { type Screen, StoredScreen } from './stored-screen.tsx';
 
 /** The engine waits no longer than this for the screen. A hidden page paints nothing. */
@@ -35,8 +37,15 @@ export function showStoredScreen(): Promise<unknown> {
 
 async function paint(): Promise<void> {
   const poolId = firstPoolId();
-  const screen = poolId !== undefined && opensAtEnd(poolId) && (await readScreen(poolId));
+  if (poolId === undefined || !opensAtEnd(poolId)) return;
+  const hasDraft = Object.keys(localStorage).some(
+    (key) => key.includes('rockpool-draft/') && key.includes(poolId),
+  );
+  const [screen] = await Promise.all([readScreen(poolId), hasDraft && loadDraftKey()]);
   if (!screen || screen.language !== language().tag || screen.zone !== zoneKey()) return;
+  const draft = hasDraft ? plainDraft(erasableStorage, poolId, screen) : '';
+  // The draft of another device is copied to this one only by the panes.
+  if (draft === undefined || (draft === '' && screen.hasDraft)) return;
   // In a closed tree, nothing that looks for the panes' elements finds these.
   const host = document.body.appendChild(document.createElement('div'));
   const tree = host.attachShadow({ mode: 'closed' });
@@ -59,25 +68,21 @@ async function paint(): Promise<void> {
     if (places.current().pane || firstPoolId() !== poolId) host.remove();
   });
   earlyTarget.set(poolId);
-  flushSync(() => createRoot(cover).render(<StoredScreen {...{ poolId, screen, onBack }} />));
+  flushSync(() =>
+    createRoot(cover).render(<StoredScreen {...{ poolId, screen, draft, onBack }} />),
+  );
   showEnd(cover);
   const field = cover.querySelector('textarea');
   if (field === null) throw new Error('the stored screen has no field');
+  field.setSelectionRange(draft.length, draft.length);
   if (!isTouchScreen()) field.focus();
   handOver(poolId, { host, cover, field });
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
 }
 
-/**
- * Whether the pool opens as the stored screen shows it: at its end, and with an empty field. Drafts are encrypted, so only their
- * keys in the storage tell whether the pool has one.
- */
 function opensAtEnd(poolId: Id): boolean {
   const { pane, dialog } = places.current();
-  const hasDraft = Object.keys(localStorage).some(
-    (key) => key.includes('rockpool-draft/') && key.includes(poolId),
-  );
-  return !pane && !dialog && !hasDraft && (places.topEntryIn(poolId) ?? THE_END) === THE_END;
+  return !pane && !dialog && (places.topEntryIn(poolId) ?? THE_END) === THE_END;
 }
 
 async function readScreen(poolId: Id): Promise<Screen | undefined> {
@@ -111,6 +116,7 @@ interface Drawn {
 function handOver(poolId: Id, { host, cover, field }: Drawn): void {
   const find = (selector: string) => document.querySelector(`[data-pool="${poolId}"] ${selector}`);
   const hasUnread = cover.querySelector('.entry-unread') !== null;
+  const hasPicture = cover.querySelector('img') !== null;
   const observer = new MutationObserver(() => {
     if (!document.querySelector(PAGE_CONTENT)) return;
     // The hint that the start takes long must not take the field from somebody who uses it.
@@ -121,7 +127,9 @@ function handOver(poolId: Id, { host, cover, field }: Drawn): void {
     cover.inert = true;
     // In a second tab the pool may still sleep, and the line of unread messages comes a moment after the rows.
     const lacksLine = hasUnread && real && !find('.entry-unread');
-    if (host.isConnected && (lacksLine || find('.entry-list-frame[aria-busy]'))) return;
+    const lacksPicture = hasPicture && real && !find('.tile img');
+    if (host.isConnected && (lacksLine || lacksPicture || find('.entry-list-frame[aria-busy]')))
+      return;
     host.remove();
     observer.disconnect();
   });

@@ -4,6 +4,8 @@
 import type { Id } from '@rockpool/client-core';
 import { ArrowLeft } from 'lucide-react';
 import type { CSSProperties } from 'react';
+import { type AlbumData, StoredAlbum } from '../features/files/albums/stored-album.tsx';
+import { type PollData, StoredPoll } from '../features/polls/stored-poll.tsx';
 import { EarlyField, type EarlyLabels } from '../shell/composer/early-field.tsx';
 import type { Block } from '../shell/message/markdown.ts';
 import { blocksOf, type ShownSpan } from '../shell/message/text-blocks.tsx';
@@ -24,6 +26,10 @@ export interface Screen {
   readonly hue: number;
   readonly isPair: boolean;
   readonly labels: EarlyLabels & { readonly back: string };
+  /** The person's devices share a draft for this pool. */
+  readonly hasDraft?: boolean;
+  /** The time of the person's newest text, or 0. Screens of 0.5.0 have none. */
+  readonly lastSentMs?: number;
   /** The list has further rows above these. */
   readonly hasMore: boolean;
   readonly rows: readonly ScreenRow[];
@@ -40,7 +46,9 @@ export interface ScreenMessage {
   readonly mine: boolean;
   readonly startsGroup: boolean;
   readonly time: string;
-  readonly blocks: readonly Block<ShownSpan>[];
+  readonly blocks?: readonly Block<ShownSpan>[];
+  readonly album?: AlbumData;
+  readonly poll?: PollData;
   readonly author?: readonly [name: string, hue: number];
   readonly device?: string;
   readonly quote?: readonly [author: string, text: string];
@@ -55,6 +63,7 @@ const EMPTY_LINE = '\u00a0';
 export function StoredScreen(props: {
   readonly poolId: Id;
   readonly screen: Screen;
+  readonly draft: string;
   readonly onBack: () => void;
 }) {
   const { userId, name, hue, isPair, labels, rows, hasMore, date } = props.screen;
@@ -91,7 +100,11 @@ export function StoredScreen(props: {
           </div>
         </div>
         <div className="composer">
-          <EarlyField {...{ userId, labels }} target={props.poolId} />
+          <EarlyField
+            {...{ userId, labels }}
+            target={props.poolId}
+            draft={props.draft || undefined}
+          />
         </div>
       </main>
       {isWide && <div className="details" />}
@@ -101,7 +114,15 @@ export function StoredScreen(props: {
 
 function Message(props: { readonly message: ScreenMessage; readonly isPair: boolean }) {
   const { mine, startsGroup, device, quote, reactions, edited, mark, time, blocks } = props.message;
+  const { album, poll } = props.message;
   const author = props.isPair ? undefined : props.message.author;
+  const stamp = (
+    <span className="entry-stamp">
+      {edited && <span>{edited}</span>}
+      <span>{time}</span>
+      {mark !== undefined && <span className="entry-delivery" />}
+    </span>
+  );
   return (
     <article className="entry" data-mine={mine} data-group={startsGroup}>
       {!mine && !props.isPair && (
@@ -135,14 +156,16 @@ function Message(props: { readonly message: ScreenMessage; readonly isPair: bool
               </span>
             </span>
           )}
-          <div className="entry-text">
-            {blocksOf(blocks)}
-            <span className="entry-stamp">
-              {edited && <span>{edited}</span>}
-              <span>{time}</span>
-              {mark !== undefined && <span className="entry-delivery" />}
-            </span>
-          </div>
+          {album && <StoredAlbum album={album} />}
+          {poll && <StoredPoll poll={poll} />}
+          {blocks ? (
+            <div className="entry-text">
+              {blocksOf(blocks)}
+              {stamp}
+            </div>
+          ) : (
+            stamp
+          )}
         </div>
         {reactions && (
           <p className="entry-reactions small">

@@ -12,11 +12,41 @@ import { Failure } from '../../ui/failure.tsx';
 import { DOUBLE_TAP_MS } from '../../ui/second-tap.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { listInWords } from '../../ui/words.ts';
+import type { PollData } from './stored-poll.tsx';
 import { t } from './texts.ts';
 
 type Poll = NonNullable<TextEntry['poll']>;
 
 const NAMES_SHOWN = 4;
+
+function describeOption(poll: Poll, place: number, showsAll: boolean) {
+  const { text = '', isMine = false, voters = [] } = poll.options[place] ?? {};
+  const named =
+    showsAll || voters.length <= NAMES_SHOWN ? voters : voters.slice(0, NAMES_SHOWN - 1);
+  const names = named.map((voter) => shownName(voter));
+  if (named.length < voters.length)
+    names.push(t('moreVoters', { count: voters.length - named.length }));
+  return {
+    text,
+    isMine,
+    votes: t('votes', { count: voters.length }),
+    share: `${(100 * voters.length) / Math.max(1, poll.voterCount)}%`,
+    names: listInWords(names),
+  };
+}
+
+/** The words and figures of a poll's card. */
+export function describePoll(poll: Poll, showsAll = false): PollData {
+  const { question, isMultiple, isClosed, options, voterCount } = poll;
+  const rule = isClosed ? 'closed' : isMultiple ? 'chooseSeveral' : 'chooseOne';
+  return {
+    question,
+    about: `${t(rule)} · ${t('voters', { count: voterCount })}`,
+    isMultiple,
+    options: options.map((_, place) => describeOption(poll, place, showsAll)),
+    hasButton: options.some(({ voters }) => voters.length > NAMES_SHOWN),
+  };
+}
 
 export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
   const { rockpool } = useServices();
@@ -60,18 +90,18 @@ export function Voting(props: {
     setUnsent(places);
     if (!(await run(() => props.vote(places))).ok) setUnsent(undefined);
   };
-  const rule = poll.isClosed ? 'closed' : poll.isMultiple ? 'chooseSeveral' : 'chooseOne';
+  const { about, options, hasButton } = describePoll(poll, showsAll);
   return (
     <div className="poll" data-multiple={poll.isMultiple}>
       <fieldset aria-describedby={id} disabled={poll.isClosed}>
         <legend dir="auto">{poll.question}</legend>
         <p id={id} className={props.about ? undefined : 'soft small'}>
-          {props.about ?? `${t(rule)} · ${t('voters', { count: poll.voterCount })}`}
+          {props.about ?? about}
         </p>
-        {[...poll.options.keys()].map((place) => (
+        {[...options.entries()].map(([place, option]) => (
           <Option
             key={place}
-            {...{ poll, place, tabIndex, showsAll, choose }}
+            {...{ option, place, tabIndex, choose }}
             isChosen={chosen.includes(place)}
           />
         ))}
@@ -81,7 +111,7 @@ export function Voting(props: {
           <span className="soft small">{t('edited')}</span> {poll.editedText}
         </p>
       )}
-      {poll.options.some(({ voters }) => voters.length > NAMES_SHOWN) && (
+      {hasButton && (
         <Button
           look="quiet"
           tabIndex={tabIndex}
@@ -97,21 +127,14 @@ export function Voting(props: {
 }
 
 function Option(props: {
-  readonly poll: Poll;
+  readonly option: PollData['options'][number];
   readonly place: number;
   readonly tabIndex: number;
   readonly isChosen: boolean;
-  readonly showsAll: boolean;
   readonly choose: (place: number, isOn: boolean, timeMs: number) => void;
 }) {
-  const { poll, place } = props;
+  const { text, votes, share, names } = props.option;
   const id = useId();
-  const { text = '', voters = [] } = poll.options[place] ?? {};
-  const named =
-    props.showsAll || voters.length <= NAMES_SHOWN ? voters : voters.slice(0, NAMES_SHOWN - 1);
-  const names = named.map((voter) => shownName(voter));
-  if (named.length < voters.length)
-    names.push(t('moreVoters', { count: voters.length - named.length }));
   return (
     <label className="poll-option">
       <input
@@ -120,17 +143,17 @@ function Option(props: {
         tabIndex={props.tabIndex}
         aria-labelledby={`${id}-text`}
         aria-describedby={`${id}-votes ${id}-names`}
-        onChange={({ target, timeStamp }) => props.choose(place, target.checked, timeStamp)}
+        onChange={({ target, timeStamp }) => props.choose(props.place, target.checked, timeStamp)}
       />
       <bdi id={`${id}-text`}>{text}</bdi>
       <span id={`${id}-votes`} className="soft small">
-        {t('votes', { count: voters.length })}
+        {votes}
       </span>
       <span className="poll-share" aria-hidden="true">
-        <span style={{ width: `${(100 * voters.length) / Math.max(1, poll.voterCount)}%` }} />
+        <span style={{ width: share }} />
       </span>
       <span id={`${id}-names`} className="poll-names soft small">
-        {listInWords(names)}
+        {names}
       </span>
     </label>
   );

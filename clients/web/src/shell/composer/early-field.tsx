@@ -14,13 +14,15 @@ export interface EarlyLabels {
 
 export function EarlyField(props: Omit<EarlyText, 'text'> & { readonly labels: EarlyLabels }) {
   const { labels, ...place } = props;
-  const { userId, target } = place;
+  const { userId, target, draft } = place;
   const own = useHeld(earlyTexts).filter((it) => it.userId === userId && it.target === target);
   const typed = own.find(({ sendId }) => sendId === undefined);
-  const text = typed?.text ?? '';
+  const startText = own.some((it) => it !== typed && it.draft) ? undefined : draft;
+  const text = typed?.text ?? startText ?? '';
   const put = (changed: Pick<EarlyText, 'text' | 'sendId'>) => {
     const others = earlyTexts.get().filter((it) => it !== typed);
-    earlyTexts.set(changed.text === '' ? others : [...others, { ...place, ...changed }]);
+    const isBlank = changed.text === '' && startText === undefined;
+    earlyTexts.set(isBlank ? others : [...others, { ...place, draft: startText, ...changed }]);
   };
   const send = () => text.trim() !== '' && put({ text, sendId: crypto.randomUUID() });
   const sent = own.filter((it) => it !== typed);

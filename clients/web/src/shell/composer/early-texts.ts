@@ -13,6 +13,8 @@ export interface EarlyText {
   /** The pool from which that chat is opened. */
   readonly sharedId?: Id | undefined;
   readonly text: string;
+  /** The stored draft with which the field began, and which this text replaces. */
+  readonly draft?: string | undefined;
   /** It is set once the person has pressed Send. */
   readonly sendId?: string;
 }

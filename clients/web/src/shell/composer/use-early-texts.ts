@@ -9,6 +9,7 @@ import { audienceWithoutQuestion } from './choose-audience.ts';
 import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
 import { takePlaceOf, watchOtherPages } from './ended-pages.ts';
 import type { Sender } from './use-outbox.ts';
+import { tagsIn } from './use-sending.ts';
 
 export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void {
   const userId = useView().me?.userId;
@@ -32,11 +33,15 @@ export function passOnEarlyTexts(
     const pool = pools.find((it) => it.id === target || poolTraits(it).partnerId === target);
     const isTyped = sendId === undefined && target === earlyTarget.get();
     if (pool === undefined || early.userId !== userId || isTyped) continue;
+    const { text: stored, tagged } = draftOf(pool.id);
+    // Another tab may have changed the draft since the early field showed it, and then both texts are kept.
+    if (stored === early.draft) draftOf(pool.id).write(sendId ? '' : text);
     const draft = draftOf(pool.id);
     // A text that would need a question becomes a draft, where the line at the field warns.
     const to = sendId && audienceWithoutQuestion({ pool, draft, way: 'apart' });
-    if (to) void outbox.sendText(to, { text }, { sendId });
-    else draft.write([draft.text, text].filter(Boolean).join('\n'));
+    if (to) void outbox.sendText(to, { text }, { sendId, ...tagsIn(text, pool, to, tagged) });
+    else if (sendId || stored !== early.draft)
+      draft.write([draft.text, text].filter(Boolean).join('\n'));
     earlyTexts.set(earlyTexts.get().filter((it) => it !== early));
   }
 }

@@ -35,6 +35,11 @@ export function fieldState(pool: PoolRights, { edit, whisperTo, ...draft }: Draf
   };
 }
 
+/** The option that notifies the members whom a text tags. A whisper notifies nobody else. */
+export function tagsIn(text: string, pool: PoolRights, to: Audience, chosen: readonly Id[]) {
+  return to.whisperTo ? {} : { mentions: taggedIn(text, pool.members, chosen) };
+}
+
 /** Sends the text and then the files. The files are sent as the reply only if there is no text. */
 function sendDraft(
   pool: PoolRights,
@@ -44,7 +49,7 @@ function sendDraft(
   isSmaller: boolean,
 ) {
   const { text } = draft;
-  const tags = to.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
+  const tags = tagsIn(text, pool, to, draft.tagged);
   const caption = VISIBLE.test(text)
     ? outbox.sendText(to, { text }, tags).then((sent) => (sent.ok ? sent.value.entryId : undefined))
     : undefined;

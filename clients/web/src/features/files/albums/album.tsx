@@ -1,6 +1,7 @@
 // Photos and videos in the conversation: one of them, or the grid of an album.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
+import { toBase64url } from '@rockpool/protocol';
 import { type CSSProperties, type ReactNode, useEffect, useRef, useState } from 'react';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { openMenu } from '../../../shell/message/action-menu.tsx';
@@ -9,9 +10,11 @@ import { picturesInWords } from '../../../shell/message/quote.tsx';
 import { previewKind } from '../../../shell/pictures/preview-kind.ts';
 import { useHeld } from '../../../ui/held.ts';
 import { t as ofFiles } from '../texts.ts';
+import { noteWords } from '../transfer-words.ts';
 import { Arrival } from './arrival.tsx';
+import type { AlbumData } from './stored-album.tsx';
 import { t } from './texts.ts';
-import { useThumbnail } from './thumbnails.ts';
+import { shownPreview, useThumbnail } from './thumbnails.ts';
 import { Tile, TileWith } from './tile.tsx';
 import { wantedMenu } from './wanted-menu.ts';
 import './albums.css';
@@ -26,6 +29,36 @@ const EMOJI_ON_TILE_MAX = 3;
 
 const view = ({ id }: FileEntry) => openDialog(`view/${id}`);
 
+const columnsFor = (count: number) => (count <= 4 ? 2 : count <= 9 ? 3 : 4);
+
+/** Only what has travelled with the entry decides on the shape, so that it does not change when the file arrives. */
+function ratioOf({ preview }: FileEntry): number {
+  const { width = RATIO_UNKNOWN, height = 1 } = preview ?? {};
+  return Math.min(RATIO_MAX, Math.max(RATIO_MIN, width / height));
+}
+
+/** Undefined if the album may still grow, or has a line or card below it. `mayStore` is asked for each preview. */
+export function describeAlbum(
+  files: readonly FileEntry[],
+  mayStore: (bytes: number) => boolean,
+): AlbumData | undefined {
+  const [first] = files;
+  const { lacking, untilMs } = announced(files);
+  if (first === undefined || (lacking > 0 && Date.now() < untilMs)) return undefined;
+  const hasLine = (file: FileEntry) => {
+    const { state, isOriginalLost, lacksRoom } = file.transfer;
+    return state === 'complete'
+      ? noteWords(file)
+      : state === 'failed' || isOriginalLost || lacksRoom;
+  };
+  if (files.some(hasLine)) return undefined;
+  return {
+    tiles: files.map(shownPreview).map((it) => (it && mayStore(it.length) ? toBase64url(it) : '')),
+    ratio: ratioOf(first),
+    columns: columnsFor(files.length),
+  };
+}
+
 export function Album(props: {
   readonly files: readonly FileEntry[];
   /** The entry whose reactions the row shows. */
@@ -37,7 +70,7 @@ export function Album(props: {
   const frame = useWantedMenu(files);
   const coming = useComing(files);
   const count = files.length + coming;
-  const columns = count <= 4 ? 2 : count <= 9 ? 3 : 4;
+  const columns = columnsFor(count);
   const [first] = files;
   if (first === undefined) return null;
   const reactionsAt = ({ id, reactions = [] }: FileEntry) =>
@@ -89,13 +122,10 @@ function Single(props: {
 }) {
   const { entry } = props;
   const thumbnail = useThumbnail(props.poolId, entry, true);
-  // Only what has travelled with the entry decides on the shape, so that it does not change when the file arrives.
-  const { width = RATIO_UNKNOWN, height = 1 } = entry.preview ?? {};
-  const ratio = Math.min(RATIO_MAX, Math.max(RATIO_MIN, width / height));
   const fault = previewKind(entry) === 'image' && thumbnail.fault;
   return (
     <>
-      <div className="album-single" style={{ '--ratio': ratio } as CSSProperties}>
+      <div className="album-single" style={{ '--ratio': ratioOf(entry) } as CSSProperties}>
         <TileWith {...props} thumbnail={thumbnail} onOpen={view} />
       </div>
       {fault && <p className="soft small">{t(`fault.${fault}`)}</p>}
@@ -103,19 +133,25 @@ function Single(props: {
   );
 }
 
-/** The number of files that the sender is still preparing. */
-function useComing(files: readonly FileEntry[]): number {
+/** The number of further files that the sender has announced, and until when room is kept for them. */
+function announced(files: readonly FileEntry[]) {
   // The newest file may not know its place yet.
   const placed = files.findLastIndex((file) => file.album !== undefined);
   const { album, timeMs = 0 } = files[placed] ?? {};
   const lacking = album ? Math.max(0, album.count - album.index - (files.length - placed)) : 0;
+  return { lacking, untilMs: timeMs + GROWING_MS };
+}
+
+/** The number of files that the sender is still preparing. */
+function useComing(files: readonly FileEntry[]): number {
+  const { lacking, untilMs } = announced(files);
   const [nowMs, setNowMs] = useState(Date.now);
-  const isGrowing = lacking > 0 && nowMs < timeMs + GROWING_MS;
+  const isGrowing = lacking > 0 && nowMs < untilMs;
   useEffect(() => {
     if (!isGrowing) return;
-    const timer = setTimeout(() => setNowMs(timeMs + GROWING_MS), GROWING_MS);
+    const timer = setTimeout(() => setNowMs(untilMs), GROWING_MS);
     return () => clearTimeout(timer);
-  }, [isGrowing, timeMs]);
+  }, [isGrowing, untilMs]);
   return isGrowing ? lacking : 0;
 }
 

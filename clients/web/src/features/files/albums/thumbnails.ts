@@ -26,12 +26,19 @@ const DRAW_DELAY_MS = 150;
 export interface Thumbnail extends Omit<FilePreview, 'image'> {
   readonly url?: string;
   readonly fault?: ImageFault;
+  /** The bytes of a preview. */
+  readonly image?: Uint8Array;
 }
 
 /** The least recently used comes first. */
 const kept = new Map<string, Thumbnail>();
 /** Files are drawn one at a time, because a photo needs some hundred megabytes for a moment. */
 const drawings = new Turns();
+
+/** The image of a preview that this page has shown lately. Its size has been checked. */
+export function shownPreview({ id }: FileEntry): Uint8Array | undefined {
+  return kept.get(`${id}/preview/true`)?.image;
+}
 
 /** With `isLarge`, a photo gets sharper once its file is here. */
 export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thumbnail {
@@ -79,7 +86,7 @@ async function readPreview(rockpool: Rockpool, poolId: Id, id: Id): Promise<Thum
   const blob = new Blob([image as Uint8Array<ArrayBuffer>], { type: 'image/webp' });
   const size = await imageSize(blob);
   const isSmall = size && Math.max(size.width, size.height) <= PREVIEW_SIDE_PIXELS_MAX;
-  return isSmall ? { ...facts, url: URL.createObjectURL(blob) } : facts;
+  return isSmall ? { ...facts, image, url: URL.createObjectURL(blob) } : facts;
 }
 
 async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
