@@ -39,6 +39,8 @@ export interface PoolSleep<R = PoolRoom> {
   keepOpen(id: Id, forMs: number): void;
   /** The pool has work due, and opens in its turn, at the latest after the next start. */
   outdate(id: Id): void;
+  /** While this is true, a pool that is new on this device opens only when it is asked for. */
+  deferUnopened(isDeferred: boolean): void;
 }
 
 export interface EngineContext extends Context<PoolRoom, KnownPool> {

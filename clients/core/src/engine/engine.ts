@@ -63,6 +63,7 @@ const WITHOUT_POOLS: PoolSleep = {
   whileOpen: async (_, work) => work(),
   keepOpen() {},
   outdate() {},
+  deferUnopened() {},
 };
 
 export class Engine implements DeviceExpiryHost, SignedInHost {

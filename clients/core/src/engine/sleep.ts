@@ -53,6 +53,7 @@ export class Sleep implements PoolSleep {
   /** The summaries of the rooms that close because the engine stops. */
   readonly #last = new Map<Id, Summary>();
   #opening = 0;
+  #defersUnopened = false;
   /** Whether the first pool has the page to itself. */
   #isFirstTurn = false;
   #cancelDue: (() => void) | undefined;
@@ -169,6 +170,11 @@ export class Sleep implements PoolSleep {
     } else this.checkDue();
   }
 
+  deferUnopened(isDeferred: boolean): void {
+    this.#defersUnopened = isDeferred;
+    this.checkDue();
+  }
+
   /** To be called when the engine has learned the servers' time. */
   checkDue(): void {
     if (this.#engine.platform.poolsSleep) this.#waking.request();
@@ -272,7 +278,8 @@ export class Sleep implements PoolSleep {
     const waiting = this.#sleeping;
     const newestMs = ({ summary, values }: SleepingPool) =>
       summary.view.entries.at(-1)?.timeMs ?? values.listedMs;
-    const due = waiting.filter(
+    const mayOpen = waiting.filter((it) => !(this.#defersUnopened && it.summary.isUnopened));
+    const due = mayOpen.filter(
       (it) => it.summary.dueMs <= nowMs && nowMs >= (this.#triedMs.get(it) ?? 0) + DUE_CHECK_MAX_MS,
     );
     const lately = [...rooms.values()].filter(

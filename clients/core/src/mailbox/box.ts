@@ -215,13 +215,16 @@ export class Box {
   }
 
   /**
-   * Asks together for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
+   * Asks together for what a room reads first: grants, statuses, the ends of this account's logs, and `further` parts. Resolves with the items
    * of the grants and statuses, including those that were stored. `read` has the stored ones at once.
    */
-  async readAhead(stored: {
-    has(stream: Stream): boolean;
-    itemsOf(stream: Stream): readonly Item[] | undefined;
-  }) {
+  async readAhead(
+    stored: {
+      has(stream: Stream): boolean;
+      itemsOf(stream: Stream): readonly Item[] | undefined;
+    },
+    further: readonly Part[] = [],
+  ) {
     const whole = new Map<Stream, readonly Item[]>();
     if (this.#ahead !== undefined) return whole;
     this.#ahead = new WeakMap();
@@ -234,7 +237,7 @@ export class Box {
       const items = stored.itemsOf(part.stream);
       return items ? [{ part, items, isComplete: true }] : [];
     });
-    const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends];
+    const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends, ...further];
     const keep = (answer: PartAnswer<Part>) => {
       const { part, items, isComplete } = answer;
       if (isComplete) this.#ahead?.set(part.stream, answer);

@@ -7,12 +7,16 @@ import type { Room } from '../pool/room.ts';
 import { CHAIN_FRESH_MS, CHAINS_AT_ONCE_MAX } from './limits.ts';
 import { NotNow } from './task.ts';
 
+export type ChainsRoom = Pick<Room, 'id' | 'members'> & {
+  readonly host: Pick<Room['host'], 'platform' | 'session' | 'chains'>;
+};
+
 export class FreshChains {
-  readonly #room: Room;
+  readonly #room: ChainsRoom;
   /** By user or pool (hex). */
   readonly #chainReadMs = new Map<string, number>();
 
-  constructor(room: Room) {
+  constructor(room: ChainsRoom) {
     this.#room = room;
   }
 

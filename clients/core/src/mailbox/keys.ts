@@ -1,79 +1,48 @@
-// [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. The
+// [BOX-6] to [BOX-8] The mailbox keys of one pool: makes new ones, and grants those that this device has opened. The
 // box has the grants, so nothing depends on what is stored of them.
 
 import {
   type Bytes,
-  CLOCK_SKEW_MAX_MS,
   concatBytes,
   decodeCbor,
   encodeCbor,
-  equalBytes,
   fromHex,
   type Ref,
   signInput,
-  taggedHash,
   toHex,
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import type { KeyPair } from '../base/ports.ts';
 import { Turns } from '../base/turns.ts';
 import { masked } from '../identity/person/opener.ts';
-import {
-  type PersonKey,
-  type PersonKeys,
-  pointId,
-  stillCounts,
-} from '../identity/person/person-keys.ts';
+import { type PersonKey, pointId, stillCounts } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { Room } from '../pool/room.ts';
-import { type Box, endOf, type Stream, UNLISTED } from './box.ts';
+import { type Box, endOf, UNLISTED } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
-  grantsShape,
   type KeyStatement,
   SHORT_ID_BYTES,
   statementShape,
   storedKeysShape,
 } from './forms.ts';
-import { FreshChains } from './fresh-chains.ts';
-import { isForPeople, KeyRules } from './key-rules.ts';
 import {
-  BACKUP_KEYS_PER_ACCOUNT_MAX,
-  GRANTING_ACCOUNTS,
-  GRANTS_PER_ITEM_MAX,
-  GRANTS_TRIED_MAX,
-  KEY_SEALS_MS,
-  KEYS_PER_ACCOUNT_MAX,
-} from './limits.ts';
+  grantInfo,
+  hashOf,
+  idOf,
+  isOpen,
+  type Key,
+  KeyReader,
+  type OpenKey,
+  SECRET_BYTES,
+  shortHex,
+} from './key-reader.ts';
+import { isForPeople, KeyRules } from './key-rules.ts';
+import { GRANTING_ACCOUNTS, GRANTS_PER_ITEM_MAX, KEY_SEALS_MS } from './limits.ts';
 import { NotNow } from './task.ts';
 
-interface Key {
-  readonly id: Bytes;
-  readonly statement: KeyStatement;
-  readonly encoded: Bytes;
-  /** Set once a signature of the statement has been verified. */
-  sig?: Bytes;
-  /** By stream: what it has for this device and has not been tried. Anybody can copy a statement, and put junk beside it. */
-  readonly untried: Map<
-    string,
-    { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
-  >;
-  /** [PER-12] The grants of this key to newer ones, as hex: a key's id, and the masked secret. */
-  readonly links: Set<string>;
-  secret?: Bytes;
-  cipher?: Cipher;
-}
-
-export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
-
-/** This device with its present or its former keys, or one of the person's keys, whose id stands for `device`. */
-interface Holder {
-  readonly device: Bytes;
-  readonly keys: string | KeyPair;
-}
 type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
 
 export interface KeysHost {
@@ -85,32 +54,24 @@ export interface KeysHost {
   isFollowed(): boolean;
 }
 
-const SECRET_BYTES = 32;
 const STORED_INFO = utf8('rockpool/stored-keys/v1');
 
-export class Keys {
+export class Keys extends KeyReader {
   readonly #host: KeysHost;
-  /** By id (hex). */
-  readonly #keys = new Map<string, Key>();
-  /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
-  readonly #grants = new Map<string, { version: number; key: string; devices: Set<string> }>();
   /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
   readonly #askedFor = new Map<string, Set<string>>();
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
   #granted = new WeakSet<Key>();
   /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
   readonly #isLookUpDue = new Map<Key, boolean>();
-  /** The person's keys for which the grants have been read. */
-  #pairs: PersonKeys['pairs'] | undefined;
   #rules: KeyRules | undefined;
   #hasReadEndings = false;
-  readonly #chains: FreshChains;
   /** Records and files are uploaded side by side, and must not each make a key. */
   readonly #turns = new Turns();
 
   constructor(host: KeysHost) {
+    super(host);
     this.#host = host;
-    this.#chains = new FreshChains(host.room);
   }
 
   get rules(): KeyRules {
@@ -122,12 +83,6 @@ export class Keys {
   outdate(): void {
     this.#rules = undefined;
     this.#granted = new WeakSet();
-  }
-
-  /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
-  of(name: Bytes): OpenKey | undefined {
-    const key = this.#keys.get(shortHex(name));
-    return key && isOpen(key) ? key : undefined;
   }
 
   /** The keys that this device should have, and cannot open. */
@@ -144,17 +99,17 @@ export class Keys {
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
     const isAnswered = (id: Bytes) => {
       const own = box.own('key', concatBytes(id, room.self.device));
-      return wasSeen && own && this.#grants.get(own.id)?.devices.has(short);
+      return wasSeen && own && this.grants.get(own.id)?.devices.has(short);
     };
     for (const id of ids.filter((it) => !isAnswered(it)).map(toHex)) {
-      if (!this.#keys.has(id)) continue;
+      if (!this.byId.has(id)) continue;
       this.#askedFor.set(id, (this.#askedFor.get(id) ?? new Set()).add(short));
       this.#granted = new WeakSet();
     }
   }
 
   get hasOpenKey(): boolean {
-    return [...this.#keys.values()].some(isOpen);
+    return [...this.byId.values()].some(isOpen);
   }
 
   /**
@@ -164,10 +119,10 @@ export class Keys {
   async stored(): Promise<Bytes> {
     const { host, members, deviceId } = this.#host.room;
     const point = members.device(deviceId)?.ecdh;
-    const read = [...this.#grants].filter(([, { version }]) => version !== UNLISTED);
+    const read = [...this.grants].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
     const bytesOf = (all: Set<string>) => [...all].flatMap((it) => fromHex(it) ?? []);
-    const all = [...this.#keys].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
+    const all = [...this.byId].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
       const streams = (byKey.get(id) ?? []).map(
         ([stream, { version, devices }]) => [stream, version, bytesOf(devices)] as const,
       );
@@ -193,134 +148,27 @@ export class Keys {
       const [id, statement] = [idOf(encoded), decoded(encoded, statementShape)];
       const listed = streams.filter(([stream]) => box.streams.has(stream));
       if (statement === undefined || listed.length === 0) continue;
-      this.#keys.set(toHex(id), {
+      this.byId.set(toHex(id), {
         ...{ id, statement, encoded, sig, untried: new Map(), links: new Set(links.map(toHex)) },
         ...(secret && { secret, cipher: new Cipher(room.host.platform, id, secret) }),
       });
       for (const [stream, version, devices] of listed)
-        this.#grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
+        this.grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
     }
   }
 
-  /** Reads the grants that are new in the box. */
-  async read(): Promise<void> {
-    const { box, room } = this.#host;
-    await room.personKeys.fetched;
-    const { pairs } = room.personKeys;
-    const isTriedAgain = ({ name }: Stream) => {
-      const key = this.#keys.get(shortHex(name));
-      const isHidden = key?.sig && !this.rules.admits(room.userId, key.statement.before);
-      return pairs !== this.#pairs && this.of(name) === undefined && !isHidden;
-    };
-    const changed = box
-      .ofKind('key')
-      .filter((it) => this.#grants.get(it.id)?.version !== it.version || isTriedAgain(it));
-    const gone = [...this.#grants.keys()].filter((id) => !box.streams.has(id));
-    for (const id of gone) this.#grants.delete(id);
-    const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
-    const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
-    const holders = new Map<string, Holder>(
-      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
-        shortHex(it.device),
-        it,
-      ]),
-    );
-    const found = new Map<Stream, Set<string>>();
-    for await (const [stream, items] of box.readAll(changed)) {
-      const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
-      found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
-    }
-    this.#pairs = pairs;
-    for (const [{ id, version, name }, devices] of found) {
-      this.#grants.set(id, { version, key: shortHex(name), devices });
-    }
-    if (changed.length + gone.length > 0) this.#granted = new WeakSet();
-    const listed = new Set([...this.#grants.values()].map(({ key }) => key));
-    for (const [id, key] of this.#keys) if (!isOpen(key) && !listed.has(id)) this.#keys.delete(id);
-    for (const key of this.#keys.values()) await this.#verify(key);
-    for (const key of this.#valid()) await this.#open(key);
-    if (changed.length > 0) this.#hasReadEndings = false;
+  override async read(): Promise<boolean> {
+    const hasNew = await super.read();
+    if (hasNew) this.#hasReadEndings = false;
+    return hasNew;
   }
 
-  /** Returns the devices (hex, short) for which the item has a grant. */
-  #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
-    const item = decoded(data, grantsShape);
-    const statement = decoded(item?.statement, statementShape);
-    if (item === undefined || statement === undefined) return [];
-    const id = idOf(item.statement);
-    if (toHex(id) !== shortHex(stream.name)) return [];
-    const key: Key = this.#keys.get(toHex(id)) ?? {
-      id,
-      statement,
-      encoded: item.statement,
-      untried: new Map(),
-      links: new Set(),
-    };
-    for (const [to, sealed] of item.grants.slice(0, 1))
-      if (sealed.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, sealed)));
-    const own = item.grants.flatMap(([device, sealed]) => {
-      const holder = holders.get(toHex(device));
-      return holder ? [[holder, sealed] as const] : [];
-    });
-    const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
-    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
-    this.#keys.set(toHex(id), key);
-    return item.grants.map(([device]) => toHex(device));
+  protected override isHidden({ before }: KeyStatement): boolean {
+    return !this.rules.admits(this.#host.room.userId, before);
   }
 
-  async #verify(key: Key): Promise<void> {
-    if (key.sig !== undefined || key.untried.size === 0) return;
-    const { members, host, ref } = this.#host.room;
-    const { user, device, pool } = key.statement;
-    if (members.device(toHex(device)) === undefined) await this.#chains.read([user]);
-    const maker = members.device(toHex(device));
-    if (maker === undefined) return;
-    const mayMake =
-      equalBytes(pool, ref[1]) &&
-      // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
-      (key.statement.backup === 1) === this.#host.box.isBackup &&
-      equalBytes(maker.user[1], user[1]) &&
-      maker.entry.capability === 'full';
-    const message = signInput('mailboxkey', key.encoded);
-    for (const [stream, { sig }] of key.untried) {
-      if (mayMake && (await host.platform.crypto.verifyP256(maker.sign, message, sig)))
-        key.sig = sig;
-      if (key.sig !== undefined) return;
-      key.untried.delete(stream);
-    }
-  }
-
-  async #open(key: Key): Promise<void> {
-    const { platform } = this.#host.room.host;
-    const grants = [...key.untried.values()].flatMap((it) => it.grants);
-    key.untried.clear();
-    const [linked] = isOpen(key) ? [] : this.#linksOf(key);
-    if (linked)
-      Object.assign(key, {
-        secret: linked.secret,
-        cipher: new Cipher(platform, key.id, linked.secret),
-      });
-    for (const [{ keys, device }, sealed] of grants) {
-      if (isOpen(key)) return;
-      const info = grantInfo(key.id, device);
-      const secret = await (typeof keys === 'string'
-        ? platform.keys.open(keys, sealed, info)
-        : platform.crypto.open?.(keys, sealed, info));
-      // Anybody can seal to this device. Only the key that the signed statement names counts.
-      if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
-      Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
-    }
-  }
-
-  /** The newer keys that are open here and really open this one. */
-  #linksOf({ id, links, statement }: Key) {
-    return [...links].flatMap((link) => {
-      const bytes = fromHex(link) ?? id;
-      const newer = this.of(bytes);
-      if (newer === undefined || newer.statement.ms <= statement.ms) return [];
-      const secret = masked(bytes.subarray(SHORT_ID_BYTES), newer.secret, id);
-      return equalBytes(hashOf(secret), statement.secret) ? [{ newer, secret }] : [];
-    });
+  protected override onGrantsChanged(): void {
+    this.#granted = new WeakSet();
   }
 
   /**
@@ -331,7 +179,7 @@ export class Keys {
     const [{ rules }, { statement }, lacks] = [this, key, this.#lacks(key)];
     const covers = ({ newer }: { newer: Key }) =>
       !lacks({ device: newer.id }) && rules.hasSameAudience(newer.statement, statement.before);
-    if (this.#linksOf(key).some(covers)) return true;
+    if (this.linksOf(key).some(covers)) return true;
     const newer = this.#find(statement.before);
     const isBehind = !rules.hasHead(statement) || rules.unknownEndings(statement).length > 0;
     if (newer === undefined || newer.statement.ms <= statement.ms || isBehind) return false;
@@ -342,31 +190,14 @@ export class Keys {
     return true;
   }
 
-  /** The signed keys whose items may still exist, the newest first. */
-  #valid(): readonly Key[] {
-    const nowMs = this.#host.room.host.session.nowMs();
-    const { isBackup } = this.#host.box;
-    const isAlive = ({ ms }: KeyStatement) =>
-      ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
-    const keys = [...this.#keys.values()].filter((it) => it.sig && isAlive(it.statement));
-    keys.sort((a, b) => b.statement.ms - a.statement.ms);
-    const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
-    const counted = new Set(
-      [...byAccount.values()].flatMap((it) =>
-        isBackup ? it.slice(0, BACKUP_KEYS_PER_ACCOUNT_MAX) : it.slice(0, KEYS_PER_ACCOUNT_MAX),
-      ),
-    );
-    return keys.filter((key) => counted.has(key));
-  }
-
   /** The keys with which records or files in the box are sealed. */
   #inUse(): readonly Key[] {
     const { box } = this.#host;
     // The files of a backup are listed apart, and only when they are needed.
-    if (box.isBackup) return this.#valid();
+    if (box.isBackup) return this.valid();
     const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
     const used = new Set(sealed.map(({ name }) => shortHex(name)));
-    return this.#valid().filter(({ id }) => used.has(toHex(id)));
+    return this.valid().filter(({ id }) => used.has(toHex(id)));
   }
 
   /** Grants the keys that are in use to the devices that lack them. */
@@ -386,13 +217,13 @@ export class Keys {
   forSealing(before: number): Promise<OpenKey> {
     return this.#turns.run(async () => {
       this.#checkAllowed();
-      if (!this.#host.isFollowed()) await this.#chains.read([this.#host.room.ref]);
+      if (!this.#host.isFollowed()) await this.chains.read([this.#host.room.ref]);
       // [CHAT-10] Nodes report no links of somebody who is not in the pool.
       const { invitee } = this.#host.room.members;
-      if (invitee) await this.#chains.read([invitee.entry.user]);
+      if (invitee) await this.chains.read([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
       if (!this.#hasReadEndings)
-        await this.#chains.read(this.#valid().flatMap((it) => this.#unknownChains(it)));
+        await this.chains.read(this.valid().flatMap((it) => this.#unknownChains(it)));
       this.#hasReadEndings = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       // Somebody may have got a new key of their own since the last grants.
@@ -423,16 +254,16 @@ export class Keys {
       (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
       this.rules.excludesAllEnded(statement) &&
       this.rules.hasSameAudience(statement, before);
-    const keys = this.#valid().filter(isOpen);
+    const keys = this.valid().filter(isOpen);
     return isBackup ? keys.find(fits) : keys.findLast(fits);
   }
 
   async #findOrMake(before: number): Promise<OpenKey> {
     const { room } = this.#host;
-    await this.#chains.read([room.ref]);
+    await this.chains.read([room.ref]);
     const found = this.#find(before);
     if (found !== undefined) return found;
-    await this.#chains.read([...room.members.all().values()].map(({ entry }) => entry.user));
+    await this.chains.read([...room.members.all().values()].map(({ entry }) => entry.user));
     return this.#find(before) ?? this.#make(before);
   }
 
@@ -464,7 +295,7 @@ export class Keys {
       secret,
       cipher,
     };
-    this.#keys.set(toHex(id), key);
+    this.byId.set(toHex(id), key);
     return key;
   }
 
@@ -472,8 +303,8 @@ export class Keys {
     if (this.#granted.has(key) && !looksUpAll) return;
     const { room } = this.#host;
     const isBehind = !this.rules.hasHead(key.statement);
-    await this.#chains.read([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
-    await this.#chains.read(this.#withoutGrant(key).map(({ user }) => user));
+    await this.chains.read([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
+    await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));
     const granted = this.#granted;
     const devices = [
       ...(await this.#peopleWithoutGrant(key, looksUpAll)),
@@ -492,7 +323,7 @@ export class Keys {
 
   #lacks({ id }: Key): (recipient: Pick<Recipient, 'device'>) => boolean {
     const [{ box, room }, hex] = [this.#host, toHex(id)];
-    const grants = [...this.#grants].filter(([, { key }]) => key === hex);
+    const grants = [...this.grants].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);
     return ({ device }) => {
       const short = shortHex(device);
@@ -517,7 +348,7 @@ export class Keys {
     const lacking = [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
       .map((person) => ({ device: pointId(person.point), ecdh: person.point, person }))
       .filter(this.#lacks(key));
-    await this.#chains.read(lacking.map(({ person }) => person.user));
+    await this.chains.read(lacking.map(({ person }) => person.user));
     const mayGet = this.#mayGet(key);
     return lacking.filter(({ person }) => mayGet(person));
   }
@@ -563,30 +394,9 @@ export class Keys {
     ]);
     const { id = '', version = 0 } = box.own('key', name) ?? {};
     const all = [
-      ...(this.#grants.get(id)?.devices ?? []),
+      ...(this.grants.get(id)?.devices ?? []),
       ...grants.map(([device]) => toHex(device)),
     ];
-    this.#grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
+    this.grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
   }
-}
-
-function isOpen(key: Key): key is OpenKey {
-  return key.cipher !== undefined;
-}
-
-function shortHex(bytes: Bytes): string {
-  return toHex(bytes.subarray(0, SHORT_ID_BYTES));
-}
-
-/** The id covers the whole statement, so nobody can pass a key off under other conditions. */
-function idOf(statement: Bytes): Bytes {
-  return taggedHash('mailboxkey', statement).slice(0, SHORT_ID_BYTES);
-}
-
-function hashOf(secret: Bytes): Bytes {
-  return taggedHash('mailboxsecret', secret);
-}
-
-function grantInfo(keyId: Bytes, device: Bytes): Bytes {
-  return concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
 }

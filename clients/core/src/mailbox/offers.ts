@@ -8,7 +8,7 @@ import type { Room } from '../pool/room.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
 import type { FileEntry } from '../view/entries.ts';
 import type { Cipher, Place } from './cipher.ts';
-import type { OpenKey } from './keys.ts';
+import type { OpenKey } from './key-reader.ts';
 import { QUICK_REQUEST_MS } from './limits.ts';
 import { tagOf } from './statuses.ts';
 

@@ -5,7 +5,7 @@ import { logKeyOf } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import type { Box, Stream } from './box.ts';
 import { type Label, SHORT_ID_BYTES } from './forms.ts';
-import type { Keys, OpenKey } from './keys.ts';
+import type { KeyReader, OpenKey } from './key-reader.ts';
 
 export interface Source {
   readonly stream: Stream;
@@ -18,7 +18,7 @@ type ByName = Map<string, Map<string, Omit<Source, 'stream'>>>;
 
 export class StreamIndex {
   readonly #box: Box;
-  readonly #keys: Keys;
+  readonly #keys: KeyReader;
   readonly #logs: ByName = new Map();
   readonly #files: ByName = new Map();
   /** By stream: where its label has put it. Undefined while the label is being opened, and if it is junk. */
@@ -31,7 +31,7 @@ export class StreamIndex {
   #streams: Box['streams'] | undefined;
   readonly #opening = new Set<Promise<unknown>>();
 
-  constructor(box: Box, keys: Keys) {
+  constructor(box: Box, keys: KeyReader) {
     this.#box = box;
     this.#keys = keys;
     box.onStream = (id) => this.#changed.add(id);

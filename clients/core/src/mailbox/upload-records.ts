@@ -14,8 +14,9 @@ import { type HeldRecord, logIdOf, positionsIn, shownTime } from '../records/log
 import { isExpiringNote, wholeOf } from '../records/logs/expiring-notes.ts';
 import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
+import type { OpenKey } from './key-reader.ts';
 import { FOR_ALL } from './key-rules.ts';
-import type { Keys, OpenKey } from './keys.ts';
+import type { Keys } from './keys.ts';
 import { FEW_MEMBERS, ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
 import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';

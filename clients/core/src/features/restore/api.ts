@@ -61,6 +61,13 @@ export interface AwaitedPool {
   readonly orderMs: number;
   readonly isChat?: true;
   readonly listPlace?: 'pinned' | 'archived';
+  readonly newest?: NewestMessage;
+}
+
+/** The beginning of a text, or the name of a file, as the pool's backup has it. */
+export interface NewestMessage {
+  readonly text: string;
+  readonly timeMs: number;
 }
 
 declare module '../../view/account.ts' {

@@ -30,3 +30,10 @@ export const POOL_PUSHES_MAX = 64;
 export const ALL_PUSHES_MAX = 384;
 /** A new device waits this long to hear who is online, before it wakes members. People lock their phones after two seconds. */
 export const ONLINE_LIST_WAIT_MS = 500;
+/** For the line of a pool in its list, a new device reads this many records from the end of this many logs. */
+export const NEWEST_RECORDS_READ = 8;
+export const NEWEST_STREAMS_READ = 16;
+export const NEWEST_CHARACTERS_MAX = 200;
+export const NEWEST_AT_ONCE_POOLS = 16;
+/** The pools of a new device wait for those lines at most this long. */
+export const NEWEST_WAIT_MAX_MS = 10_000;

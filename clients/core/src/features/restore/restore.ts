@@ -45,10 +45,7 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
         }),
       };
     },
-    onPoolsRead: () => {
-      visits.list.lacksPools = false;
-      engine.changed();
-    },
+    onPoolsRead: () => visits.list.onPoolsRead(),
     onNewDevice: (secrets) => {
       const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
       if (room === undefined || chain === undefined) return;

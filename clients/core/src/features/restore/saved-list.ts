@@ -9,16 +9,20 @@ import {
   toHex,
   uint,
 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { FIRST_FILL_MS } from '../../engine/limits.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { NotNow } from '../../mailbox/task.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
-import type { Room } from '../../pool/room.ts';
+import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
-import type { AwaitedPool } from './api.ts';
+import type { AwaitedPool, NewestMessage } from './api.ts';
+import { NEWEST_AT_ONCE_POOLS, NEWEST_WAIT_MAX_MS } from './limits.ts';
+import { readNewestMessage } from './newest-message.ts';
 
 const chatShape = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
 
@@ -29,6 +33,7 @@ export class SavedList {
   readonly #signIn: SignIn;
   /** The rooms that are open for the first time, each with whether it has just opened. */
   readonly #firstRooms = new WeakMap<Room, boolean>();
+  readonly #newest = new Map<Id, NewestMessage>();
   #rows: readonly AwaitedPool[] | undefined;
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -38,6 +43,50 @@ export class SavedList {
 
   onValuesChanged(): void {
     this.#rows = undefined;
+  }
+
+  onNewDevice(): void {
+    const { platform, sleep } = this.#engine;
+    this.lacksPools = platform.poolsSleep === true;
+    sleep.deferUnopened(this.lacksPools);
+    this.#signIn.scope.after(NEWEST_WAIT_MAX_MS, () => this.#letPoolsOpen());
+  }
+
+  onPoolsRead(): void {
+    const log = logOf(this.#engine.platform, 'restore');
+    if (this.lacksPools) log.spawn(this.#readNewest(), 'The list lacks some newest messages.');
+    this.lacksPools = false;
+    this.#engine.changed();
+  }
+
+  /** [PER-16] Opening a pool costs many times more than this, so all rows get their line first. */
+  async #readNewest(): Promise<void> {
+    const { pools } = this.#engine;
+    const rows = this.#signIn.mailbox.hasBackup ? this.#read() : [];
+    const queue = rows.toSorted((a, b) => a.orderMs - b.orderMs).map(({ id }) => id);
+    const readInTurn = async () => {
+      for (let id = queue.pop(); id !== undefined; id = queue.pop()) {
+        const pool = pools.get(id);
+        if (pool?.summary?.isUnopened) await this.#readNewestOf(pool);
+      }
+    };
+    const readers = Array.from({ length: NEWEST_AT_ONCE_POOLS }, readInTurn);
+    await Promise.all(readers).finally(() => this.#letPoolsOpen());
+  }
+
+  async #readNewestOf(pool: ListedPool): Promise<void> {
+    const newest = await readNewestMessage(this.#engine, this.#signIn, pool).catch((cause) => {
+      // The open pool asks again, and tells the person if the backup is in trouble.
+      if (!(cause instanceof NotNow)) throw cause;
+    });
+    if (newest === undefined) return;
+    this.#newest.set(pool.id, newest);
+    this.#rows = this.#rows?.map((row) => (row.id === pool.id ? { ...row, newest } : row));
+    this.#engine.changed();
+  }
+
+  #letPoolsOpen(): void {
+    if (!this.#signIn.scope.isClosed) this.#engine.sleep.deferUnopened(false);
   }
 
   onFirstOpening(room: Room): void {
@@ -73,7 +122,8 @@ export class SavedList {
       if (name === undefined) return [];
       const { hue } = chat ?? friendlyName(ref[1]);
       const rare = { ...(chat && { isChat: true as const }), ...(listPlace && { listPlace }) };
-      return { id, name, hue, orderMs: listedMs, ...rare };
+      const newest = this.#newest.get(id);
+      return { id, name, hue, orderMs: listedMs, ...rare, ...(newest && { newest }) };
     });
   }
 

@@ -122,7 +122,7 @@ export class Visits {
         this.#onRingsRead = resolve;
       }),
     );
-    this.list.lacksPools = this.#engine.platform.poolsSleep === true;
+    this.list.onNewDevice();
     personKeys.listFetched = inTime(
       scope,
       new Promise<void>((resolve) => {

@@ -78,6 +78,22 @@ t.test(
   },
 );
 
+t.test('[PER-16] each row has its newest message before any pool opens', async (t) => {
+  const { phone } = await newPhone();
+  await phone.until('a pool opens', () => phone.engine.rooms.size > 1);
+  const lines = new Map(phone.view.me?.awaitedPools?.map((it) => [it.id, it.newest?.text]));
+  t.same(
+    ids.slice(1).map((id) => lines.get(id)),
+    ids.slice(1).map((id) => (id === revived ? 'See you.' : 'welcome')),
+  );
+  t.equal(
+    lines.get(friend.chat),
+    textsOf(me.view.pools.find(({ id }) => id === friend.chat)!).at(-1),
+  );
+  await phone.until('all are filled', () => isDone(phone), 20 * ASLEEP_MS);
+  await phone.stop();
+});
+
 t.test(
   'the pool that is tapped is filled first, although it is the last in the list',
   async (t) => {
@@ -121,3 +137,29 @@ t.test('a phone that starts again before its last pools waits for no device', as
   t.equal(client.view.me?.firstSync, undefined);
   await client.stop();
 });
+
+t.test(
+  '[PER-16] no row shows a message that was deleted or edited, or whose author is blocked',
+  async (t) => {
+    const [deleted = '', edited = ''] = ids.slice(-2);
+    const old = place.open();
+    await old.until('it is online', () => old.view.server.status === 'online');
+    const wrong = await old.succeeds(old.rockpool.sendText(deleted, 'wrong pool'));
+    const typo = await old.succeeds(old.rockpool.sendText(edited, 'wrong time'));
+    await world.time.pass(ASLEEP_MS);
+    await old.succeeds(old.rockpool.retract(deleted, wrong.entryId));
+    await old.succeeds(old.rockpool.editText(edited, typo.entryId, 'right time'));
+    await old.succeeds(old.rockpool.ignore(group, friend.userId, 'blocked'));
+    const blocked = friend.place.open();
+    await blocked.until('it is online', () => blocked.view.server.status === 'online');
+    await blocked.succeeds(blocked.rockpool.sendText(group, 'wrong tone'));
+    await world.time.pass(ASLEEP_MS);
+    await Promise.all([old.stop(), blocked.stop()]);
+    const { phone } = await newPhone();
+    await phone.until('a pool opens', () => phone.engine.rooms.size > 1);
+    const lines = phone.view.me?.awaitedPools?.map(({ newest }) => newest?.text);
+    t.notMatch(lines?.join(), /wrong/);
+    t.ok(lines?.includes('See you.'));
+    await phone.stop();
+  },
+);

@@ -2,6 +2,16 @@ import type { ClientView, Me, PoolView } from '@rockpool/client-core';
 
 type Saved = NonNullable<Me['awaitedPools']>[number];
 
+/** The row shows only the text and the time of its message. */
+const UNKNOWN_ORIGIN = {
+  id: '',
+  kind: 'text',
+  deviceId: '',
+  mine: false,
+  heldByOthers: 0,
+  author: { userId: '', name: '', hue: 0 },
+} as const;
+
 /** A new device publishes many views, and a row is drawn again whenever it is another object. */
 const built = new WeakMap<Saved, PoolView>();
 
@@ -14,11 +24,16 @@ export function awaitedRows({ me }: Pick<ClientView, 'me'>): readonly PoolView[]
   });
 }
 
-function rowOf({ isChat, orderMs, ...row }: Saved): PoolView {
+function rowOf({ isChat, orderMs, newest, ...row }: Saved): PoolView {
   const partner = { userId: '', name: row.name, hue: row.hue };
   return {
     ...{ ...row, createdMs: orderMs, role: 'member', unread: 0, ignored: {} },
-    ...{ members: [], entries: [], files: [], invites: [] },
+    ...{
+      members: [],
+      entries: newest ? [{ ...UNKNOWN_ORIGIN, ...newest }] : [],
+      files: [],
+      invites: [],
+    },
     ...(isChat && { chat: { partner, state: 'open', replaces: [] } }),
   };
 }

@@ -279,7 +279,7 @@ const KeptItem = memo(function KeptItem(props: ComponentProps<typeof PoolItem>) 
 
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
   // Only the saved row of a new device has no members.
-  if (pool.members.length === 0) return t('updating');
+  if (pool.members.length === 0) return entry?.kind === 'text' ? beginningOf(entry) : t('updating');
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const album = entry.album && withAlbums(pool.entries).findLast((row) => hasPart(row, entry.id));

@@ -1,0 +1,110 @@
+// [PER-16] Reads the newest message of a pool from its backup, for the list of a new device. It opens no pool and stores nothing.
+
+import {
+  type AnyHeader,
+  decodeAnyRecord,
+  decodeRecordBody,
+  equalBytes,
+  recordLink,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
+import { Box, endOf, type Part } from '../../mailbox/box.ts';
+import { recordsIn } from '../../mailbox/fetch-records.ts';
+import { KeyReader, type KeyRoom } from '../../mailbox/key-reader.ts';
+import { StreamIndex } from '../../mailbox/stream-index.ts';
+import { Members } from '../../pool/members/members.ts';
+import type { ListedPool } from '../../pool/room.ts';
+import { isSigned } from '../../records/logs/is-signed.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { validateBody } from '../../records/logs/validate-record.ts';
+import type { NewestMessage } from './api.ts';
+import { NEWEST_CHARACTERS_MAX, NEWEST_RECORDS_READ, NEWEST_STREAMS_READ } from './limits.ts';
+
+const NOTHING_STORED = { has: () => true, itemsOf: () => undefined };
+/** These notes change what a message shows, so its line waits for the pool. */
+const REVISIONS = ['retract', 'edit', 'clipboard'];
+
+/** Undefined if the backup has none, or if only the open pool can tell whether it may be shown. */
+export async function readNewestMessage(
+  engine: FeatureContext,
+  { mailbox, scope, account, personKeys }: SignIn,
+  { id, ref, values }: ListedPool,
+): Promise<NewestMessage | undefined> {
+  const { chains, platform, session } = engine;
+  const chain = chains.pool(ref);
+  if (chain === undefined) return undefined;
+  const members = new Members(chains, newestState(chain));
+  const room = { id, ref, members, scope, personKeys, self: account, host: engine };
+  const box = new Box(mailbox, room, () => {}, ['key', 'records']);
+  const records = (await readEnds(room, box)).flatMap((wire) => {
+    const signed = decodeAnyRecord(wire.record);
+    return signed.ok ? [{ ...signed.value, wire }] : [];
+  });
+  const ignored = values.ignored();
+  const userOf = ({ device }: AnyHeader) => toHex(members.device(toHex(device))?.user[1] ?? device);
+  const [newest] = records
+    .filter(({ header }) => header.kind === 'text' || header.kind === 'file')
+    .filter(({ header }) => ignored.get(userOf(header)) !== 'blocked')
+    .sort((a, b) => b.header.ms - a.header.ms || b.header.counter - a.header.counter);
+  if (newest === undefined) return undefined;
+  const { header, wire } = newest;
+  const link = recordLink(newest.headerBytes);
+  const isRevised = records.some((it) => {
+    const body = REVISIONS.includes(it.header.kind) && secondBodyOf(it);
+    return body && 'of' in body && body.of instanceof Uint8Array && equalBytes(body.of, link);
+  });
+  const { keptMs = 0, beforeMs = 0 } = box.limit ?? {};
+  const isExpired = header.ms < Math.max(beforeMs, keptMs && session.nowMs() - keptMs);
+  const signingPoint = () => members.device(toHex(header.device))?.sign;
+  const isValid =
+    equalBytes(header.pool, ref[1]) &&
+    members.mayWrite(toHex(header.device)) &&
+    validateBody(newest, wire).ok &&
+    (await isSigned({ platform, signingPoint }, newest));
+  const text = isValid && !isRevised && !isExpired ? textOf(header, wire) : undefined;
+  if (text === undefined) return undefined;
+  return {
+    text: [...text].slice(0, NEWEST_CHARACTERS_MAX).join(''),
+    timeMs: Math.min(header.ms, session.nowMs()),
+  };
+}
+
+/** The last records of the logs that were written to last. Their request also asks for the keys, which spares a round trip. */
+async function readEnds(room: KeyRoom, box: Box): Promise<readonly WireRecord[]> {
+  await box.look();
+  const ends = box
+    .ofKind('records')
+    .toSorted((a, b) => (b.writtenMs ?? 0) - (a.writtenMs ?? 0))
+    .slice(0, NEWEST_STREAMS_READ)
+    .map((stream): Part => {
+      const end = endOf(stream);
+      return { stream, range: [Math.max(0, end - NEWEST_RECORDS_READ), end] };
+    });
+  if (ends.length === 0) return [];
+  await box.readAhead(NOTHING_STORED, ends);
+  const keys = new KeyReader({ room, box });
+  const index = new StreamIndex(box, keys);
+  await keys.read();
+  await index.update();
+  const sources = index.logKeys().flatMap((logKey) => {
+    return index.ofLog(logKey).map((source) => ({ ...source, logKey }));
+  });
+  const parts = ends.flatMap(({ stream, range }) =>
+    sources.filter((it) => it.stream === stream).map((it) => ({ ...it, range })),
+  );
+  const records: WireRecord[] = [];
+  for await (const { part, items } of box.readParts(parts))
+    for (const item of items)
+      records.push(...((await recordsIn(item, part))?.slice(-NEWEST_RECORDS_READ) ?? []));
+  return records;
+}
+
+function textOf({ kind, flags }: AnyHeader, { body }: WireRecord): string | undefined {
+  if (body === undefined || flags !== undefined) return undefined;
+  const decoded = decodeRecordBody(kind === 'file' ? 'file' : 'text', body);
+  if (!decoded.ok) return undefined;
+  return 'text' in decoded.value ? decoded.value.text : decoded.value.name;
+}

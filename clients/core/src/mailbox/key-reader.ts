@@ -1,0 +1,250 @@
+// [BOX-6] [BOX-8] Verifies the keys that a box lists, and opens those that are granted to this device or its person.
+
+import {
+  type Bytes,
+  CLOCK_SKEW_MAX_MS,
+  concatBytes,
+  equalBytes,
+  fromHex,
+  signInput,
+  taggedHash,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
+import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import type { KeyPair } from '../base/ports.ts';
+import { masked } from '../identity/person/opener.ts';
+import { type PersonKeys, pointId } from '../identity/person/person-keys.ts';
+import { loadRetiredKeys } from '../identity/retired-keys.ts';
+import type { Room } from '../pool/room.ts';
+import type { Box, Stream } from './box.ts';
+import { Cipher } from './cipher.ts';
+import {
+  decoded,
+  grantsShape,
+  type KeyStatement,
+  SHORT_ID_BYTES,
+  statementShape,
+} from './forms.ts';
+import { type ChainsRoom, FreshChains } from './fresh-chains.ts';
+import { BACKUP_KEYS_PER_ACCOUNT_MAX, GRANTS_TRIED_MAX, KEYS_PER_ACCOUNT_MAX } from './limits.ts';
+
+export interface Key {
+  readonly id: Bytes;
+  readonly statement: KeyStatement;
+  readonly encoded: Bytes;
+  /** Set once a signature of the statement has been verified. */
+  sig?: Bytes;
+  /** By stream: what it has for this device and has not been tried. Anybody can copy a statement, and put junk beside it. */
+  readonly untried: Map<
+    string,
+    { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
+  >;
+  /** [PER-12] The grants of this key to newer ones, as hex: a key's id, and the masked secret. */
+  readonly links: Set<string>;
+  secret?: Bytes;
+  cipher?: Cipher;
+}
+
+export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
+
+/** This device with its present or its former keys, or one of the person's keys, whose id stands for `device`. */
+interface Holder {
+  readonly device: Bytes;
+  readonly keys: string | KeyPair;
+}
+/** All that this needs of a pool, which may be closed. */
+export type KeyRoom = ChainsRoom & Pick<Room, 'ref' | 'self' | 'personKeys'>;
+
+export const SECRET_BYTES = 32;
+
+export class KeyReader {
+  /** By id (hex). */
+  protected readonly byId = new Map<string, Key>();
+  /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
+  protected readonly grants = new Map<
+    string,
+    { version: number; key: string; devices: Set<string> }
+  >();
+  protected readonly chains: FreshChains;
+  readonly #host: { readonly room: KeyRoom; readonly box: Box };
+  /** The person's keys for which the grants have been read. */
+  #pairs: PersonKeys['pairs'] | undefined;
+
+  constructor(host: { readonly room: KeyRoom; readonly box: Box }) {
+    this.#host = host;
+    this.chains = new FreshChains(host.room);
+  }
+
+  /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
+  of(name: Bytes): OpenKey | undefined {
+    const key = this.byId.get(shortHex(name));
+    return key && isOpen(key) ? key : undefined;
+  }
+
+  /** Reads the grants that are new in the box. Resolves with whether there were any. */
+  async read(): Promise<boolean> {
+    const { box, room } = this.#host;
+    await room.personKeys.fetched;
+    const { pairs } = room.personKeys;
+    const isTriedAgain = ({ name }: Stream) => {
+      const key = this.byId.get(shortHex(name));
+      const isHidden = key?.sig && this.isHidden(key.statement);
+      return pairs !== this.#pairs && this.of(name) === undefined && !isHidden;
+    };
+    const changed = box
+      .ofKind('key')
+      .filter((it) => this.grants.get(it.id)?.version !== it.version || isTriedAgain(it));
+    const gone = [...this.grants.keys()].filter((id) => !box.streams.has(id));
+    for (const id of gone) this.grants.delete(id);
+    const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
+    const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
+    const holders = new Map<string, Holder>(
+      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
+        shortHex(it.device),
+        it,
+      ]),
+    );
+    const found = new Map<Stream, Set<string>>();
+    for await (const [stream, items] of box.readAll(changed)) {
+      const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
+      found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
+    }
+    this.#pairs = pairs;
+    for (const [{ id, version, name }, devices] of found) {
+      this.grants.set(id, { version, key: shortHex(name), devices });
+    }
+    if (changed.length + gone.length > 0) this.onGrantsChanged();
+    const listed = new Set([...this.grants.values()].map(({ key }) => key));
+    for (const [id, key] of this.byId) if (!isOpen(key) && !listed.has(id)) this.byId.delete(id);
+    for (const key of this.byId.values()) await this.#verify(key);
+    for (const key of this.valid()) await this.#open(key);
+    return changed.length > 0;
+  }
+
+  /** Whether this person is known to get no grant of the key, so that reading its streams again is useless. */
+  protected isHidden(_key: KeyStatement): boolean {
+    return false;
+  }
+
+  protected onGrantsChanged(): void {}
+
+  /** Returns the devices (hex, short) for which the item has a grant. */
+  #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
+    const item = decoded(data, grantsShape);
+    const statement = decoded(item?.statement, statementShape);
+    if (item === undefined || statement === undefined) return [];
+    const id = idOf(item.statement);
+    if (toHex(id) !== shortHex(stream.name)) return [];
+    const key: Key = this.byId.get(toHex(id)) ?? {
+      id,
+      statement,
+      encoded: item.statement,
+      untried: new Map(),
+      links: new Set(),
+    };
+    for (const [to, sealed] of item.grants.slice(0, 1))
+      if (sealed.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, sealed)));
+    const own = item.grants.flatMap(([device, sealed]) => {
+      const holder = holders.get(toHex(device));
+      return holder ? [[holder, sealed] as const] : [];
+    });
+    const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
+    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
+    this.byId.set(toHex(id), key);
+    return item.grants.map(([device]) => toHex(device));
+  }
+
+  async #verify(key: Key): Promise<void> {
+    if (key.sig !== undefined || key.untried.size === 0) return;
+    const { members, host, ref } = this.#host.room;
+    const { user, device, pool } = key.statement;
+    if (members.device(toHex(device)) === undefined) await this.chains.read([user]);
+    const maker = members.device(toHex(device));
+    if (maker === undefined) return;
+    const mayMake =
+      equalBytes(pool, ref[1]) &&
+      // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
+      (key.statement.backup === 1) === this.#host.box.isBackup &&
+      equalBytes(maker.user[1], user[1]) &&
+      maker.entry.capability === 'full';
+    const message = signInput('mailboxkey', key.encoded);
+    for (const [stream, { sig }] of key.untried) {
+      if (mayMake && (await host.platform.crypto.verifyP256(maker.sign, message, sig)))
+        key.sig = sig;
+      if (key.sig !== undefined) return;
+      key.untried.delete(stream);
+    }
+  }
+
+  async #open(key: Key): Promise<void> {
+    const { platform } = this.#host.room.host;
+    const grants = [...key.untried.values()].flatMap((it) => it.grants);
+    key.untried.clear();
+    const [linked] = isOpen(key) ? [] : this.linksOf(key);
+    if (linked)
+      Object.assign(key, {
+        secret: linked.secret,
+        cipher: new Cipher(platform, key.id, linked.secret),
+      });
+    for (const [{ keys, device }, sealed] of grants) {
+      if (isOpen(key)) return;
+      const info = grantInfo(key.id, device);
+      const secret = await (typeof keys === 'string'
+        ? platform.keys.open(keys, sealed, info)
+        : platform.crypto.open?.(keys, sealed, info));
+      // Anybody can seal to this device. Only the key that the signed statement names counts.
+      if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
+      Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
+    }
+  }
+
+  /** The newer keys that are open here and really open this one. */
+  protected linksOf({ id, links, statement }: Key) {
+    return [...links].flatMap((link) => {
+      const bytes = fromHex(link) ?? id;
+      const newer = this.of(bytes);
+      if (newer === undefined || newer.statement.ms <= statement.ms) return [];
+      const secret = masked(bytes.subarray(SHORT_ID_BYTES), newer.secret, id);
+      return equalBytes(hashOf(secret), statement.secret) ? [{ newer, secret }] : [];
+    });
+  }
+
+  /** The signed keys whose items may still exist, the newest first. */
+  protected valid(): readonly Key[] {
+    const nowMs = this.#host.room.host.session.nowMs();
+    const { isBackup } = this.#host.box;
+    const isAlive = ({ ms }: KeyStatement) =>
+      ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
+    const keys = [...this.byId.values()].filter((it) => it.sig && isAlive(it.statement));
+    keys.sort((a, b) => b.statement.ms - a.statement.ms);
+    const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
+    const counted = new Set(
+      [...byAccount.values()].flatMap((it) =>
+        isBackup ? it.slice(0, BACKUP_KEYS_PER_ACCOUNT_MAX) : it.slice(0, KEYS_PER_ACCOUNT_MAX),
+      ),
+    );
+    return keys.filter((key) => counted.has(key));
+  }
+}
+
+export function isOpen(key: Key): key is OpenKey {
+  return key.cipher !== undefined;
+}
+
+export function shortHex(bytes: Bytes): string {
+  return toHex(bytes.subarray(0, SHORT_ID_BYTES));
+}
+
+/** The id covers the whole statement, so nobody can pass a key off under other conditions. */
+export function idOf(statement: Bytes): Bytes {
+  return taggedHash('mailboxkey', statement).slice(0, SHORT_ID_BYTES);
+}
+
+export function hashOf(secret: Bytes): Bytes {
+  return taggedHash('mailboxsecret', secret);
+}
+
+export function grantInfo(keyId: Bytes, device: Bytes): Bytes {
+  return concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
+}
