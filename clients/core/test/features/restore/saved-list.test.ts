@@ -80,11 +80,11 @@ t.test(
 
 t.test('[PER-16] each row has its newest message before any pool opens', async (t) => {
   const { phone } = await newPhone();
-  await phone.until('a pool opens', () => phone.engine.rooms.size > 1);
+  await phone.until('a pool opens', () => phone.view.pools.length > 0);
   const lines = new Map(phone.view.me?.awaitedPools?.map((it) => [it.id, it.newest?.text]));
   t.same(
-    ids.slice(1).map((id) => lines.get(id)),
-    ids.slice(1).map((id) => (id === revived ? 'See you.' : 'welcome')),
+    ids.map((id) => lines.get(id)),
+    ids.map((id) => (id === revived ? 'See you.' : 'welcome')),
   );
   t.equal(
     lines.get(friend.chat),
@@ -156,10 +156,10 @@ t.test(
     await world.time.pass(ASLEEP_MS);
     await Promise.all([old.stop(), blocked.stop()]);
     const { phone } = await newPhone();
-    await phone.until('a pool opens', () => phone.engine.rooms.size > 1);
+    await phone.until('a pool opens', () => phone.view.pools.length > 0);
     const lines = phone.view.me?.awaitedPools?.map(({ newest }) => newest?.text);
     t.notMatch(lines?.join(), /wrong/);
-    t.ok(lines?.includes('See you.'));
+    t.equal(phone.view.me?.awaitedPools?.find(({ id }) => id === group)?.newest?.text, 'welcome');
     await phone.stop();
   },
 );

@@ -43,21 +43,43 @@ export async function openFullStore(
   return storeOf(database, Uint8Array.of(...id, OWNER_FORM), former);
 }
 
+type ReadingRows = ReturnType<typeof beginTransaction<'readonly'>>['store'];
+
 function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): StorePort {
+  /** Beginning a transaction costs more than a read, so reads share one while it accepts requests and no batch has begun. */
+  let reading: ReadingRows | undefined;
+  const read = <T>(ask: (rows: ReadingRows) => Promise<T>) =>
+    database.run((open) => {
+      try {
+        if (reading !== undefined) return ask(reading);
+      } catch {
+        // A transaction has no property that says whether it accepts requests. Any other failure occurs again below.
+      }
+      reading = beginTransaction(open, 'readonly').store;
+      const begun = reading;
+      const forget = () => {
+        if (reading === begun) reading = undefined;
+      };
+      begun.transaction.done.then(forget, forget);
+      return ask(begun);
+    });
   return {
-    get: (key) => database.run((open) => open.get('rows', key)),
+    get: (key) => read((rows) => rows.get(key)),
     async write(rows) {
       // Copy the values, because the caller may reuse its buffers while the owner is being checked.
       const own = rows.map(([key, value]) => [key, value?.slice()] as const);
-      await database.run((open) => writeAs(owner, former, open, own));
+      await database.run((open) => {
+        reading = undefined;
+        return writeAs(owner, former, open, own);
+      });
     },
-    list: (prefix) =>
-      database.run(async (open) => {
-        const range = IDBKeyRange.bound(prefix, prefix + KEY_RANGE_END);
-        const { store } = beginTransaction(open, 'readonly');
-        const [keys, values] = await Promise.all([store.getAllKeys(range), store.getAll(range)]);
-        return keys.map((key, i) => [key, values[i] ?? new Uint8Array(0)] as const);
-      }),
+    async list(prefix) {
+      const range = IDBKeyRange.bound(prefix, prefix + KEY_RANGE_END);
+      const [keys, values] = await read((rows) =>
+        Promise.all([rows.getAllKeys(range), rows.getAll(range)]),
+      );
+      return keys.map((key, i) => [key, values[i] ?? new Uint8Array(0)] as const);
+    },
     lastOfEach: (prefix) =>
       database.run(async (open) => {
         const { store } = beginTransaction(open, 'readonly');
