@@ -48,7 +48,7 @@ for (const commit of ReleasedData.commits()) {
     t.ok(tree.hasMarker());
     const folder = await Folder.open(settings, { store, tree, timing: FOLDER_TIMING });
     const { ledger, bin, stop } = folder.parts;
-    t.same([...ledger.allHeld().keys()], ['plan.txt']);
+    t.same([...new Map(ledger.allHeld()).keys()], ['plan.txt']);
     t.same((await bin.list('', stop)).map(({ path }) => path).sort(), ['map.txt', 'plan.txt']);
     await folder.close();
     await opened.close();

@@ -18,6 +18,8 @@ import type { FailWith } from './store-failure.ts';
 import { checkTable } from './table-file.ts';
 
 const BINARY_ENCODING = { keyEncoding: 'view', valueEncoding: 'view' } as const;
+/** For a reader that has a cache of its own. */
+const UNCACHED = { ...BINARY_ENCODING, fillCache: false };
 const CACHE_BYTES = 33_554_432;
 /** Twice LevelDB's default. Fewer and larger tables need less compaction. */
 const WRITE_BUFFER_BYTES = 8_388_608;
@@ -32,6 +34,8 @@ const REUSED_BATCH_BYTES_MAX = 1_048_576;
 type Level = ClassicLevel<Uint8Array, Uint8Array>;
 
 export interface LevelStore extends KeyValueStore {
+  /** Blocks the thread while it reads. */
+  getSync(key: Uint8Array): Uint8Array | undefined;
   /** The pair with the highest key in the range. */
   last(range: KeyRange): Promise<KeyValue | undefined>;
   /** Writes the log into a table, and merges the tables that have keys from `first` to `last` down to the deepest of them. */
@@ -60,6 +64,13 @@ export async function openLevelStore(location: string, failWith: FailWith): Prom
   const batches = new ReusedBatch(db);
   return {
     getMany: (keys) => retryDuringShortage(() => db.getMany([...keys])).catch(fail),
+    getSync: (key) => {
+      try {
+        return db.getSync(key, UNCACHED);
+      } catch (error) {
+        return fail(error);
+      }
+    },
     cursor: (range) => levelCursor(db, range, fail),
     last: (range) => lastPair(db, range).catch(fail),
     compact: (first, last) => db.compactRange(first, last),

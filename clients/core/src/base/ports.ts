@@ -229,6 +229,8 @@ export interface TransferLimitPort {
 /** A durable key-value store. Keys are ASCII and sort bytewise. */
 export interface StorePort {
   get(key: string): Promise<Bytes | undefined>;
+  /** A browser cannot read synchronously, and omits the method. Only the shared folders of an agent need it. */
+  getSync?(key: string): Bytes | undefined;
   /**
    * Writes one atomic batch; an undefined value deletes the key. Resolves once the batch is durable. `erased` names the keys in
    * the batch whose former values a person has deleted. If it can, the store soon removes those values from its files too.

@@ -156,6 +156,7 @@ export class TestDevice {
     };
     const store: StorePort = {
       get: (key) => this.#store.get(key),
+      getSync: (key) => this.#store.getSync(key),
       list: (prefix) => this.#store.list(prefix),
       write: async (rows) => {
         await sleep(0);

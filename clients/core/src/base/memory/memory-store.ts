@@ -10,6 +10,10 @@ export class MemoryStore implements StorePort {
   #count = 0;
 
   async get(key: string): Promise<Bytes | undefined> {
+    return this.getSync(key);
+  }
+
+  getSync(key: string): Bytes | undefined {
     return this.rows.get(key)?.slice();
   }
 

@@ -1,5 +1,5 @@
-// The signed batches of a shared folder. Those that the index needs are in memory. Replaced ones stay in the store for a
-// while, as the folder's history.
+// The signed batches of a shared folder. Of those that the index needs, only a summary is in memory. Replaced ones stay in the store
+// for a while, as the folder's history.
 
 import { decoded } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -24,6 +24,12 @@ export interface ReplacedBatch extends Times {
   readonly bytes: Bytes;
 }
 
+export interface Summary {
+  readonly size: number;
+  /** The device (hex) that signed the batch. */
+  readonly author: string;
+}
+
 /** Numbers the batches of all folders, so that a folder that is left and joined again repeats no number. */
 let lastSeq = 1;
 
@@ -32,7 +38,7 @@ export class Batches {
   newestSeq = 0;
   readonly #rows: Rows;
   /** By id, with rising `seq`. */
-  readonly #current = new Map<string, { bytes: Bytes; seq: number; madeMs: number }>();
+  readonly #current = new Map<string, Summary & { seq: number; madeMs: number }>();
   #storedSeq = 0;
 
   constructor(rows: Rows) {
@@ -47,8 +53,31 @@ export class Batches {
     }
   }
 
+  /** Takes these as the current batches, without reading them. */
+  async load(ids: Iterable<string>): Promise<void> {
+    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
+    for (const id of ids) {
+      const {
+        madeMs,
+        size = 0,
+        author = '',
+      } = times.get(id) ?? this.#rows.requireJson(TIMES + id, timesShape);
+      this.#current.set(id, { size, author, seq: ++lastSeq, madeMs });
+      this.newestSeq = lastSeq;
+    }
+  }
+
+  has(id: string): boolean {
+    return this.#current.has(id);
+  }
+
   get(id: string): Bytes | undefined {
-    return this.#current.get(id)?.bytes;
+    return this.has(id) ? this.#rows.require(CURRENT + id) : undefined;
+  }
+
+  /** It is the same object while the batch is current. */
+  summaryOf(id: string): Summary | undefined {
+    return this.#current.get(id);
   }
 
   ids(): readonly string[] {
@@ -65,29 +94,26 @@ export class Batches {
 
   /** The device (hex) that signed the batch. */
   authorOf(id: string | undefined): string | undefined {
-    const bytes = this.get(id ?? '');
-    const batch = bytes && readFolderBatch(bytes);
-    return batch?.ok ? toHex(batch.value.author) : undefined;
+    return this.#current.get(id ?? '')?.author || undefined;
   }
 
   /** `unused` lists the batches that the index no longer needs. It may include the batch that is being added. */
   add(id: string, bytes: Bytes, unused: readonly string[], times: Times & { isStored?: boolean }) {
     const { madeMs, replacedMs = madeMs, isStored } = times;
-    // An encoder's result may be a small part of a large buffer.
-    this.#current.set(id, { bytes: new Uint8Array(bytes), seq: ++lastSeq, madeMs });
+    const [read, size] = [readFolderBatch(bytes), bytes.length];
+    const author = read.ok ? toHex(read.value.author) : '';
+    this.#current.set(id, { size, author, seq: ++lastSeq, madeMs });
     if (!unused.includes(id)) this.newestSeq = lastSeq;
-    if (!isStored) {
-      this.#rows.put(CURRENT + id, bytes);
-      this.#rows.putJson(TIMES + id, { madeMs });
-    }
+    // The caller's bytes may be a part of a buffer that it uses again.
+    if (!isStored) this.#rows.put(CURRENT + id, new Uint8Array(bytes));
+    this.#rows.putJson(TIMES + id, { madeMs, size, author });
     for (const old of unused) {
       const batch = this.#current.get(old);
       if (batch === undefined) continue;
-      this.#current.delete(old);
+      this.#rows.put(REPLACED + old, this.get(old));
       this.#rows.put(CURRENT + old, undefined);
-      this.#rows.put(REPLACED + old, batch.bytes);
-      const size = batch.bytes.length;
-      this.#rows.putJson(TIMES + old, { madeMs: batch.madeMs, replacedMs, size });
+      this.#current.delete(old);
+      this.#rows.putJson(TIMES + old, { madeMs: batch.madeMs, replacedMs, size: batch.size });
     }
   }
 
@@ -96,7 +122,7 @@ export class Batches {
     const batch = this.#current.get(id);
     if (batch === undefined || batch.madeMs <= madeMs) return;
     batch.madeMs = madeMs;
-    this.#rows.putJson(TIMES + id, { madeMs });
+    this.#rows.putJson(TIMES + id, { madeMs, size: batch.size, author: batch.author });
   }
 
   /** Returns the function to call once the batches that are here now are stored. */
@@ -132,7 +158,9 @@ export class Batches {
 
   /** All batches, the oldest first. Those that are replaced but not stored yet are missing. */
   async history(stop = new AbortController().signal): Promise<readonly DatedBatch[]> {
-    const current = [...this.#current];
+    const current = Array.from(this.#current, ([id, { madeMs }]) => {
+      return [id, { madeMs, bytes: this.#rows.require(CURRENT + id) }] as const;
+    });
     const all = new Map([...(await this.replaced()), ...current].map(([id, it]) => [id, it]));
     const dated: DatedBatch[] = [];
     for (const [id, { bytes, madeMs }] of all) {

@@ -231,7 +231,7 @@ export function countsOf(folder: Folder): FolderCounts {
     binUsedBytes: bin.bytes,
     ...(binLoss && { binLoss }),
   };
-  for (const path of ledger.index.paths()) {
+  for (const path of ledger.lackedPaths()) {
     const plan = puller.plan(path);
     if (!('target' in plan) || plan.action === 'adopt' || plan.target.kind !== 'file') continue;
     counts.neededFiles++;
@@ -247,7 +247,8 @@ export function problemsOf({ scanner, puller }: Folder, top = '') {
 }
 
 export function conflictsOf({ parts: { ledger } }: Folder) {
-  const copies = [...ledger.allHeld().keys()].filter(isConflictCopy);
+  const all = ledger.counts.conflicts === 0 ? [] : Array.from(ledger.allHeld(), ([path]) => path);
+  const copies = all.filter(isConflictCopy);
   return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
 }
 
@@ -259,7 +260,7 @@ export function unsharedOf({ parts: { ledger } }: Folder) {
 
 /** The paths in the index, whether or not their content is on this device. */
 export function pathsOf({ parts: { ledger } }: Folder, top: string) {
-  const paths = [...ledger.index.paths()].filter((path) => isWithin(path, top));
+  const paths = [...ledger.index.paths(top)];
   return paths.sort().flatMap((path) => {
     const [target, held] = [ledger.index.target(path), ledger.held(path)];
     if (target === undefined || target.kind === 'deleted') return [];

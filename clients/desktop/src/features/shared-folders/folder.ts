@@ -155,7 +155,7 @@ export class Folder {
   async change(settings: Partial<FolderSettings>): Promise<void> {
     this.settings = { ...this.settings, ...settings };
     await saveSettings(this.#store, this.settings);
-    if (settings.wanted !== undefined) this.#touchAll();
+    if (settings.wanted !== undefined) this.parts.ledger.touchAll();
     if (settings.binBytes !== undefined) this.puller.retry('binFull');
     this.#wake();
   }
@@ -234,6 +234,7 @@ export class Folder {
       this.halt = await findHalt(this.parts);
       await (this.halt === undefined ? this.#work() : this.#rest());
       this.failure = undefined;
+      if (this.halt !== undefined || !this.puller.isBusy) this.parts.ledger.dropCaches();
       releaseMemoryAtRest();
     } catch (error) {
       this.failure = reasonOf(error);
@@ -304,14 +305,14 @@ export class Folder {
     };
     if (!this.parts.gitignores?.update(isComing, paths)) return;
     this.scanner.suspect('');
-    this.#touchAll();
+    this.parts.ledger.touchAll();
   }
 
   async #readIgnoreRules(paths?: readonly string[]): Promise<void> {
     const { tree, timing } = this.parts;
     if (tree.readIgnoreRules(timing.deletionQuietMs)) {
       this.scanner.suspect('');
-      this.#touchAll();
+      this.parts.ledger.touchAll();
       await this.change({ ignoreRules: tree.ignoreRules });
     }
     if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
@@ -362,11 +363,6 @@ export class Folder {
     const { ledger, tree } = this.parts;
     if (tree.hasMarker()) ledger.generation.advance();
     if (await ledger.save(() => tree.sync())) this.#pool?.onStored(this);
-  }
-
-  #touchAll(): void {
-    const { ledger } = this.parts;
-    for (const path of ledger.index.paths()) ledger.touched.add(path);
   }
 
   #fail(error: unknown): void {

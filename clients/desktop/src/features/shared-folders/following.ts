@@ -215,7 +215,7 @@ export class Following implements Source {
 
   #lacks(is: 'lost' | 'refused'): boolean {
     const { batches } = this.folder.parts.ledger;
-    return this.#missed.values().some((it) => it.is === is && !batches.get(it.id));
+    return this.#missed.values().some((it) => it.is === is && !batches.has(it.id));
   }
 
   /** Times decide what a restore brings back, so they are accepted only from writers, who could make those changes anyway. */
@@ -235,7 +235,7 @@ export class Following implements Source {
     for (let at = 0; at < listed.length; at += BATCHES_AT_ONCE_MAX) {
       const some = listed.slice(at, at + BATCHES_AT_ONCE_MAX);
       for (const { id, madeMs = Infinity } of some) ledger.batches.date(id, madeMs);
-      const lacking = some.filter(({ id }) => !ledger.batches.get(id));
+      const lacking = some.filter(({ id }) => !ledger.batches.has(id));
       const entering = await Promise.all(lacking.map((it) => this.#fetch(it)));
       for (const { id } of some) this.#missed.delete(id);
       // The batches enter the index in the order in which they were listed.

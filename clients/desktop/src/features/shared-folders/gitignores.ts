@@ -121,7 +121,7 @@ export class Gitignores {
     const known = [...this.#current.patterns.keys(), ...this.#unreadable.keys()];
     for (const directory of new Set(['', ...known, ...paths.flatMap(ancestorsOf)]))
       this.read(directory);
-    const awaited = new Set([...ledger.gitignores].filter(isComing).map(parentOf));
+    const awaited = new Set([...ledger.gitignores()].filter(isComing).map(parentOf));
     const nowMs = performance.now();
     const recent = this.#recent.filter(({ atMs }) => nowMs - atMs < timing.deletionQuietMs);
     const hasChanged =

@@ -51,8 +51,9 @@ export const TURN_MS = 15;
 export const UNTOLD_BYTES_MAX = 32 * 2 ** 20;
 /** Files of at least this size are read outside the turns of their folder, so that they do not hold up other changes. */
 export const LARGE_FILE_BYTES = 32 * 2 ** 20;
-/** Versions with equal vectors share one object. At most this many different vectors are remembered for sharing. */
-export const SHARED_VECTORS_MAX = 1_024;
+/** A page of a stored map is split beyond this size. A working folder keeps this many pages of each map in memory. */
+export const PAGE_BYTES = 4_096;
+export const CACHED_PAGES_MAX = 2_048;
 /** Once the index has this many versions, further batches of other devices are refused. */
 export const VERSIONS_MAX = 2_000_000;
 export const IGNORE_FILE_BYTES_MAX = 256 * 1024;

@@ -1,6 +1,7 @@
 // Makes the disk follow the index: starts downloads, and has each path changed when its content is here.
 
 import { rmSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { isWithin } from '@rockpool/client-core/folder-paths';
 import { DELETED, isSameState } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
@@ -56,15 +57,15 @@ export class Puller {
   }
 
   isBusyWith(top: string): boolean {
+    if (this.#parts.ledger.isAllTouched) return true;
     const all = [this.#parts.ledger.touched, this.#passing, this.#queued, this.#running.keys()];
     return all.some((paths) => Iterator.from(paths).some((path) => isWithin(path, top)));
   }
 
   /** Whether the path is being tried again. */
   isTrying(path: string): boolean {
-    return (
-      this.#parts.ledger.touched.has(path) || this.#queued.has(path) || this.#running.has(path)
-    );
+    const { isAllTouched, touched } = this.#parts.ledger;
+    return isAllTouched || touched.has(path) || this.#queued.has(path) || this.#running.has(path);
   }
 
   /** Lets the deletions happen that wait for room in the bin. */
@@ -106,8 +107,7 @@ export class Puller {
   async pass(): Promise<boolean> {
     const { ledger, bin, tree, gitignores } = this.#parts;
     // Each folder comes before what it contains.
-    const paths = [...ledger.touched].sort();
-    ledger.touched.clear();
+    const paths = ledger.takeTouched().toSorted();
     this.#passing = paths;
     bin.nextVersion();
     const removals: string[] = [];
@@ -242,7 +242,8 @@ export class Puller {
       } catch {
         fail(error);
       }
-      const isOutdated = retries !== this.#retries || ledger.index.target(path) !== target;
+      const isOutdated =
+        retries !== this.#retries || !isDeepStrictEqual(ledger.index.target(path), target);
       if (isOutdated) ledger.touched.add(path);
     }
     this.arrivedBytes -= filled;

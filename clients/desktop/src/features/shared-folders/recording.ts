@@ -8,7 +8,7 @@ import { versionFor } from './folder-index/decide.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { drawWriter, isWanted } from './folder-settings.ts';
 import { followOthers } from './gitignores.ts';
-import type { Held } from './ledger.ts';
+import type { Held } from './ledger-maps.ts';
 import { setAsideFound } from './placing.ts';
 
 export async function record(parts: FolderParts, findings: readonly Finding[]): Promise<void> {

@@ -70,7 +70,7 @@ export async function learnFormerVersions(parts: FolderParts): Promise<void> {
   // Without the index, old copies would count as the newest. A later turn tries again.
   const isBlind = parts.backup?.isOn && parts.backup.reading === 'coming';
   if (isBlind && parts.sources.size === 0) throw new Problem('changing');
-  if (parts.gitignores && parts.mayWrite() && ledger.allHeld().size === 0 && !knowsIndex(parts))
+  if (parts.gitignores && parts.mayWrite() && !ledger.holdsAny && !knowsIndex(parts))
     throw new Problem('changing');
   await parts.save();
   for (const { changes } of await ledger.batches.history()) {

@@ -1,7 +1,6 @@
 // [FOLD-14] Brings former versions back by the folder's history. It only changes the index: each device then fetches the content
 // like any other, from whichever bin has it.
 
-import { isWithin } from '@rockpool/client-core/folder-paths';
 import {
   DELETED,
   isSameContent,
@@ -122,7 +121,7 @@ async function previousOf(
 function sharedPaths({ ledger, tree }: FolderParts, top: string): readonly string[] {
   const isShared = (path: string) =>
     !tree.isIgnored(path, ledger.index.target(path)?.kind === 'folder');
-  return [...ledger.index.paths()].filter((path) => isWithin(path, top) && isShared(path)).sort();
+  return [...ledger.index.paths(top)].filter(isShared).sort();
 }
 
 export async function inGroups<T, R>(

@@ -22,9 +22,9 @@ const fields: typeof map = (required, optional) => {
   return (value) => shape(value) && shape(shape.known?.(value));
 };
 
-/** The version of all rows of one folder. Releases up to 0.3.0 stored none, which means version 1. */
-export const INDEX_VERSION = 1;
-export const versionShape = map({ v: oneOf(INDEX_VERSION) });
+/** The version of all rows of one folder. Releases up to 0.3.0 stored none, which means version 1. Version 2 has stored maps. */
+export const INDEX_VERSION = 2;
+export const versionShape = map({ v: oneOf(1, INDEX_VERSION) });
 
 export const settingsShape = fields(
   {
@@ -52,16 +52,48 @@ export const settingsShape = fields(
   },
 );
 
-export const heldShape = tuple(
+const kind = oneOf('deleted', 'folder', 'link', 'file');
+const vector = array(tuple(number, number), Infinity);
+
+export const pageShape = <T>(value: Shape<T>) =>
+  map(
+    { keys: paths },
+    { values: array(value, Infinity), children: array(number, Infinity), lastId: number },
+  );
+export const countShape = number;
+export const storedVersionsShape = array(
+  tuple(kind, number, text, flag, number, vector, text),
+  Infinity,
+);
+export const storedHeldShape = tuple(
+  kind,
+  number,
+  text,
+  number,
+  vector,
+  text,
+  flag,
+  flag,
+  flag,
+  map({}, { hashes: text, birth: text, since: number }),
+);
+export const totalsShape = map({
+  versions: number,
+  counts: map({ files: number, bytes: number, conflicts: number, unshared: number }),
+  lacked: map({ files: number, bytes: number }),
+});
+
+/** Version 1 had such a row for each path of the disk. */
+export const heldRowShape = tuple(
   text,
   fields(
     {
-      kind: oneOf('deleted', 'folder', 'link', 'file'),
+      kind,
       size: number,
       data: text,
       isExecutable: flag,
       modifiedMs: number,
-      vector: array(tuple(number, number), Infinity),
+      vector,
       stamp: text,
       hasExecuteBit: flag,
     },
@@ -69,7 +101,10 @@ export const heldShape = tuple(
   ),
 );
 
-export const timesShape = fields({ madeMs: number }, { replacedMs: number, size: number });
+export const timesShape = fields(
+  { madeMs: number },
+  { replacedMs: number, size: number, author: text },
+);
 export const formerShape = tuple(text, text);
 export const markShape = fields(
   { writer: number, generation: number, identity: text },

@@ -2,6 +2,8 @@
 
 import type { StorePort } from '@rockpool/client-core';
 import type { Bytes, Shape } from '@rockpool/protocol';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { Problem } from './problem.ts';
 import { decodeRow, INDEX_VERSION, versionShape } from './row-shapes.ts';
 
 const VERSION_ROW = 'version';
@@ -11,6 +13,9 @@ export class Rows {
   readonly #store: StorePort;
   readonly #prefix: string;
   #unwritten = new Map<string, Bytes | undefined>();
+  #writing: ReadonlyMap<string, Bytes | undefined> | undefined;
+  /** Why no row is read or written any more. */
+  #refusal: unknown;
 
   constructor(store: StorePort, folder: string) {
     this.#store = store;
@@ -35,6 +40,50 @@ export class Rows {
     this.put(key, value === undefined ? undefined : Buffer.from(JSON.stringify(value)));
   }
 
+  /** The row as it is with all changes, written or not. */
+  get(key: string): Bytes | undefined {
+    return this.#reading(() => {
+      if (this.#unwritten.has(key)) return this.#unwritten.get(key);
+      if (this.#writing?.has(key)) return this.#writing.get(key);
+      if (this.#store.getSync === undefined) throw new Error('the store has no synchronous read');
+      return this.#store.getSync(this.#prefix + key);
+    });
+  }
+
+  /** For a row that another one names. */
+  require(key: string): Bytes {
+    return this.#reading(() => {
+      const row = this.get(key);
+      if (row !== undefined) return row;
+      throw new AgentError('AGENT_STORE_DAMAGED', `The row ${this.#prefix}${key} is missing.`);
+    });
+  }
+
+  getJson<T>(key: string, shape: Shape<T>): T | undefined {
+    const row = this.get(key);
+    return row && this.#reading(() => decodeRow(this.#prefix + key, row, shape));
+  }
+
+  requireJson<T>(key: string, shape: Shape<T>): T {
+    return this.#reading(() => decodeRow(this.#prefix + key, this.require(key), shape));
+  }
+
+  /** [FOLD-31] A read that fails may have interrupted a change of several rows, which must never be stored. */
+  #reading<T>(read: () => T): T {
+    if (this.#refusal !== undefined) throw this.#refusal;
+    try {
+      return read();
+    } catch (error) {
+      this.#refusal = error;
+      throw error;
+    }
+  }
+
+  /** From now on the rows may be erased, or belong to the same folder in another directory. */
+  close(): void {
+    this.#refusal ??= new Problem('changing');
+  }
+
   /** Stored rows only, by their key after `prefix`. */
   async list(prefix: string): Promise<(readonly [string, Bytes])[]> {
     const whole = this.#prefix + prefix;
@@ -46,16 +95,22 @@ export class Rows {
     return rows.map(([key, row]) => [key, decodeRow(this.#prefix + prefix + key, row, shape)]);
   }
 
-  /** Writes the present changes at once, after `first` has made durable what they describe. They are kept if that fails. */
+  /**
+   * Writes the present changes at once, after `first` has made durable what they describe. They are kept if that fails. Must not run
+   * twice at once.
+   */
   async write(first: () => Promise<void>): Promise<void> {
+    if (this.#refusal !== undefined) throw this.#refusal;
     const rows = this.#unwritten.set(VERSION_ROW, VERSION);
-    this.#unwritten = new Map();
+    [this.#writing, this.#unwritten] = [rows, new Map()];
     try {
       await first();
       await this.#store.write([...rows].map(([key, value]) => [this.#prefix + key, value]));
     } catch (error) {
       this.#unwritten = new Map([...rows, ...this.#unwritten]);
       throw error;
+    } finally {
+      this.#writing = undefined;
     }
   }
 

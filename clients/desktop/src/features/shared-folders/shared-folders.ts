@@ -260,6 +260,7 @@ export class SharedFolders {
     await closed;
     // The next start finds again whatever this fails to store.
     if (folder.failure === undefined) await folder.parts.save().catch(reasonOf);
+    await folder.parts.ledger.close();
   }
 
   async close(): Promise<void> {

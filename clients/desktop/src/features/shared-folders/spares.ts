@@ -14,7 +14,8 @@ import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { syncFile } from '@rockpool/system/files';
 import { type Bin, countedBytes } from './bin.ts';
 import { hashFile } from './blocks.ts';
-import type { Held, Ledger } from './ledger.ts';
+import type { Ledger } from './ledger.ts';
+import type { Held } from './ledger-maps.ts';
 import { DAY_MS, SPARES } from './limits.ts';
 import { pace } from './pace.ts';
 import { reasonOf } from './problem.ts';
@@ -34,11 +35,16 @@ export class Spares {
   readonly #parts: Parts;
   /** The counted bytes of each copy by its hash, the oldest first. */
   readonly #copies = new Map<string, number>();
+  /** The copies whose file may be gone. */
+  readonly #doubtful = new Set<string>();
   #bytes = 0;
   #isRead = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    parts.ledger.onReleased = (data) => {
+      if (this.#copies.has(data)) this.#doubtful.add(data);
+    };
   }
 
   get bytes(): number {
@@ -93,10 +99,10 @@ export class Spares {
   /** Deletes the copies of files that are gone, and the oldest ones beyond the limit. */
   async prune(limitBytes: number): Promise<void> {
     await this.#load();
-    for (const data of this.#copies.keys()) {
-      if (this.#parts.ledger.has(data)) continue;
+    for (const data of this.#doubtful) {
       await pace(this.#parts.stop);
-      this.#drop(data);
+      this.#doubtful.delete(data);
+      if (!this.#parts.ledger.has(data)) this.#drop(data);
     }
     this.#dropOldest(limitBytes, SPARES.filesMax);
   }
@@ -139,6 +145,7 @@ export class Spares {
       if (stat?.isFile()) found.push({ data, size: stat.size, madeMs: stat.mtimeMs });
     }
     for (const it of found.sort((a, b) => a.madeMs - b.madeMs)) this.#remember(it.data, it);
+    for (const { data } of found) this.#doubtful.add(data);
     this.#isRead = true;
   }
 

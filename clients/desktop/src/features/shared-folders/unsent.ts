@@ -1,6 +1,5 @@
 // Which changes of a shared folder have not left this device, and why.
 
-import type { Bytes } from '@rockpool/protocol';
 import { backupOf } from './backup-facts.ts';
 import type { Folder } from './folder.ts';
 import type { UnsentChanges } from './folder-rows.ts';
@@ -12,9 +11,6 @@ type Deliveries = ReadonlyMap<string, ReadonlyMap<string, Delivery>>;
 
 /** If changes stay for several reasons, the first of these is named. */
 const REASONS = ['unreachable', 'noRoom', 'needsComputer', 'tooLarge'] as const;
-
-/** By a batch's bytes, because reading its author decodes it. */
-const authors = new WeakMap<Bytes, string>();
 
 /** What the backup lacks comes first. While that keeps the folder, it alone decides whether changes count as staying here. */
 export function unsentOf(folders: SharedFolders, folder: Folder): readonly UnsentChanges[] {
@@ -73,7 +69,7 @@ export function onlyHere(
   const lacked = backup?.lacked();
   const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
   const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
-  const isOwn = (id: string) => host.describe(authorOf(folder, id)).id === host.self;
+  const isOwn = (id: string) => host.describe(batches.authorOf(id) ?? '').id === host.self;
   const isOwedToAll = (id: string) => all.length > 0 && all.every(([, each]) => each.has(id));
   // A computer also confirms changes whose content it has not got, or does not want.
   const hasLeft = (id: string) =>
@@ -101,12 +97,4 @@ function isFetching({ isStopped, progress, folder }: Following): boolean {
   if (isStopped) return false;
   if (progress === undefined) return true;
   return progress.isBehind === 1 && progress.files > folder.puller.problems.size;
-}
-
-function authorOf({ parts: { ledger } }: Folder, id: string): string {
-  const bytes = ledger.batches.get(id);
-  if (bytes === undefined) return '';
-  const author = authors.get(bytes) ?? ledger.batches.authorOf(id) ?? '';
-  authors.set(bytes, author);
-  return author;
 }

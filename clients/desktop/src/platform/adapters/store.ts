@@ -173,6 +173,11 @@ class LevelDeviceStore implements DeviceStore {
         const [value] = await this.#reading(this.#database.getMany([stored]));
         return value === undefined ? undefined : payloadOf(stored, value);
       },
+      getSync: (key) => {
+        const stored = keyOf(kind, key);
+        const value = this.#database.getSync(stored);
+        return value === undefined ? undefined : payloadOf(stored, value);
+      },
       write: async (rows, erased = []) => {
         // The engine may still write after it was stopped. That must not be reported as a disk failure.
         if (this.#closed) throw this.#failed ?? new Error('the store is closed');

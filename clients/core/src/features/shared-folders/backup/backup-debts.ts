@@ -2,7 +2,9 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
-import { type Debt, debtsOf } from '../folder-index/backup-plan.ts';
+import { type Debt, debtsOf, isLacked } from '../folder-index/backup-plan.ts';
+import type { Version } from '../folder-index/folder-index.ts';
+import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import { LINE_BYTES, packedBytesOf } from '../parcel-file.ts';
 import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
@@ -16,13 +18,16 @@ export class BackupDebts {
   readonly #backup: BackupParcels;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
-  /** Each takes a pass over the whole index. */
+  readonly #lacked: MatchingPaths;
+  /** The keys of the parcels with which `#lacked` was last compared. */
+  #compared: readonly string[] = [];
   readonly #known = new WeakMap<object, { revision: string; debts: ReadonlyMap<string, Debt> }>();
 
   constructor(backup: BackupParcels, stored: StoredFolder, copy: Copy) {
     this.#backup = backup;
     this.#stored = stored;
     this.#copy = copy;
+    this.#lacked = new MatchingPaths(copy.index);
   }
 
   /** By batch: what must be uploaded. */
@@ -93,8 +98,19 @@ export class BackupDebts {
   #against(there: ReadonlySet<string>): ReadonlyMap<string, Debt> {
     const [revision, known] = [this.#copy.revision(), this.#known.get(there)];
     if (known?.revision === revision) return known.debts;
-    const debts = debtsOf(this.#copy.index, there, this.#copy);
+    const debts = debtsOf(this.#lackedVersions(), there, this.#copy);
     this.#known.set(there, { revision, debts });
     return debts;
+  }
+
+  /** What an empty device would not find. Only the loss of a parcel takes a pass over the whole index. */
+  #lackedVersions(): readonly Version[] {
+    const unnamed = this.unnamed();
+    const named = this.#stored.listed().filter((it) => !unnamed.includes(it));
+    const keys = new Set(named.map(({ key }) => key));
+    if (!this.#compared.every((key) => keys.has(key))) this.#lacked.reset();
+    this.#compared = [...keys];
+    const there = this.#stored.items(unnamed);
+    return this.#lacked.versions((it) => isLacked(it, there));
   }
 }

@@ -6,8 +6,9 @@ import { Turns } from '../../../base/turns.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { Room } from '../../../pool/room.ts';
 import { acceptedChanges } from '../batch-rules.ts';
-import { outrankedIn } from '../folder-index/backup-plan.ts';
-import type { FolderIndex, Version } from '../folder-index/folder-index.ts';
+import { isOutranked } from '../folder-index/backup-plan.ts';
+import type { Version } from '../folder-index/folder-index.ts';
+import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { covers } from '../folder-index/version-vector.ts';
 import { type ParcelContent, packedBytesOf, unpackParcel } from '../parcel-file.ts';
 import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
@@ -33,6 +34,7 @@ export class StoredFolder {
   readonly #copy: Copy;
   /** By the key of a parcel. */
   readonly #manifests = new Map<string, Manifest>();
+  readonly #outranked: MatchingPaths;
   readonly #loads = new Turns();
   /** The rows, until their parcels are known. */
   #rows: Map<string, Bytes> | undefined;
@@ -45,6 +47,7 @@ export class StoredFolder {
     this.#room = room;
     this.#parcels = parcels;
     this.#copy = copy;
+    this.#outranked = new MatchingPaths(copy.index);
   }
 
   /** Those of writers, the oldest first. */
@@ -215,8 +218,9 @@ export class StoredFolder {
    * [FOLD-25] The files that do not count, and of which the backup has something to lose: their content, or an earlier version that
    * the author of the winning file has not replaced.
    */
-  async outranked(index: FolderIndex): Promise<readonly Version[]> {
-    const [all, there] = [outrankedIn(index), this.items()];
+  async outranked(): Promise<readonly Version[]> {
+    const { index } = this.#copy;
+    const [all, there] = [this.#outranked.versions((it) => isOutranked(index, it)), this.items()];
     const isSaved = ({ size, data }: FolderChange) => size === 0 || there.has(data);
     if (all.every(isSaved)) return all;
     const before = await this.past();

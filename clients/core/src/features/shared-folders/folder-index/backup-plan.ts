@@ -27,11 +27,20 @@ function hasContent({ kind, size }: FolderChange): boolean {
   return kind === 'file' && size > 0;
 }
 
+/** Whether the backup lacks the version's batch or its content. */
+export function isLacked(version: Version, there: Items): boolean {
+  return !there.has(version.batch) || (hasContent(version) && !there.has(version.data));
+}
+
 /** By batch. `here` has the items that this device can upload. */
-export function debtsOf(index: FolderIndex, there: Items, here: Items): ReadonlyMap<string, Debt> {
+export function debtsOf(
+  versions: Iterable<Version>,
+  there: Items,
+  here: Items,
+): ReadonlyMap<string, Debt> {
   const debts = new Map<string, Debt>();
   const isOwed = (item: string) => !there.has(item) && here.has(item);
-  for (const version of allVersions(index)) {
+  for (const version of versions) {
     const { batch, data, size, kind } = version;
     const owesContent = hasContent(version) && isOwed(data);
     if (!owesContent && !isOwed(batch)) continue;
@@ -74,11 +83,9 @@ export function neededItems(batches: readonly DatedChanges[], there: Items, sinc
   return needed;
 }
 
-/** The file versions that lose against another one, and that nobody sees until they get a name of their own (FOLD-6). */
-export function outrankedIn(index: FolderIndex): readonly Version[] {
-  return [...allVersions(index)].filter(
-    ({ kind, path, data }) => kind === 'file' && index.target(path)?.data !== data,
-  );
+/** Whether a file loses against another version, so that nobody sees it until it gets a name of its own (FOLD-6). */
+export function isOutranked(index: FolderIndex, { kind, path, data }: Version): boolean {
+  return kind === 'file' && index.target(path)?.data !== data;
 }
 
 interface Weighed {

@@ -2,13 +2,14 @@
 // same on all devices that have the same batches, in whatever order these came.
 
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
-import { ancestorsOf } from './paths.ts';
+import { ancestorsOf, isWithin } from './paths.ts';
 import { covers, merged, sumOf, withCounter } from './version-vector.ts';
 
 const NO_CONTENT = { size: 0, data: '', isExecutable: false, modifiedMs: 0 };
 export const DELETED: FolderContent = { kind: 'deleted', ...NO_CONTENT };
 export const FOLDER: FolderContent = { kind: 'folder', ...NO_CONTENT };
 
+const RECENT_PATHS = 4_096;
 const RANKS = { deleted: 0, link: 1, file: 2, folder: 3 } as const;
 
 export interface Version extends FolderChange {
@@ -44,21 +45,60 @@ function exists(versions: readonly Version[]): boolean {
   return (versions[0]?.kind ?? 'deleted') !== 'deleted';
 }
 
-export class FolderIndex {
-  readonly #versions = new Map<string, readonly Version[]>();
+/** The part of a Map that an index needs. */
+export interface IndexMap<V> {
+  get(key: string): V | undefined;
+  has(key: string): boolean;
+  set(key: string, value: V): void;
+  delete(key: string): void;
+  /** It may leave out the keys that lack the prefix. */
+  keys(prefix?: string): Iterable<string>;
+}
+
+export interface IndexMaps {
+  readonly versions: IndexMap<readonly Version[]>;
   /** How many paths exist below each path. */
-  readonly #below = new Map<string, number>();
+  readonly below: IndexMap<number>;
   /** How many versions of each batch are in the index. */
-  readonly #uses = new Map<string, number>();
-  #size = 0;
+  readonly uses: IndexMap<number>;
+}
+
+export class FolderIndex {
+  readonly #versions: IndexMaps['versions'];
+  readonly #below: IndexMaps['below'];
+  readonly #uses: IndexMaps['uses'];
+  #size: number;
+  /** The paths that were touched last. */
+  #recent: string[] = [];
+  #revision = 0;
+
+  /** An agent gives maps that are in its store, and the number of versions in them. */
+  constructor(maps?: IndexMaps, size = 0) {
+    this.#versions = maps?.versions ?? new Map();
+    this.#below = maps?.below ?? new Map();
+    this.#uses = maps?.uses ?? new Map();
+    this.#size = size;
+  }
 
   /** The number of versions. */
   get size(): number {
     return this.#size;
   }
 
-  paths(): Iterable<string> {
-    return this.#versions.keys();
+  /** Rises with each touched path. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** The paths whose versions or target may have changed since then. Undefined if they are too many. */
+  touchedSince(revision: number): readonly string[] | undefined {
+    const start = this.#recent.length - (this.#revision - revision);
+    return start < 0 ? undefined : this.#recent.slice(start);
+  }
+
+  /** The paths at and below `top`. */
+  *paths(top = ''): Generator<string> {
+    for (const path of this.#versions.keys(top)) if (isWithin(path, top)) yield path;
   }
 
   versions(path: string): readonly Version[] {
@@ -104,11 +144,14 @@ export class FolderIndex {
       }
     }
     use(batch, -1);
+    this.#revision += touched.length;
+    for (const path of touched) this.#recent.push(path);
+    if (this.#recent.length > 2 * RECENT_PATHS) this.#recent = this.#recent.slice(-RECENT_PATHS);
     return { touched, unused };
   }
 }
 
-export function count(counts: Map<string, number>, key: string, by: number): number {
+export function count(counts: IndexMap<number>, key: string, by: number): number {
   const sum = (counts.get(key) ?? 0) + by;
   if (sum === 0) counts.delete(key);
   else counts.set(key, sum);

@@ -1,7 +1,7 @@
 // Lists what an index says is in a folder.
 
 import type { FolderIndex, Version } from './folder-index.ts';
-import { childOf, isLitter, isWithin } from './paths.ts';
+import { childOf, isLitter } from './paths.ts';
 
 export interface Listed {
   readonly path: string;
@@ -14,9 +14,10 @@ export interface Listed {
 
 /** The versions that count, at and below `top`. Deleted paths are left out. */
 export function* versionsIn(index: FolderIndex, top: string): Generator<Version> {
-  for (const path of index.paths()) {
-    const [version] = isWithin(path, top) ? index.versions(path) : [];
-    if (version && version.kind !== 'deleted' && index.target(path) === version) yield version;
+  for (const path of index.paths(top)) {
+    const [version] = index.versions(path);
+    const counts = version && index.target(path)?.kind === version.kind;
+    if (counts && version.kind !== 'deleted') yield version;
   }
 }
 

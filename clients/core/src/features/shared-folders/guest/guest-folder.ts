@@ -154,7 +154,7 @@ export class GuestFolder {
     if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
     this.#searched = [revision, there];
     await room.host.writer.settled();
-    for (const file of await this.backup.stored.outranked(index)) {
+    for (const file of await this.backup.stored.outranked()) {
       const batch = await room.host.platform.store.get(
         rowKeys.folderBatches(room.ref[1], id) + file.batch,
       );

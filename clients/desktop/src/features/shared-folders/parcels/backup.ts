@@ -43,7 +43,7 @@ export class ComputerBackup extends FolderBackup {
       },
       revision: () => `${batches.newestSeq} ${ledger.generation.number} ${ledger.counts.files}`,
       has: (item) =>
-        batches.get(item) !== undefined ||
+        batches.has(item) ||
         Iterator.from(ledger.pathsOf(item)).some(isShared) ||
         bin.find(item) !== undefined,
       batch: (id) => batches.get(id),
@@ -102,7 +102,7 @@ export class ComputerBackup extends FolderBackup {
   /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */
   async keepOutranked(): Promise<void> {
     const { folder, mail, topic, computers } = this.#host;
-    const { index, batches } = folder.parts.ledger;
+    const { batches } = folder.parts.ledger;
     if (!this.isOn || this.reading !== 'done' || folder.puller.isBusy) return;
     const there = this.stored.items();
     const on = computers().filter(
@@ -111,7 +111,7 @@ export class ComputerBackup extends FolderBackup {
     const key = `${batches.newestSeq} ${on.length}`;
     if (this.#searched?.[0] === key && this.#searched[1] === there) return;
     this.#searched = [key, there];
-    const lost = (await this.stored.outranked(index)).filter(({ batch }) => {
+    const lost = (await this.stored.outranked()).filter(({ batch }) => {
       const author = topic.describe(batches.authorOf(batch) ?? '').id;
       return !on.some(({ device }) => device === author);
     });

@@ -78,7 +78,7 @@ export class GuestParcelSender {
   #listed(bytesMax: number): readonly string[] {
     const { batches } = this.#host.folder.parts.ledger;
     const { ids } = batches.list(0, Infinity);
-    const bytes = ids.reduce((sum, id) => sum + (batches.get(id)?.length ?? 0), 0);
+    const bytes = ids.reduce((sum, id) => sum + (batches.summaryOf(id)?.size ?? 0), 0);
     return bytes <= Math.min(bytesMax, FOR_GUESTS.listBytes) ? ids : [];
   }
 

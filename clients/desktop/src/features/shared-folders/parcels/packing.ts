@@ -9,6 +9,7 @@ import {
 } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import type { Summary } from '../batches.ts';
 import type { FolderParts } from '../folder-parts.ts';
 import type { Ledger } from '../ledger.ts';
 import { PARCELS } from '../limits.ts';
@@ -64,24 +65,28 @@ export function contentOf(parts: FolderParts, packed: Packed): ParcelContent {
 
 /** How many files of the batch a parcel of this size cannot have. */
 export function tooLargeFiles(ledger: Ledger, id: string, bytesMax: number): number {
-  const [batch, had] = [ledger.batches.get(id), new Set<string>()];
-  if (batch === undefined || wholeBytesOf(batch) <= bytesMax) return 0;
+  const batch = wholeBytesOf(ledger, id) > bytesMax ? ledger.batches.get(id) : undefined;
+  if (batch === undefined) return 0;
+  const had = new Set<string>();
   const count = (max: number) => filesOf(ledger, id, batch, { had, bytesMax: max }).size;
   return count(Infinity) - count(bytesMax);
 }
 
 /** A window asks for the state several times a second, which must not decode all batches each time. */
-const wholeBytes = new WeakMap<Bytes, number>();
+const wholeBytes = new WeakMap<Summary, number>();
 
 /** The size of a parcel with this batch and all content that it names. */
-function wholeBytesOf(batch: Bytes): number {
-  const bytes =
-    wholeBytes.get(batch) ??
-    decoded(batch).changes.reduce(
-      (sum, { size }) => sum + LINE_BYTES + packedBytesOf(size),
-      batch.length + 2 * LINE_BYTES,
-    );
-  wholeBytes.set(batch, bytes);
+function wholeBytesOf({ batches }: Ledger, id: string): number {
+  const summary = batches.summaryOf(id);
+  if (summary === undefined) return 0;
+  const known = wholeBytes.get(summary);
+  if (known !== undefined) return known;
+  const batch = batches.get(id);
+  const bytes = (batch ? decoded(batch).changes : []).reduce(
+    (sum, { size }) => sum + LINE_BYTES + packedBytesOf(size),
+    summary.size + 2 * LINE_BYTES,
+  );
+  wholeBytes.set(summary, bytes);
   return bytes;
 }
 

@@ -34,7 +34,7 @@ export class ParcelReceiver {
     const mayCome = (it: Parcel) =>
       !mail.parcels.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
     const isHere = (it: Parcel) =>
-      this.#taking.get(it)?.files || it.batches.every((id) => batches.get(id));
+      this.#taking.get(it)?.files || it.batches.every((id) => batches.has(id));
     return this.#forThisCopy().filter((it) => !isHere(it) && mayCome(it));
   }
 
@@ -142,7 +142,7 @@ export class ParcelReceiver {
     const misses = files.some(({ path }) => folder.puller.problems.get(path) === 'unavailable');
     // The guest may be gone before the other computers are on.
     for (const id of parcel.to ? [] : parcel.batches)
-      if (ledger.batches.get(id)) ledger.owed.add(id);
+      if (ledger.batches.has(id)) ledger.owed.add(id);
     await folder.inTurn(save);
     await mail.parcels.confirm(parcel, folder.settings.writer, {
       ...ledger.lacked,

@@ -37,7 +37,7 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
       kind: kindOf(folder, path),
     }));
   const paths = words
-    ? [...ledger.allHeld().keys()].filter(matcher(listing))
+    ? Array.from(ledger.allHeld(), ([path]) => path).filter(matcher(listing))
     : ledger.childrenOf(directory);
   const here = paths.map((path) => ({ ...fileAt(folder, path), kind: kindOf(folder, path) }));
   const inIndex = () =>
