@@ -135,11 +135,11 @@ t.test('a folder with a newer or damaged index is refused, and nothing is lost',
   const { network, a, b } = await pair(t, { one: '1' });
   const prefix = `shared-folder/${b.folder.settings.id}/`;
   await b.stop();
-  t.equal(new TextDecoder().decode(await b.store.get(`${prefix}version`)), '{"v":1}');
+  t.equal(new TextDecoder().decode(await b.store.get(`${prefix}version`)), '{"v":2}');
   const putBack = await b.backUpStore();
   for (const [key, row, code] of [
-    ['version', '{"v":2}', 'AGENT_STORE_VERSION'],
-    ['h/0', '["one",{"kind":"file"}]', 'AGENT_STORE_DAMAGED'],
+    ['version', '{"v":3}', 'AGENT_STORE_VERSION'],
+    ['totals', '{"versions":1}', 'AGENT_STORE_DAMAGED'],
     ['generation', '{', 'AGENT_STORE_DAMAGED'],
   ] as const) {
     await b.store.write([[prefix + key, Buffer.from(row)]]);
@@ -154,7 +154,7 @@ t.test('a folder with a newer or damaged index is refused, and nothing is lost',
   await holds(b, { one: '1', two: '2' });
   await b.folders.leave(b.folder);
   t.ok(await b.store.get(`${prefix}version`), 'the version stays with the index');
-  await b.store.write([[`${prefix}version`, Buffer.from('{"v":2}')]]);
+  await b.store.write([[`${prefix}version`, Buffer.from('{"v":3}')]]);
   await t.rejects(b.join(), { code: 'AGENT_STORE_VERSION' });
 });
 

@@ -96,8 +96,7 @@ export function ledgerMaps(rows: Rows) {
     uses: map('uses', COUNT),
     /** By directory and name. */
     held: map('held', HELD),
-    /** The held files, by the beginning of their hash and their path. */
-    content: map('content', COUNT),
+    twins: map('twins', COUNT),
     /** The files and links of the index whose content is not at their path. */
     lacked: map('lacked', COUNT),
     gitignores: map('gitignores', COUNT),

@@ -13,6 +13,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { Batches, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
+import { ContentPaths } from './content-paths.ts';
 import { isGitignore } from './folder-index/git-rules.ts';
 import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';
@@ -22,8 +23,6 @@ import { heldRowShape, totalsShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 
 const TOTALS_ROW = 'totals';
-/** The map of content has this many digits of a hash. What it finds is compared with the whole hash. */
-const HASH_DIGITS = 12;
 
 export class Ledger {
   readonly index: FolderIndex;
@@ -43,6 +42,7 @@ export class Ledger {
   /** Called with the hash of a file that a path no longer holds. */
   onReleased = (_data: string) => {};
   readonly #maps: ReturnType<typeof ledgerMaps>;
+  readonly #content: ContentPaths;
   readonly #lacked = { files: 0, bytes: 0 };
   readonly #excused = new Set<string>();
   readonly #hasMaps: boolean;
@@ -57,6 +57,7 @@ export class Ledger {
     this.former = new FormerVersions(rows);
     this.owed = new Owed(rows);
     this.#maps = ledgerMaps(rows);
+    this.#content = new ContentPaths(rows, this.#maps.twins);
     this.#hasMaps = totals !== undefined;
     this.index = new FolderIndex(this.#maps, totals?.versions);
     Object.assign(this.counts, totals?.counts);
@@ -165,11 +166,7 @@ export class Ledger {
 
   /** The paths of the files with this hash. */
   *pathsOf(data: string): Generator<string> {
-    const prefix = contentKey(data, '');
-    for (const key of this.#maps.content.keys(prefix)) {
-      const path = key.slice(prefix.length);
-      if (this.held(path)?.data === data) yield path;
-    }
+    for (const path of this.#content.of(data)) if (this.held(path)?.data === data) yield path;
   }
 
   has(data: string): boolean {
@@ -264,8 +261,8 @@ export class Ledger {
     if (held.kind !== 'file') return;
     this.counts.files += by;
     this.counts.bytes += by * held.size;
-    if (by === 1) this.#maps.content.set(contentKey(held.data, path), 1);
-    else this.#maps.content.delete(contentKey(held.data, path));
+    if (by === 1) this.#content.add(held.data, path);
+    else this.#content.delete(held.data, path);
   }
 
   #countLacked(path: string, by: 1 | -1): void {
@@ -289,8 +286,4 @@ function heldKey(path: string): string {
 function pathOfHeldKey(key: string): string {
   const at = key.indexOf('\0');
   return childOf(key.slice(0, at), key.slice(at + 1));
-}
-
-function contentKey(data: string, path: string): string {
-  return `${data.slice(0, HASH_DIGITS)} ${path}`;
 }

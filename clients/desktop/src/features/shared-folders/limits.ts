@@ -53,7 +53,7 @@ export const UNTOLD_BYTES_MAX = 32 * 2 ** 20;
 export const LARGE_FILE_BYTES = 32 * 2 ** 20;
 /** A page of a stored map is split beyond this size. A working folder keeps this many pages of each map in memory. */
 export const PAGE_BYTES = 4_096;
-export const CACHED_PAGES_MAX = 2_048;
+export const CACHED_PAGES_MAX = 512;
 /** Once the index has this many versions, further batches of other devices are refused. */
 export const VERSIONS_MAX = 2_000_000;
 export const IGNORE_FILE_BYTES_MAX = 256 * 1024;

@@ -61,6 +61,7 @@ export const pageShape = <T>(value: Shape<T>) =>
     { values: array(value, Infinity), children: array(number, Infinity), lastId: number },
   );
 export const countShape = number;
+export const pathShape = text;
 export const storedVersionsShape = array(
   tuple(kind, number, text, flag, number, vector, text),
   Infinity,

@@ -1,0 +1,44 @@
+// The paths of a folder's held files, by the beginning of their hash. Hashes lie anywhere in a sorted map, so that each new file would
+// rewrite a page. One path of a hash therefore has a row of its own, and only the others are in a map.
+
+import { pathShape } from './row-shapes.ts';
+import type { Rows } from './rows.ts';
+import type { StoredMap } from './stored-map.ts';
+
+const PREFIX = 'c/';
+const HASH_DIGITS = 16;
+
+export class ContentPaths {
+  readonly #rows: Rows;
+  readonly #twins: StoredMap<number>;
+
+  constructor(rows: Rows, twins: StoredMap<number>) {
+    this.#rows = rows;
+    this.#twins = twins;
+  }
+
+  /** The caller must compare the whole hash. */
+  *of(data: string): Generator<string> {
+    const key = keyOf(data);
+    const first = this.#rows.getJson(key, pathShape);
+    if (first !== undefined) yield first;
+    for (const it of this.#twins.keys(`${key} `)) yield it.slice(key.length + 1);
+  }
+
+  /** For a path that is not listed. */
+  add(data: string, path: string): void {
+    const key = keyOf(data);
+    if (this.#rows.get(key) === undefined) this.#rows.putJson(key, path);
+    else this.#twins.set(`${key} ${path}`, 1);
+  }
+
+  delete(data: string, path: string): void {
+    const key = keyOf(data);
+    if (this.#rows.getJson(key, pathShape) === path) this.#rows.put(key, undefined);
+    else this.#twins.delete(`${key} ${path}`);
+  }
+}
+
+function keyOf(data: string): string {
+  return PREFIX + data.slice(0, HASH_DIGITS);
+}
