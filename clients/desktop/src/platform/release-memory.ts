@@ -1,7 +1,7 @@
 // V8 collects garbage only while a program allocates. So after the scan of a large folder, an agent at rest would keep
 // hundreds of MiB for hours, and after its start or a window about 15 MiB.
 
-import { createRequire } from 'node:module';
+import { createRequire, flushCompileCache } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -9,7 +9,7 @@ import { HAS_LINUX_LIBC } from '@rockpool/system/abilities';
 
 /** The collection stops all other work for a moment, so the agent must have been this idle for this long. */
 const REST = { ms: 5_000, utilization: 0.05 };
-const GROWTH_BYTES_MIN = 48 * 2 ** 20;
+const GROWTH_BYTES_MIN = 16 * 2 ** 20;
 /** By then a starting engine has connected, and has loaded the rest of its code. */
 const SOON_MS = 20_000;
 
@@ -33,6 +33,8 @@ export function releaseMemoryAtRest(restMs = REST.ms): void {
     if (performance.eventLoopUtilization(before).utilization > REST.utilization) {
       return releaseMemoryAtRest(restMs);
     }
+    // Node keeps its compile cache in memory until it has written it, which it otherwise does at the exit.
+    flushCompileCache();
     // The flag gives `gc` to new contexts only. This flavour also shrinks the space for new objects.
     setFlagsFromString('--expose-gc');
     runInNewContext('gc')({ type: 'major', execution: 'sync', flavor: 'last-resort' });
