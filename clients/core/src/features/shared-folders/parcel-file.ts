@@ -50,6 +50,18 @@ export interface ParcelContent {
   get(hash: string, part: number): Promise<Bytes | undefined>;
 }
 
+export interface UnpackedParcel extends ParcelContent {
+  /** Where each file begins, by its hash. */
+  readonly offsets: ReadonlyMap<string, number>;
+}
+
+/** The offset and the length of a FOLDER_PART of the file that begins at `offset`. */
+export function rangeOfPart(offset: number, size: number, part: number): [number, number] {
+  if (part === FOLDER_PART.hashes) return [offset, hashesBytesOf(size)];
+  const block = part - FOLDER_PART.firstBlock;
+  return [offset + hashesBytesOf(size) + block * blockBytesOf(size), lengthOf(size, block)];
+}
+
 /** The bytes that a file adds to a parcel, apart from its line in the manifest. */
 export function packedBytesOf(size: number): number {
   return hashesBytesOf(size) + size;
@@ -105,7 +117,7 @@ export function packParcel(content: ParcelContent): FileSource & { readonly head
 export async function unpackParcel({
   size,
   read,
-}: Pick<FileSource, 'size' | 'read'>): Promise<ParcelContent | undefined> {
+}: Pick<FileSource, 'size' | 'read'>): Promise<UnpackedParcel | undefined> {
   if (size < LENGTH_BYTES) return undefined;
   const start = await read(0, LENGTH_BYTES);
   const length = new DataView(start.buffer, start.byteOffset).getUint32(0);
@@ -121,12 +133,9 @@ export async function unpackParcel({
   }
   const get = async (hash: string, part: number) => {
     const [fileSize, offset] = [files.get(hash), offsets.get(hash)];
-    const block = part - FOLDER_PART.firstBlock;
     if (fileSize === undefined || offset === undefined) return undefined;
-    if (part === FOLDER_PART.hashes) return read(offset, hashesBytesOf(fileSize));
-    const at = offset + hashesBytesOf(fileSize) + block * blockBytesOf(fileSize);
-    return read(at, lengthOf(fileSize, block));
+    return read(...rangeOfPart(offset, fileSize, part));
   };
   const { batches, times } = manifest.value;
-  return end === size ? { batches, times, files, get } : undefined;
+  return end === size ? { batches, times, files, offsets, get } : undefined;
 }

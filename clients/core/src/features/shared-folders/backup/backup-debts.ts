@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
-import { type Debt, debtsOf, isLacked } from '../folder-index/backup-plan.ts';
+import { type Debt, debtsOf, type Items, isLacked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
@@ -91,11 +91,11 @@ export class BackupDebts {
     return { batches, files, isFull: false };
   }
 
-  #isOwed(batch: string, there: ReadonlySet<string>): boolean {
+  #isOwed(batch: string, there: Items): boolean {
     return !there.has(batch) && this.#copy.has(batch);
   }
 
-  #against(there: ReadonlySet<string>): ReadonlyMap<string, Debt> {
+  #against(there: Items): ReadonlyMap<string, Debt> {
     const [revision, known] = [this.#copy.revision(), this.#known.get(there)];
     if (known?.revision === revision) return known.debts;
     const debts = debtsOf(this.#lackedVersions(), there, this.#copy);

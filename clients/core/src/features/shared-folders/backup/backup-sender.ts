@@ -129,8 +129,8 @@ export class BackupSender {
     if (lost.length === 0) return [];
     const [inUse, there] = [itemsOf(this.#copy.index), stored.items()];
     return lost.filter((parcel) => {
-      const items = stored.manifestOf(parcel)?.items;
-      return items && [...items.keys()].every((it) => there.has(it) || !inUse.has(it));
+      const items = stored.itemsOfParcel(parcel);
+      return items?.every((it) => there.has(it) || !inUse.has(it));
     });
   }
 

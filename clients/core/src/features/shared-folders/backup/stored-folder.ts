@@ -6,24 +6,20 @@ import { Turns } from '../../../base/turns.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { Room } from '../../../pool/room.ts';
 import { acceptedChanges } from '../batch-rules.ts';
-import { isOutranked } from '../folder-index/backup-plan.ts';
+import { type Items, isOutranked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { covers } from '../folder-index/version-vector.ts';
-import { type ParcelContent, packedBytesOf, unpackParcel } from '../parcel-file.ts';
+import { rangeOfPart, type UnpackedParcel, unpackParcel } from '../parcel-file.ts';
 import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
 import type { Copy } from './copy.ts';
+import { ParcelItems } from './parcel-items.ts';
 
 /** The manifests that are read in one go. */
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
 
 /** Among the heads: the long upload that is under way. */
 export const BEGUN_ROW = 'begun';
-
-export interface Manifest extends Pick<ParcelContent, 'files' | 'get'> {
-  /** The bytes of each batch and file, by its hash. */
-  readonly items: ReadonlyMap<string, number>;
-}
 
 export class StoredFolder {
   isLoaded = false;
@@ -32,8 +28,9 @@ export class StoredFolder {
   readonly #room: Room;
   readonly #parcels: BackupParcels;
   readonly #copy: Copy;
-  /** By the key of a parcel. */
-  readonly #manifests = new Map<string, Manifest>();
+  /** The parcels that have been read, by their key. */
+  readonly #read = new Map<string, BackupParcel>();
+  readonly #places = new ParcelItems();
   readonly #outranked: MatchingPaths;
   readonly #loads = new Turns();
   /** The rows, until their parcels are known. */
@@ -41,7 +38,7 @@ export class StoredFolder {
   /** The keys of the parcels that did not come, or whose batches do not count yet. */
   readonly #failed = new Set<string>();
   /** The last two results of `items`, by the keys of their parcels. */
-  readonly #items = new Map<string, ReadonlySet<string>>();
+  readonly #items = new Map<string, Items>();
 
   constructor(room: Room, parcels: BackupParcels, copy: Copy) {
     this.#room = room;
@@ -64,13 +61,14 @@ export class StoredFolder {
     return this.#copy.definition.writers?.some((it) => equalBytes(it, account)) ?? true;
   }
 
-  manifestOf({ key }: BackupParcel): Manifest | undefined {
-    return this.#manifests.get(key);
+  /** Undefined unless the parcel has been read. It takes a pass over all items. */
+  itemsOfParcel({ key }: BackupParcel): readonly string[] | undefined {
+    return this.#read.has(key) ? this.#places.listIn(new Set([key])) : undefined;
   }
 
   /** The parcels that have been read, and that the backup lists. */
   listed(): readonly BackupParcel[] {
-    return this.all().filter((it) => this.#manifests.has(it.key) && !this.isLost(it));
+    return this.all().filter((it) => this.#read.has(it.key) && !this.isLost(it));
   }
 
   isLost(parcel: BackupParcel): boolean {
@@ -78,15 +76,15 @@ export class StoredFolder {
   }
 
   unread(): readonly BackupParcel[] {
-    return this.all().filter(({ key }) => !this.#manifests.has(key));
+    return this.all().filter(({ key }) => !this.#read.has(key));
   }
 
   hasFailed({ key }: BackupParcel): boolean {
     return this.#failed.has(key);
   }
 
-  /** The items of the listed parcels. The set keeps its identity while they are the same. */
-  items(except: readonly BackupParcel[] = []): ReadonlySet<string> {
+  /** The items of the listed parcels. The result keeps its identity while they are the same. */
+  items(except: readonly BackupParcel[] = []): Items {
     const listed = this.listed().filter((it) => !except.includes(it));
     const keys = listed.map(({ key }) => key).join();
     const all = this.#items.get(keys) ?? this.itemsIn(listed);
@@ -96,17 +94,16 @@ export class StoredFolder {
     return all;
   }
 
-  itemsIn(parcels: readonly BackupParcel[]): Set<string> {
-    const all = new Set<string>();
-    for (const { key } of parcels)
-      for (const item of this.#manifests.get(key)?.items.keys() ?? []) all.add(item);
-    return all;
+  itemsIn(parcels: readonly BackupParcel[]): Items {
+    return this.#places.in(new Set(parcels.map(({ key }) => key)));
   }
 
   /** [FOLD-10] Whoever uses the result must check its hash. Rejects with NotNow if the backup does not answer. */
   async get(hash: string, part: number): Promise<Bytes | undefined> {
-    for (const manifest of [...this.#manifests.values()].reverse()) {
-      const content = manifest.files.has(hash) ? await manifest.get(hash, part) : undefined;
+    for (const { parcel: key, size, offset } of this.#places.placesOf(hash)) {
+      const parcel = this.#read.get(key);
+      if (parcel === undefined || offset === undefined) continue;
+      const content = await this.#parcels.streams.read(parcel, ...rangeOfPart(offset, size, part));
       if (content?.length) return content;
     }
     return undefined;
@@ -130,12 +127,12 @@ export class StoredFolder {
     }
     this.isLoaded = true;
     const known = new Set(this.all().map(({ key }) => key));
-    for (const key of this.#parcels.isRead
-      ? [...this.#manifests.keys(), ...(this.#rows?.keys() ?? [])]
-      : []) {
-      if (known.has(key)) continue;
-      this.#manifests.delete(key);
-      this.#rows?.delete(key);
+    const stored = this.#parcels.isRead ? [...this.#read.keys(), ...this.#rows.keys()] : [];
+    const gone = new Set(stored.filter((key) => !known.has(key)));
+    this.#places.delete(gone);
+    for (const key of gone) {
+      this.#read.delete(key);
+      this.#rows.delete(key);
       this.#copy.heads.put(key, undefined);
     }
   }
@@ -160,24 +157,26 @@ export class StoredFolder {
 
   /** For a parcel whose batches the copy has. */
   async note(parcel: BackupParcel, head: Bytes, isStored = false): Promise<void> {
-    const { batches, files, get } = await this.unpack(parcel, head);
-    const items = new Map([...files].map(([hash, size]) => [hash, packedBytesOf(size)]));
-    for (const batch of batches) items.set(toHex(sha256Bytes(batch)), batch.length);
-    this.#manifests.set(parcel.key, { files, get, items });
+    const [{ batches, files, offsets }, { key }] = [await this.unpack(parcel, head), parcel];
+    if (!this.#read.has(key)) {
+      for (const [hash, size] of files)
+        this.#places.add(hash, { parcel: key, size, offset: offsets.get(hash) });
+      for (const it of batches)
+        this.#places.add(toHex(sha256Bytes(it)), {
+          parcel: key,
+          size: it.length,
+          offset: undefined,
+        });
+    }
+    this.#read.set(key, parcel);
     if (!isStored) this.#copy.heads.put(parcel.key, head);
   }
 
   /** A parcel that cannot be read is empty. */
-  async unpack(parcel: BackupParcel, given: Bytes): Promise<ParcelContent> {
-    // The head may have megabytes, and is not needed afterwards.
-    let head: Bytes | undefined = given;
-    const read = async (offset: number, length: number) =>
-      head?.subarray(offset, offset + length) ??
-      (await this.#parcels.streams.read(parcel, offset, length)) ??
-      new Uint8Array(0);
+  async unpack(parcel: BackupParcel, head: Bytes): Promise<Omit<UnpackedParcel, 'get'>> {
+    const read = async (offset: number, length: number) => head.subarray(offset, offset + length);
     const content = await unpackParcel({ size: parcel.size, read });
-    head = undefined;
-    return content ?? { batches: [], files: new Map(), get: async () => undefined };
+    return content ?? { batches: [], files: new Map(), offsets: new Map() };
   }
 
   async unpackDated(parcel: BackupParcel, head: Bytes) {

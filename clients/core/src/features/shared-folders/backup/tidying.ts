@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
 import { neededItems, sharesOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import { LINE_BYTES, type ParcelContent } from '../parcel-file.ts';
+import { LINE_BYTES, type ParcelContent, packedBytesOf } from '../parcel-file.ts';
 import type { BackupParcel } from './backup-parcels.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
@@ -45,7 +45,9 @@ async function weigh({ stored, parcels, inUse, sinceMs }: Tidying) {
   const opened = await Promise.all(
     parcels.map(async ([of, head]) => {
       const { dated, files } = await stored.unpackDated(of, head);
-      return { of, dated, files, items: stored.manifestOf(of)?.items ?? new Map<string, number>() };
+      const items = new Map([...files].map(([hash, size]) => [hash, packedBytesOf(size)]));
+      for (const { id, bytes } of dated) items.set(id, bytes.length);
+      return { of, dated, files, items };
     }),
   );
   const there = stored.itemsIn(opened.map(({ of }) => of));

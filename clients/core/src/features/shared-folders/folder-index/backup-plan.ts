@@ -3,7 +3,7 @@
 import type { FolderChange } from '@rockpool/protocol/live';
 import { FolderIndex, type Version } from './folder-index.ts';
 
-type Items = Pick<ReadonlySet<string>, 'has'>;
+export type Items = Pick<ReadonlySet<string>, 'has'>;
 
 /** What the backup lacks of one batch. */
 export interface Debt {
