@@ -163,6 +163,11 @@ export const fakeMachine = (directory: string) => ({
 });
 
 export const FOLDER = { name: 'Charts', nonce: new Uint8Array(16) };
+/** The files of a batch. A computer lacks the first one, and holds the others, which are equal. */
+export const INDEXED_FILES = ['in/.gitignore', 'in/one', 'two'].map((path) => {
+  const content = { kind: 'file', size: 1, data: '07'.repeat(32), isExecutable: false } as const;
+  return { ...content, path, modifiedMs: 1, vector: [[1, 1]] as const };
+});
 export const REPORTED_FOLDER = { ...FOLDER, name: 'Reported' };
 /** The settings of a folder that keeps the rules of a `.gitignore` file which another device has loosened. */
 export const GUARDED_FOLDER = {

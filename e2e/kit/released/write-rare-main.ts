@@ -433,6 +433,13 @@ for (const [key, head] of await eve.store.list('folderBatch/')) {
   );
 }
 await folderRows.write(async () => {});
+const { Ledger } = await ofAgent('shared-folders/ledger');
+const indexRows = new (await ofAgent('shared-folders/rows')).Rows(eve.store, 'indexed');
+const ledger = await Ledger.load(indexRows, { number: 1, noteChange: () => {} }, 0);
+ledger.addBatch(Uint8Array.of(1), rare.INDEXED_FILES, { madeMs: 1 });
+for (const file of rare.INDEXED_FILES.slice(1))
+  ledger.hold(file.path, { ...file, stamp: 'stamp', hasExecuteBit: false });
+await ledger.save(async () => {});
 const { AccessEnds } = await ofAgent('paid-access/access-ends');
 await (await AccessEnds.load(eve.store)).set({ pool: 'pool', invite: 'invite', untilMs: 7 });
 later.backedUp = await eve.keep();
