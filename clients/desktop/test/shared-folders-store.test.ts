@@ -89,7 +89,7 @@ t.test('[FOLD-31] opening a folder and changing a file use only a few rows', asy
   const changing = meter(a);
   a.write('flat/700', 'new');
   await until('it is stored', () => parts.ledger.counts.bytes === 3 && !a.folder.isBusy);
-  t.ok(changing.read > 0, 'no page was in memory at rest');
+  t.ok(changing.read > 8_000, 'no page was in memory at rest');
   t.ok(changing.read < 40_000, `a change reads ${changing.read} bytes`);
   t.ok(changing.written < 20_000, `a change writes ${changing.written} bytes`);
 });
