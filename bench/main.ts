@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 import { conversationBench } from './src/conversation/conversation-bench.ts';
 import { desktopBench } from './src/desktop/desktop-bench.ts';
 import { eventsBench } from './src/events/events-bench.ts';
+import { everydayBench } from './src/everyday/everyday-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
 import { editsBench } from './src/folder/edits-bench.ts';
 import { folderBench } from './src/folder/folder-bench.ts';
@@ -17,6 +18,7 @@ import { groupsBench } from './src/groups/groups-bench.ts';
 import { growthBench } from './src/growth/growth-bench.ts';
 import {
   type Bench,
+  type EverydayOptions,
   FAILOVER_DEFAULTS,
   type FailoverOptions,
   HEAVY_DEFAULTS,
@@ -56,6 +58,7 @@ const BENCHES: readonly Bench[] = [
   conversationBench,
   desktopBench,
   eventsBench,
+  everydayBench,
   failoverBench,
   folderBench,
   listingBench,
@@ -115,7 +118,11 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --pools N, --chats N, --messages N
                heavy: the size of the person (${Object.values(HEAVY_DEFAULTS).join(', ')})
   --profiles DIRECTORY
-               heavy: write a CPU profile of one more opening of each person there`;
+               heavy: write a CPU profile of one more opening of each person there
+  --seed N     everyday: draws the data (1)
+  --only LIST  everyday: some of start, page, library, commands
+  --package FILE
+               everyday: measure this file of \`npm pack\`, and do not pack the checkout`;
 
 // Child processes are killed at the "exit" event, which does not occur if a signal ends the process.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -153,6 +160,7 @@ async function main(): Promise<number> {
     for (const bench of chosen) {
       const result = await run(bench, options);
       print(options.json ? JSON.stringify(result) : tableOf(result));
+      if (!options.json && bench.conclusion) print(bench.conclusion(result.spread));
       const failure = bench.failure?.(result.spread['ours'] ?? {});
       if (failure !== undefined) printError(`${bench.name}: ${failure}`);
       failed ||= failure !== undefined;
@@ -173,6 +181,7 @@ interface Arguments {
   readonly rounds: number | undefined;
   readonly seconds: number | undefined;
   readonly heavy: HeavyOptions;
+  readonly everyday: EverydayOptions;
   readonly failover: FailoverOptions;
 }
 
@@ -190,6 +199,9 @@ function readArguments(): Arguments | undefined {
         chats: { type: 'string' },
         messages: { type: 'string' },
         profiles: { type: 'string' },
+        seed: { type: 'string', default: '1' },
+        only: { type: 'string' },
+        package: { type: 'string' },
         kills: { type: 'string', default: `${FAILOVER_DEFAULTS.kills}` },
         minutes: { type: 'string', default: `${FAILOVER_DEFAULTS.minutes}` },
       },
@@ -206,7 +218,10 @@ function readArguments(): Arguments | undefined {
       isCount(minutes, MINUTES_MAX);
     const failover = { kills, minutes };
     const heavy = { size: readSize(values), profiles: values.profiles };
-    if (isWithin) return { names: positionals, json, list, help, rounds, seconds, failover, heavy };
+    const everyday = { seed: Number(values.seed), only: values.only, packed: values.package };
+    if (!Number.isSafeInteger(everyday.seed)) throw new Error('a seed is a whole number');
+    if (isWithin)
+      return { names: positionals, json, list, help, rounds, seconds, failover, heavy, everyday };
     printError(
       `the limits are: rounds 1 to ${ROUNDS_MAX}, seconds 1 to ${SECONDS_MAX}, kills 1 to ${KILLS_MAX}, minutes 1 to ${MINUTES_MAX}`,
     );
@@ -236,7 +251,7 @@ function isCount(value: number, max: number): boolean {
 }
 
 async function run(bench: Bench, options: Arguments): Promise<BenchResult> {
-  const { failover, heavy } = options;
+  const { failover } = options;
   const seconds = options.seconds ?? bench.defaultSeconds ?? DEFAULT_SECONDS;
   const rounds = options.rounds ?? bench.defaultRounds ?? DEFAULT_ROUNDS;
   const machine = describeMachine();
@@ -244,7 +259,7 @@ async function run(bench: Bench, options: Arguments): Promise<BenchResult> {
   const { contestants, samples } = await measureContestants(
     bench,
     { rounds, seconds, failover },
-    heavy,
+    options,
   );
   const result = resultOf({
     name: bench.name,
@@ -262,9 +277,9 @@ async function run(bench: Bench, options: Arguments): Promise<BenchResult> {
   return result;
 }
 
-async function measureContestants(bench: Bench, rounds: Rounds, heavy: HeavyOptions) {
+async function measureContestants(bench: Bench, rounds: Rounds, { heavy, everyday }: Arguments) {
   try {
-    const contestants = await bench.contestants(heavy);
+    const contestants = await bench.contestants(heavy, everyday);
     return { contestants, samples: await interleavedRounds(contestants, rounds, printError) };
   } finally {
     await bench.cleanUp?.();

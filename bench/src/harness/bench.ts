@@ -24,6 +24,15 @@ export interface HeavyOptions {
   readonly profiles?: string | undefined;
 }
 
+/** The options of the everyday bench. */
+export interface EverydayOptions {
+  readonly seed: number;
+  /** The names of its parts, with commas. */
+  readonly only?: string | undefined;
+  /** A file of `npm pack`. */
+  readonly packed?: string | undefined;
+}
+
 export interface Contestant {
   /** The key in the JSON: `ours` for the first contestant, the program's name for the others. */
   readonly key: string;
@@ -53,7 +62,7 @@ export interface Bench {
   readonly summary: string;
   /** Resolves to undefined if this machine can run the bench, and otherwise to what is missing and how to get it. */
   missingRequirement(): Promise<string | undefined>;
-  contestants(heavy?: HeavyOptions): Promise<readonly Contestant[]>;
+  contestants(heavy?: HeavyOptions, everyday?: EverydayOptions): Promise<readonly Contestant[]>;
   /** Removes the files of contestants(). Also called after a failure. */
   cleanUp?(): Promise<void>;
   /** The default number of rounds, if it differs from that of other benches. */
@@ -61,5 +70,7 @@ export interface Bench {
   readonly defaultSeconds?: number;
   /** Returns an error if our figures are too bad. They are still printed, but the command fails. */
   failure?(ours: Readonly<Record<string, Spread>>): string | undefined;
+  /** Returns a text that follows the table, from the figures of each contestant. */
+  conclusion?(all: Readonly<Record<string, Readonly<Record<string, Spread>>>>): string;
   readonly ratios: readonly RatioSpec[];
 }

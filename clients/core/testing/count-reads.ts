@@ -1,4 +1,4 @@
-import type { MemoryStore } from './index.ts';
+import type { MemoryStore } from '../src/base/memory/memory-store.ts';
 
 /** From this call on, counts how many records of first and second logs are read from the store. */
 export function countReads(store: MemoryStore): { readonly count: number } {

@@ -5,6 +5,7 @@
 export { Engine } from '../src/engine/engine.ts';
 export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/net/limits.ts';
 export { rockpoolOf } from '../src/rockpool.ts';
+export { countReads } from './count-reads.ts';
 export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
 export { REAL_CRYPTO } from './fake-crypto.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
@@ -15,6 +16,7 @@ export { MemoryBlobs, MemoryStore } from './memory-store.ts';
 export { type DeliveryCost, sendsPerDelivery } from './mesh/sends-per-delivery.ts';
 export { furtherDevice, reopen, stopAll, textsOf } from './own-devices.ts';
 export { deviceOf, relayedPair } from './relayed-pair.ts';
+export { seeded } from './seeded.ts';
 export {
   fileOf,
   TestClient,

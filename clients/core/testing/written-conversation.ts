@@ -54,8 +54,9 @@ export function* writtenPeriod(
   messages: number,
   spanMs: number,
   sign: Sign = () => EMPTY_SIGNATURE,
+  seed = 1,
 ): Iterable<Row> {
-  const random = seeded(1);
+  const random = seeded(seed);
   const oneOf = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
   const authors = headers.map((model) => ({
     first: new WrittenLog(model, 'first', sign),

@@ -72,6 +72,12 @@ export class AgentProcess {
     });
   }
 
+  get pid(): number {
+    const pid = this.#child?.pid;
+    if (pid === undefined) throw new Error('the agent is not started');
+    return pid;
+  }
+
   answer(value: object): void {
     this.#child?.stdin.write(`${JSON.stringify(value)}\n`);
   }

@@ -1,0 +1,57 @@
+// Times what a member does with commands, the library and the page, at a usual size and at ten times that.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Bench, Contestant, Sample } from '../harness/bench.ts';
+import { missingBrowser } from '../transfer/measured-browser.ts';
+import { timeCommands } from './commands.ts';
+import { gapsInWords } from './gaps.ts';
+import { timeLibrary } from './library.ts';
+import { type Member, makeMember, USUAL } from './member.ts';
+import { unpack } from './packed.ts';
+import { timePage } from './page.ts';
+import { timeStart } from './start.ts';
+
+/** By the name that --only takes. A figure `KIND.ACTION` is CPU milliseconds, and can be a gap. */
+const PARTS: Readonly<Record<string, (member: Member) => Promise<Sample>>> = {
+  start: timeStart,
+  page: timePage,
+  library: timeLibrary,
+  commands: timeCommands,
+};
+
+let directory: string | undefined;
+
+export const everydayBench: Bench = {
+  name: 'everyday',
+  summary: 'times the commands, library calls and page actions of a member, and lists the gaps',
+  missingRequirement: missingBrowser,
+  async contestants(_, { seed, only, packed } = { seed: 1 }) {
+    const parts = (only?.split(',') ?? Object.keys(PARTS)).map((name) => {
+      const part = PARTS[name];
+      if (part === undefined) throw new Error(`--only takes ${Object.keys(PARTS).join(', ')}`);
+      return part;
+    });
+    directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
+    const root = unpack(directory, packed);
+    const contestant = (key: string, scale: number): Contestant => ({
+      key,
+      description: `seed ${seed}: ${Object.entries(USUAL)
+        .map(([name, count]) => `${scale * count} ${name}`)
+        .join(', ')}`,
+      async measure() {
+        await using running = new AsyncDisposableStack();
+        const [member, sample] = [await makeMember(running, { root, scale, seed }), {}];
+        for (const part of parts) Object.assign(sample, await part(member));
+        return sample;
+      },
+    });
+    return [contestant('usual', 1), contestant('ours', 10)];
+  },
+  async cleanUp() {
+    if (directory !== undefined) await rm(directory, { recursive: true, force: true });
+  },
+  defaultRounds: 1,
+  conclusion: ({ usual = {}, ours = {} }) => gapsInWords(usual, ours),
+  ratios: [],
+};
