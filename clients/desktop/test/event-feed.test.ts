@@ -1,6 +1,6 @@
 // What commands read and write about messages, with a simulated network and a view of few entries.
 
-import { fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testing';
+import { countReads, fileOf, type TestClient, TestWorld } from '@rockpool/client-core/testing';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
 import type { RequestMessage } from '../src/agent/control-messages.ts';
@@ -52,7 +52,7 @@ async function adaAndAgent(t: Test) {
     for (let page = await next(); page.length > 0; page = await next()) events.push(...page);
     return events;
   };
-  return { ada, ben, pool: ada.pool.id, settle, ask: connect(), open, list };
+  return { ada, ben, place, pool: ada.pool.id, settle, ask: connect(), open, list };
 }
 
 async function write(author: TestClient, ...texts: readonly string[]): Promise<string[]> {
@@ -303,4 +303,23 @@ t.test('changes of a message that is older than the view are followed', async (t
   t.match(await next(), { length: 1, 0: reacted });
   await ada.succeeds(ada.rockpool.retract(pool, old));
   t.match(await next(), { length: 1, 0: { event: 'retracted', entry: old } });
+});
+
+t.test('an old message is found by its id without reading the others', async (t) => {
+  const { ada, place, pool, settle, ask } = await adaAndAgent(t);
+  const [old = ''] = await write(ada, 'old', ...numbers(0, 10 * ENTRIES_SHOWN));
+  await ada.succeeds(ada.rockpool.editText(pool, old, 'corrected'));
+  await ada.succeeds(ada.rockpool.react(pool, old, '🎉', true));
+  await settle();
+  const reads = countReads(place.store);
+  for (const message of [old, shortMessageId(old)]) {
+    const found = await ask({ op: 'message', message });
+    t.match(found, { entry: old, text: 'corrected', reactions: [{ emoji: '🎉', count: 1 }] });
+  }
+  for (const message of ['00000000', 'a-b-c', 'a-b-1', `${old}0000`, `${old}.0`, '-', ''])
+    await t.rejects(ask({ op: 'message', message }), { code: 'MESSAGE_UNKNOWN' }, message);
+  t.ok(reads.count < 2 * ENTRIES_SHOWN, `${reads.count} records were read`);
+  const [later = ''] = await write(ada, 'later');
+  await settle();
+  t.match(await ask({ op: 'message', message: shortMessageId(later) }), { text: 'later' });
 });

@@ -1,6 +1,6 @@
 // Finds messages by time or id, also those that are too old to be in the engine's view.
 
-import { createHash } from 'node:crypto';
+import crypto from 'node:crypto';
 import type {
   ClientView,
   Entry,
@@ -60,7 +60,10 @@ export interface Range {
 
 /** Depends only on the entry's id, so it is the same on every device and at every time. */
 export function shortMessageId(entryId: Id): string {
-  return shortId(createHash('sha256').update(entryId).digest('hex'));
+  // `hash` takes half the time, and is missing in the first releases of Node 20, in which the library runs too.
+  return shortId(
+    crypto.hash?.('sha256', entryId) ?? crypto.createHash('sha256').update(entryId).digest('hex'),
+  );
 }
 
 /** The oldest first. Includes the retracted messages of the view, because their ids still name a place in the order. */
@@ -69,7 +72,7 @@ export async function listMessages(source: Source, range: Range): Promise<readon
   for (const pool of poolsOf(source.view, range.pool)) {
     const shown = inView(pool).filter(({ entry }) => entry.timeMs >= (range.sinceMs ?? 0));
     const hasEnough = shown.filter(isPresent).length >= (range.last ?? Number.POSITIVE_INFINITY);
-    lists.push(hasEnough ? [] : await beforeView(source, pool, range.sinceMs), shown);
+    lists.push(hasEnough ? [] : await beforeView(source, pool, range), shown);
   }
   // The sort is stable, so equal times keep the order of their pool.
   return lists.flat().sort((a, b) => a.entry.timeMs - b.entry.timeMs);
@@ -105,17 +108,49 @@ export async function searchMessages(
 /** Throws MESSAGE_UNKNOWN or MESSAGE_AMBIGUOUS. */
 export async function findMessage(source: Source, choice: MessageChoice): Promise<Found> {
   const wanted = choice.message.trim().toLowerCase();
-  const isWhole = ({ entry }: Found) => entry.id === wanted;
-  const shown = poolsOf(source.view, choice.pool).flatMap(inView).find(isWhole);
-  if (shown !== undefined) return shown;
-  // A short id is compared with all messages. Otherwise a member could write a newer message with the same short id, and get a
-  // reply that was meant for another message.
-  const all = await listMessages(source, { pool: choice.pool });
-  const matches = all.filter((it) => isWhole(it) || shortMessageId(it.entry.id) === wanted);
+  const matches: Found[] = [];
+  for (const pool of poolsOf(source.view, choice.pool)) {
+    // A short id is compared with all messages. Otherwise a member could write a newer message with the same short id, and get a
+    // reply that was meant for another message.
+    const ids = wanted.includes('-') ? [wanted] : await idsWithShortId(source, pool.id, wanted);
+    for (const id of ids) {
+      const entry =
+        pool.entries.findLast((it) => it.id === id) ?? (await storedMessage(source, pool, id));
+      if (entry && isMessage(entry) && !isBlocked({ pool, entry })) matches.push({ pool, entry });
+    }
+  }
   const [only] = matches;
   if (only === undefined) throw new AgentError('MESSAGE_UNKNOWN', choice.message);
   if (matches.length > 1) throw new AgentError('MESSAGE_AMBIGUOUS', choice.message);
   return only;
+}
+
+/** For each engine and prefix of `possibleIds`: the short ids as numbers, which take 8 bytes each and never change. */
+const shortIds = new WeakMap<Rockpool, Map<string, number[]>>();
+
+async function idsWithShortId({ rockpool }: Source, pool: Id, wanted: string): Promise<Id[]> {
+  const { runs, others } = unwrap(await rockpool.possibleIds(pool));
+  const known = shortIds.get(rockpool) ?? new Map<string, number[]>();
+  shortIds.set(rockpool, known);
+  const [ids, number] = [new Set(others), Number.parseInt(wanted, 16)];
+  for (const { prefix, count } of runs) {
+    const numbers = known.get(prefix) ?? [];
+    known.set(prefix, numbers);
+    while (numbers.length < count)
+      numbers.push(Number.parseInt(shortMessageId(prefix + numbers.length), 16));
+    for (let at = numbers.indexOf(number); at >= 0; at = numbers.indexOf(number, at + 1))
+      ids.add(prefix + at);
+  }
+  return [...ids].filter((id) => shortMessageId(id) === wanted);
+}
+
+/** Reads one text or file, however old. */
+export async function storedMessage(
+  { rockpool }: Pick<Source, 'rockpool'>,
+  pool: PoolView,
+  id: Id,
+): Promise<Present['entry'] | undefined> {
+  return unwrap(await rockpool.search({ poolId: pool.id, entryIds: [id] })).hits[0]?.entry;
 }
 
 /** Also throws MESSAGE_RETRACTED. */
@@ -155,27 +190,17 @@ function isMessage(entry: Entry): entry is Found['entry'] {
   return entry.kind === 'text' || entry.kind === 'file' || entry.kind === 'retracted';
 }
 
-/** The oldest first. */
-async function beforeView(source: Source, pool: PoolView, sinceMs = 0) {
+/** The oldest first. Takes all hits from one search, so that no border between pages can split messages with the same time. */
+async function beforeView(source: Source, pool: PoolView, { sinceMs = 0, last }: Range) {
   const oldestMs = pool.entries[0]?.timeMs ?? Number.MAX_SAFE_INTEGER - 1;
   if (!pool.hasOlder || oldestMs < sinceMs) return [];
-  const all = await writtenBetween(source, pool, sinceMs, oldestMs);
+  const limit = Math.min(
+    (last ?? Number.POSITIVE_INFINITY) + pool.entries.length,
+    Number.MAX_SAFE_INTEGER,
+  );
+  const hits = await hitsOf(source, { poolId: pool.id, sinceMs, beforeMs: oldestMs + 1, limit });
   const shown = new Set(pool.entries.map(({ id }) => id));
-  return all.filter(({ entry }) => !shown.has(entry.id));
-}
-
-/**
- * The oldest first, including both times. Takes all hits of one search, so that no border between pages can split messages
- * with the same time.
- */
-export async function writtenBetween(
-  source: Pick<Source, 'rockpool' | 'gone'>,
-  pool: PoolView,
-  sinceMs: number,
-  untilMs: number,
-): Promise<readonly Present[]> {
-  const query = { poolId: pool.id, sinceMs, beforeMs: untilMs + 1, limit: Number.MAX_SAFE_INTEGER };
-  return (await hitsOf(source, query)).map(({ entry }) => ({ pool, entry }));
+  return hits.flatMap(({ entry }) => (shown.has(entry.id) ? [] : { pool, entry }));
 }
 
 /** The oldest first. One search reads only a part of a long history, so it is repeated until all is read. */

@@ -10,6 +10,8 @@ export interface SearchQuery {
   readonly words?: string;
   /** Without it, all pools on this device. */
   readonly poolId?: Id;
+  /** Only these are read, however long the history is. */
+  readonly entryIds?: readonly Id[];
   readonly userId?: Id;
   readonly kind?: 'text' | 'file';
   readonly sinceMs?: number;
@@ -36,6 +38,13 @@ export interface SearchResult {
   readonly progress: number;
 }
 
+/** The ids that the messages of a pool can have. Not each of them belongs to a message. */
+export interface PossibleIds {
+  /** An id is a prefix, followed by a number from 0 to below the count. */
+  readonly runs: readonly { readonly prefix: string; readonly count: number }[];
+  readonly others: readonly Id[];
+}
+
 export type JumpTarget =
   | { readonly entryId: Id }
   | { readonly timeMs: number }
@@ -45,6 +54,8 @@ export const search = {
   name: 'search',
   actions: {
     search: onDevice<(query: SearchQuery) => Acted<SearchResult>>(),
+    /** Reads no record. Empty unless the person is a member, as the search is. */
+    possibleIds: onDevice<(poolId: Id) => Acted<PossibleIds>>(),
     /**
      * Brings an entry into the view of a pool: the one with this id, the first from this time on, or the first unread one. If it
      * is older than all of `entries`, it appears in `earlier`, with the entries around it. Resolves with its id, if it exists.

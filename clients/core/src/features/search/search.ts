@@ -8,10 +8,17 @@ import type { PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Id } from '../../view/entries.ts';
-import type { JumpTarget, SearchHit, SearchQuery, SearchResult, search } from './api.ts';
+import type {
+  JumpTarget,
+  PossibleIds,
+  SearchHit,
+  SearchQuery,
+  SearchResult,
+  search,
+} from './api.ts';
 import { jump } from './jump.ts';
 import {
   SEARCH_HITS,
@@ -22,7 +29,7 @@ import {
 } from './limits.ts';
 import { SearchIndex } from './search-index.ts';
 
-interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
+interface Filter extends Pick<SearchQuery, 'userId' | 'kind' | 'entryIds'> {
   readonly words: readonly string[];
   readonly sinceMs: number;
   readonly beforeMs: number;
@@ -32,9 +39,31 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
 export function start(engine: FeatureContext): PartOf<typeof search> {
   const finder = new Search(engine);
   return {
-    actions: { search: async (query) => succeeded(await finder.run(query)) },
+    actions: {
+      search: async (query) => succeeded(await finder.run(query)),
+      possibleIds: async (poolId) => succeeded(await possibleIds(engine, poolId)),
+    },
     pool: (room) => ({ actions: { showFrom: (from) => finder.showFrom(room, from) } }),
     stop: () => finder.stop(),
+  };
+}
+
+async function possibleIds({ pools, rooms, sleep }: FeatureContext, id: Id): Promise<PossibleIds> {
+  const room = pools.get(id)?.isMember
+    ? await sleep.whileOpen([id], () => rooms.get(id))
+    : undefined;
+  if (room === undefined) return { runs: [], others: [] };
+  const { logs } = room;
+  const beyondGaps = [
+    ...logs.logsWithLoose().flatMap((key) => logs.looseOf(key)),
+    ...logs.early.all(),
+  ];
+  return {
+    runs: Array.from(logs.logs(), ({ key, length }) => ({
+      prefix: entryPrefix(key),
+      count: length,
+    })),
+    others: beyondGaps.map(({ logKey, header }) => entryId(logKey, header.seq)),
   };
 }
 
@@ -89,7 +118,7 @@ class Search {
     for (const room of rooms) {
       const index = this.#indexOf(room);
       const { deletedBeforeMs } = room.keeping;
-      if (query.kind !== 'file') {
+      if (query.kind !== 'file' && query.entryIds === undefined) {
         left = await index.read(left, deletedBeforeMs);
         read += index.progress.read;
         stored += index.progress.stored;
@@ -125,8 +154,12 @@ async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<r
     !entry.isChatInvite &&
     !entry.addsTo &&
     ignored[entry.author.userId]?.how !== 'blocked';
-  const found = new Map<string, Message>();
   const { stored } = entries;
+  if (filter.entryIds !== undefined) {
+    const ids = filter.entryIds.filter((id) => id === entryId(...recordPlace(id)));
+    return (await stored.at(ids, stored.readNotes)).filter(isTextOrFile).filter(isHit);
+  }
+  const found = new Map<string, Message>();
   for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), room, filter)) {
     const texts = page.filter(({ about }) => about === '');
     const edited = page.flatMap(({ about }) => (about === '' ? [] : [about]));

@@ -50,18 +50,19 @@ export class StoredMessages {
 
   /** Like `withId`, but reads all notes of the message first. */
   async withNotes(id: string): Promise<Entry | undefined> {
-    await this.#readNotes(id);
+    await this.readNotes([id]);
     return this.withId(id);
   }
 
-  async #readNotes(id: string): Promise<void> {
+  /** Adds the notes about these record ids (hex) to those in memory. */
+  readonly readNotes = async (ids: readonly string[]): Promise<void> => {
     const { logs, addNotes } = this.#host;
-    addNotes(await logs().notesOn(fromHex(id) ?? new Uint8Array(0)));
-  }
+    for (const id of ids) addNotes(await logs().notesOn(fromHex(id) ?? new Uint8Array(0)));
+  };
 
   /** Adds the message and all its notes to those in memory. It stays there if a marker keeps it. */
   async show(id: string): Promise<Entry | undefined> {
-    await this.#readNotes(id);
+    await this.readNotes([id]);
     const record = await this.#find(id);
     if (record !== undefined) await this.#host.logs().reader.showAt([positionOf(record)]);
     return record && this.#withoutQuote(record);

@@ -75,6 +75,10 @@ export class EarlyRecords {
     return early?.[seq - (early[0]?.header.seq ?? 0)];
   }
 
+  all(): Iterable<HeldRecord> {
+    return this.#byId.values();
+  }
+
   find(id: string): HeldRecord | undefined {
     return this.#byId.get(id);
   }

@@ -3,7 +3,11 @@
 import type { Position } from './device-log.ts';
 
 export function entryId(logKey: string, seq: number): string {
-  return `${logKey.replace('/', '-')}-${seq}`;
+  return `${entryPrefix(logKey)}${seq}`;
+}
+
+export function entryPrefix(logKey: string): string {
+  return `${logKey.replace('/', '-')}-`;
 }
 
 /** The record that an entry shows. Entries of the pool's chain have none. */

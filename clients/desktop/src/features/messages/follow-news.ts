@@ -1,7 +1,7 @@
 // Passes on what happens in the pools from one view on, each thing once.
 
 import type { ClientView, Entry, Id, PoolView } from '@rockpool/client-core';
-import { type Source, writtenBetween } from '../../agent/find-messages.ts';
+import { type Source, storedMessage } from '../../agent/find-messages.ts';
 import type { MessageEvents } from '../../agent/message-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { EntryReport, type News } from '../../agent/report-entries.ts';
@@ -74,8 +74,7 @@ async function lateChangesOf(source: Source, pool: PoolView, sinceMs: number) {
   const news: News[] = [];
   for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
     if (timeMs < sinceMs) continue;
-    const found = await writtenBetween(source, pool, timeMs, timeMs);
-    const entry = found.find((it) => it.entry.id === entryId)?.entry;
+    const entry = await storedMessage(source, pool, entryId);
     if (entry?.kind !== 'text') continue;
     news.push(
       reaction ? { kind: 'reacted', ...reaction, pool, entry } : { kind: 'edited', pool, entry },

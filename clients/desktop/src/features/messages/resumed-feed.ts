@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
-import { map, uint } from '@rockpool/protocol';
+import { map, uint } from '@rockpool/protocol/shape';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { eventOf } from '../../agent/event-of.ts';
-import { isBlocked, writtenBetween } from '../../agent/find-messages.ts';
+import { isBlocked, storedMessage } from '../../agent/find-messages.ts';
 import { NAME_WAIT_MS } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
@@ -89,14 +89,14 @@ function namelessIn({ pools }: ClientView, note: Note): string | undefined {
 
 /** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
 async function newsOf(note: Note, context: RequestContext): Promise<News | undefined> {
-  const { pool: poolId, entry: id, entryKind, timeMs } = note;
+  const { pool: poolId, entry: id, entryKind } = note;
   const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
   if (pool === undefined) return undefined;
   const isIt = (entry: { readonly id: string }) => entry.id === id;
   const entry =
     pool.entries.findLast(isIt) ??
     pool.files.findLast(isIt) ??
-    (await writtenBetween(context, pool, timeMs, timeMs)).map((it) => it.entry).find(isIt);
+    (await storedMessage(context, pool, id));
   if (entry?.kind !== entryKind || isBlocked({ pool, entry })) return undefined;
   return { ...note, isOn: note.isOn === 1, pool, entry } as News;
 }
