@@ -20,9 +20,8 @@ export async function loadersOf([name = '', ...args]: readonly string[]): Promis
   const isNodeStatus = name === 'status' && !args.some((it) => AGENT_STATUS_OPTIONS.includes(it));
   if (isNodeStatus || OF_SERVERS.includes(name)) return [servers];
   const { commandLoaders } = await import('@rockpool/desktop/load-command');
-  const load = (await commandLoaders()).get(name);
-  if (load === undefined)
-    return [devices, servers, async () => installationCommands([devices, servers])];
+  const load = commandLoaders().get(name);
+  if (load === undefined) return [devices, servers, () => installationCommands([devices, servers])];
   // Those of servers are loaded only if they may have a command of the same name.
   return [async () => ({ title: name, commands: [await load()] }), servers];
 }

@@ -1,12 +1,9 @@
 #!/usr/bin/env node
 // The `rockpool` command. Runs main.ts, or in the installed package the bundle made from it: in this process if its Node is
 // new enough, otherwise with the Node 24 that node-24.cjs finds. Old versions of Node must be able to parse this file.
-const childProcess = require('node:child_process');
 const fs = require('node:fs');
-const os = require('node:os');
 const path = require('node:path');
 const url = require('node:url');
-const { findNode24 } = require('./node-24.cjs');
 
 const NODE_MAJOR_MIN = 24;
 const SOURCE = path.join(__dirname, 'main.ts');
@@ -27,7 +24,7 @@ if (Number(process.versions.node.split('.')[0]) >= NODE_MAJOR_MIN) {
 } else {
   let node;
   try {
-    node = findNode24(CACHE);
+    node = require('./node-24.cjs').findNode24(CACHE);
   } catch (error) {
     console.error(error.message);
     process.exit(1);
@@ -63,7 +60,7 @@ function inheritedFiles() {
 }
 
 function runWith(node) {
-  const child = childProcess.spawn(node, [MAIN].concat(process.argv.slice(2)), {
+  const child = require('node:child_process').spawn(node, [MAIN].concat(process.argv.slice(2)), {
     // The command ends when this channel closes, so it does not survive this process.
     stdio: inheritedFiles().concat('ipc'),
   });
@@ -78,6 +75,6 @@ function runWith(node) {
   });
   // After a signal, exit with the code that shells use: 130 for Ctrl-C. This also applies before main.ts handles signals.
   child.on('exit', (code, signal) => {
-    process.exit(signal === null ? code : 128 + os.constants.signals[signal]);
+    process.exit(signal === null ? code : 128 + require('node:os').constants.signals[signal]);
   });
 }

@@ -52,3 +52,15 @@ t.test('status asks the agent with --agent, and a node without it', async (t) =>
   const ofNode = rockpool('status', '--data', data, '--groups');
   t.match(ofNode, { status: 1, stderr: /node/i });
 });
+
+t.test('a command that only asks the agent does not load the engine', async (t) => {
+  const hook = `import { registerHooks } from 'node:module';
+    registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });`;
+  const node = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
+  const main = join(import.meta.dirname, '..', 'main.ts');
+  for (const name of ['pools', 'say', 'messages', 'polls', 'devices']) {
+    const args = [...node, main, name, '--help'];
+    const files = spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout.match(/^file:/gm);
+    t.ok(files !== null && files.length < 160, `${name} loads ${files?.length} files`);
+  }
+});

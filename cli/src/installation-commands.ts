@@ -1,13 +1,13 @@
 // The commands of `rockpool` for neither a server nor a device, but for this installation.
 
 import type { CommandGroup } from './command.ts';
-import { completionCommand } from './completion/completion-command.ts';
-import { manCommand } from './man-command.ts';
 import type { GroupLoader } from './run-cli.ts';
-import { serviceCommand } from './service/service-command.ts';
 
 /** `others` are the other groups, whose commands completion and the manual page have too. */
-export function installationCommands(others: readonly GroupLoader[]): CommandGroup {
+export async function installationCommands(others: readonly GroupLoader[]): Promise<CommandGroup> {
+  const { completionCommand } = await import('./completion/completion-command.ts');
+  const { manCommand } = await import('./man-command.ts');
+  const { serviceCommand } = await import('./service/service-command.ts');
   const all = async () => [...(await Promise.all(others.map((load) => load()))), group];
   const group: CommandGroup = {
     title: 'This installation:',

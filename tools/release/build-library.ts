@@ -15,12 +15,11 @@ const RELATIVE_NAME = /(?<=(?:from|import|module) ")(\.[^"]+)\.ts(?=")/g;
 
 const NOT_IN_LIBRARY = '\0not-in-library';
 
-/** Of all that is loaded on use, a program needs only the features' index.ts and library.ts. The rest runs in the agent. */
+/** Of all that is loaded on use, a program needs only the features' library.ts. The rest runs in the agent. */
 const onlyLibraries: Plugin = {
   name: 'only-libraries',
   resolveId(source, _importer, { kind }) {
-    const isNeeded = /^\.\/(features\/[\w-]+\/index|library)\.ts$/.test(source);
-    return kind === 'dynamic-import' && !isNeeded ? NOT_IN_LIBRARY : null;
+    return kind === 'dynamic-import' && source !== './library.ts' ? NOT_IN_LIBRARY : null;
   },
   load: (id) => (id === NOT_IN_LIBRARY ? '' : null),
 };

@@ -39,6 +39,22 @@ const noTestRunner: Plugin = {
   },
 };
 
+/**
+ * What nearly every command loads. By itself the bundler makes 80 files of it, and loading a file costs more than its code.
+ * Each group also takes what its modules import, unless an earlier group has that. Servers use the first two.
+ */
+const groups = [
+  {
+    name: 'common',
+    test: /(protocol.src.encoding.shape|storage.src.whole-file|system.src.(directories|host-system|local-socket|stopping))\.ts$/,
+  },
+  { name: 'cli', test: /cli.src.index\.ts$/ },
+  {
+    name: 'agent-client',
+    test: /desktop.src.(load-command|agent.act|cli.(with-agent|local-time|text-table))\.ts$/,
+  },
+];
+
 /** `external`: the packages that are installed beside the bundle. */
 export function bundleOptions(dir: string, external: string[]): BuildOptions {
   return {
@@ -49,6 +65,12 @@ export function bundleOptions(dir: string, external: string[]): BuildOptions {
     // Some packages have a main file that bundlers cannot follow.
     resolve: { mainFields: ['module', 'main'] },
     plugins: [moduleUrls, noTestRunner],
-    output: { dir, format: 'esm', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
+    output: {
+      dir,
+      format: 'esm',
+      entryFileNames: '[name].js',
+      chunkFileNames: '[name]-[hash].js',
+      codeSplitting: { groups },
+    },
   };
 }

@@ -24,7 +24,7 @@ const PROTOCOL = '@rockpool/protocol';
 const CLI = '@rockpool/cli';
 const STORAGE = '@rockpool/storage';
 const SYSTEM = '@rockpool/system';
-const PROTOCOL_NPM = ['cborg', '@exodus/bytes', '@noble/hashes'];
+const PROTOCOL_NPM = ['cborg', '#encoding', '@noble/hashes'];
 
 const WEB_PACKAGES = [
   PROTOCOL,
@@ -349,7 +349,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox|for-commands|emoji|app-origin|shape|installers))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

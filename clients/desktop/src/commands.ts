@@ -10,5 +10,5 @@ export const deviceCommands: CommandGroup = {
     ['agent "INVITE-LINK" --name Alerts', 'makes an account for a bot instead'],
     ['say "Hello" --to "Book club"', 'writes a message while that agent runs'],
   ],
-  commands: await Promise.all(Array.from((await commandLoaders()).values(), (load) => load())),
+  commands: await Promise.all(Array.from(commandLoaders().values(), (load) => load())),
 };

@@ -2,7 +2,7 @@
 // it calls must work in Node 20 and without native modules.
 
 import { AGENT } from './agent/agent-requests.ts';
-import { loadFeatures } from './features.ts';
+import { FEATURES } from './features.ts';
 import { actionCalls } from './library/action-calls.ts';
 import type { Agent, ConnectOptions } from './library/api.ts';
 import { Connections } from './library/connections.ts';
@@ -21,7 +21,7 @@ export { RockpoolError } from './library/rockpool-error.ts';
 export async function connect(options: ConnectOptions = {}): Promise<Agent> {
   const connections = await Connections.to(options);
   await connections.call((agent) => agent.request(AGENT.pools, {}));
-  const parts = await Promise.all((await loadFeatures()).flatMap((it) => it.library?.() ?? []));
+  const parts = await Promise.all(FEATURES.flatMap((it) => it.library?.() ?? []));
   const calls = parts.map((callsOn) => callsOn(connections));
   return Object.assign({ close: () => connections.close() }, actionCalls(connections), ...calls);
 }

@@ -2,6 +2,27 @@
 
 import type { Subcommand } from '@rockpool/cli';
 import type { AgentFeature } from './agent/running-features.ts';
+import * as apps from './features/apps/index.ts';
+import * as archive from './features/archive/index.ts';
+import * as backup from './features/backup/index.ts';
+import * as broadcasts from './features/broadcasts/index.ts';
+import * as doctor from './features/doctor/index.ts';
+import * as events from './features/events/index.ts';
+import * as files from './features/files/index.ts';
+import * as getApp from './features/get-app/index.ts';
+import * as limits from './features/limits/index.ts';
+import * as mailbox from './features/mailbox/index.ts';
+import * as messages from './features/messages/index.ts';
+import * as movingIn from './features/moving-in/index.ts';
+import * as nearby from './features/nearby/index.ts';
+import * as ownDevices from './features/own-devices/index.ts';
+import * as paidAccess from './features/paid-access/index.ts';
+import * as polls from './features/polls/index.ts';
+import * as pools from './features/pools/index.ts';
+import * as relaying from './features/relaying/index.ts';
+import * as sharedFolders from './features/shared-folders/index.ts';
+import * as tray from './features/tray/index.ts';
+import * as window from './features/window/index.ts';
 import type { LibraryFeature } from './library/connections.ts';
 
 /** The exports of a feature's index.ts. That file imports only types, because every command loads it. */
@@ -10,28 +31,26 @@ export interface Feature extends AgentFeature, LibraryFeature {
   readonly commands?: Readonly<Record<string, (all: readonly Feature[]) => Promise<Subcommand>>>;
 }
 
-export function loadFeatures(): Promise<readonly Feature[]> {
-  return Promise.all([
-    import('./features/window/index.ts'),
-    import('./features/own-devices/index.ts'),
-    import('./features/pools/index.ts'),
-    import('./features/paid-access/index.ts'),
-    import('./features/messages/index.ts'),
-    import('./features/events/index.ts'),
-    import('./features/polls/index.ts'),
-    import('./features/files/index.ts'),
-    import('./features/mailbox/index.ts'),
-    import('./features/backup/index.ts'),
-    import('./features/apps/index.ts'),
-    import('./features/nearby/index.ts'),
-    import('./features/limits/index.ts'),
-    import('./features/shared-folders/index.ts'),
-    import('./features/archive/index.ts'),
-    import('./features/moving-in/index.ts'),
-    import('./features/broadcasts/index.ts'),
-    import('./features/relaying/index.ts'),
-    import('./features/doctor/index.ts'),
-    import('./features/get-app/index.ts'),
-    import('./features/tray/index.ts'),
-  ]);
-}
+export const FEATURES: readonly Feature[] = [
+  window,
+  ownDevices,
+  pools,
+  paidAccess,
+  messages,
+  events,
+  polls,
+  files,
+  mailbox,
+  backup,
+  apps,
+  nearby,
+  limits,
+  sharedFolders,
+  archive,
+  movingIn,
+  broadcasts,
+  relaying,
+  doctor,
+  getApp,
+  tray,
+];

@@ -6,7 +6,8 @@ import { type Cbor, decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { accept, type Result, refuse } from '../encoding/result.ts';
 import { bytes, map, oneOf, type Shape, type ShapeType, text } from '../encoding/shape.ts';
 import { type AppResult, refuseApp } from './errors.ts';
-import { type AppGrant, appGrantShape, isAppOrigin } from './pass.ts';
+import { isAppOrigin } from './origin.ts';
+import { type AppGrant, appGrantShape } from './pass.ts';
 
 /** An app opens `SERVER/#app=REQUEST`. */
 export const APP_REQUEST_PREFIX = 'app=';

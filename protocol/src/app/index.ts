@@ -42,6 +42,7 @@ export {
   roomSignalShape,
   UPDATE_BYTES,
 } from './frames.ts';
+export { isAppOrigin, isLocalOrigin } from './origin.ts';
 export {
   type AppGrant,
   type AppPass,
@@ -50,8 +51,6 @@ export {
   appPassShape,
   appPassSignInput,
   hashMemberName,
-  isAppOrigin,
-  isLocalOrigin,
   type MemberName,
   NAME_SALT_BYTES,
   PROGRAM_ORIGIN,

@@ -21,27 +21,11 @@ import {
 } from '../encoding/shape.ts';
 import { APP_PASS_LIFE_MAX_MS, CLOCK_SKEW_MAX_MS, DISPLAY_NAME_BYTES_MAX } from '../limits.ts';
 import { type AppResult, refuseApp } from './errors.ts';
+import { isAppOrigin } from './origin.ts';
 
 /** The origin of programs that meet no pages. No page can have it, and every node allows it. */
 export const PROGRAM_ORIGIN = 'rockpool:program';
 export const NAME_SALT_BYTES = 16;
-
-const ORIGIN_CHARS_MAX = 255;
-const PORT = '(?::[1-9][0-9]{0,4})?';
-const LOCAL = new RegExp(
-  `^https?://(?:(?:[a-z0-9-]+\\.)*localhost|127\\.0\\.0\\.1|\\[::1\\])${PORT}$`,
-);
-const SECURE = new RegExp(`^https://(?:[a-z0-9_.-]+|\\[[0-9a-f:]+\\])${PORT}$`);
-
-/** Whether this is the origin of a page on the browser's own computer. */
-export function isLocalOrigin(origin: string): boolean {
-  return LOCAL.test(origin);
-}
-
-/** Whether pages of this origin have WebCrypto: it is https, or local. */
-export function isAppOrigin(origin: string): boolean {
-  return origin.length <= ORIGIN_CHARS_MAX && (SECURE.test(origin) || isLocalOrigin(origin));
-}
 
 export const appPassShape = map({
   v: oneOf(1),

@@ -3,7 +3,8 @@
 // The encodings are those of the WHATWG Encoding Standard. No statistical detector chooses among them, because those take short
 // texts such as "Größe" for Shift JIS or Cyrillic.
 
-import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-browser.js';
+// For Node, package.json chooses the decoders without the tables of East Asian encodings, which every command would load.
+import { getBOMEncoding, TextDecoder } from '#encoding';
 
 /** Why `decodeText` has refused a file, to follow its name. */
 export const UNDECODABLE =

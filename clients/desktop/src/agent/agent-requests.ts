@@ -1,7 +1,9 @@
 // The requests that belong to no feature. The commands of all features use them to find pools, members and messages.
 
-import { CLIENT_ERRORS, type ClientView } from '@rockpool/client-core';
-import { MESSAGE_TEXT_BYTES_MAX, map, POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
+import type { ClientView } from '@rockpool/client-core';
+import { ENGINE_ERRORS } from '@rockpool/client-core/for-commands';
+import { MESSAGE_TEXT_BYTES_MAX, POOL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
+import { map } from '@rockpool/protocol/shape';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient } from './choose.ts';
 import { messageOf } from './event-of.ts';
@@ -17,7 +19,7 @@ import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** The wait is short, because `rockpool open` must also work offline. */
 const SERVER_WAIT_MS = 2_000;
-const BEHIND = CLIENT_ERRORS.SERVERS_BEHIND;
+const BEHIND = ENGINE_ERRORS.SERVERS_BEHIND;
 
 export interface AgentStatus {
   readonly server: 'connecting' | 'online' | 'offline';

@@ -1,7 +1,8 @@
 // The messages between commands and a running agent. A connection handles one request at a time. The agent answers with
 // any number of events and then one result. While a command offers a file, the agent requests slices of it.
 
-import { FILE_BYTES_MAX, uint } from '@rockpool/protocol';
+import { FILE_BYTES_MAX } from '@rockpool/protocol/limits';
+import { uint } from '@rockpool/protocol/shape';
 import type { Failure } from '../platform/failure.ts';
 import { SLICE_BYTES_MAX } from '../platform/frames.ts';
 

@@ -1,13 +1,7 @@
 // Converts the engine's entries, and news about them, to what programs get.
 
-import {
-  type FileEntry,
-  isMentioned,
-  type PersonView,
-  type PoolView,
-  sharesNameWith,
-  type TextEntry,
-} from '@rockpool/client-core';
+import type { FileEntry, PersonView, PoolView, TextEntry } from '@rockpool/client-core';
+import { isMentioned, sharesNameWith } from '@rockpool/client-core/for-commands';
 import { shortMessageId } from './find-messages.ts';
 import type { MessageEvents } from './message-events.ts';
 import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';

@@ -19,3 +19,9 @@ export interface MessageEvents {
     event: MessageFacts & { readonly event: string },
   ): { readonly mark: string; readonly text?: string } | undefined;
 }
+
+export function loadEvents(
+  features: readonly { readonly events?: () => Promise<MessageEvents> }[],
+): Promise<readonly MessageEvents[]> {
+  return Promise.all(features.flatMap((it) => it.events?.() ?? []));
+}

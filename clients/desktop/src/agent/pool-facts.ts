@@ -8,7 +8,7 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
+import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core/for-commands';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';

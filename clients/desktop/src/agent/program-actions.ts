@@ -1,14 +1,12 @@
 // Offers the actions that the engine declares for programs. A new one needs no code here.
 
-import type { ActionInput, ActionResult, Rockpool } from '@rockpool/client-core';
+import type { ActionInput, ActionResult } from '@rockpool/client-core';
 import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
 import type { Shape } from '@rockpool/protocol';
-import { array, map, oneOf } from '@rockpool/protocol';
+import { array, map, oneOf } from '@rockpool/protocol/shape';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient, noPool } from './choose.ts';
-import type { AgentConnection } from './control-client.ts';
 import { findPresent, shortMessageId } from './find-messages.ts';
-import type { ActionValue } from './pool-events.ts';
 import { request, requestTable, unwrap } from './request.ts';
 
 const ARGUMENTS_MAX = 16;
@@ -49,17 +47,4 @@ export const ACTIONS = requestTable({
 function typed(value: unknown): string {
   if (typeof value === 'string') return value;
   throw new AgentError('ARGUMENT_WRONG', 'A name or id is missing.');
-}
-
-/** Runs an action in the agent. */
-export function act<Name extends ProgramActionName>(
-  agent: AgentConnection,
-  name: Name,
-  ...args: Parameters<Rockpool[Name]>
-) {
-  // JSON would turn an argument that was left out into null.
-  const given = args.slice(0, args.findLastIndex((it) => it !== undefined) + 1);
-  return agent
-    .request(ACTIONS.action, { name, args: given })
-    .then((it) => it ?? undefined) as Promise<ActionValue<Name>>;
 }

@@ -6,7 +6,7 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { failureOf } from '../platform/failure.ts';
 import { AGENT } from './agent-requests.ts';
 import type { RequestHandler } from './control-server.ts';
-import type { MessageEvents } from './message-events.ts';
+import { loadEvents, type MessageEvents } from './message-events.ts';
 import type { PoolWarning } from './pool-warnings.ts';
 import { poolAlarms } from './pool-warnings.ts';
 import { ACTIONS } from './program-actions.ts';
@@ -85,10 +85,6 @@ export interface LoadedFeatures {
   windowRequests(): Promise<ReadonlyMap<string, Request>>;
   readonly services: readonly ServiceModule[];
   readonly events: readonly MessageEvents[];
-}
-
-export function loadEvents(features: readonly AgentFeature[]): Promise<readonly MessageEvents[]> {
-  return Promise.all(features.flatMap((it) => it.events?.() ?? []));
 }
 
 export async function loadForAgent(features: readonly AgentFeature[]): Promise<LoadedFeatures> {

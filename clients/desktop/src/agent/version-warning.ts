@@ -1,10 +1,4 @@
 import type { ActionError, Platform } from '@rockpool/client-core';
-import {
-  INSTALLERS_PATH,
-  INSTALLERS_REQUEST,
-  installerName,
-  readInstallers,
-} from '@rockpool/protocol';
 import { hostSystem } from '@rockpool/system/host-system';
 
 const SYSTEMS: Readonly<Record<string, string>> = { win32: 'windows', darwin: 'macos' };
@@ -16,6 +10,9 @@ export async function versionWarning(
 ): Promise<string> {
   const warning = `${message} ${remedy} (${code})`;
   if (code !== 'CLIENT_OUTDATED') return warning;
+  const { INSTALLERS_PATH, INSTALLERS_REQUEST, installerName, readInstallers } = await import(
+    '@rockpool/protocol/installers'
+  );
   const installers = readInstallers(await http?.send(INSTALLERS_REQUEST).answer);
   const own = installers?.find(
     ({ system }) => system === (SYSTEMS[hostSystem.platform] ?? 'linux'),

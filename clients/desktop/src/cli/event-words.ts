@@ -1,7 +1,12 @@
 // Describes the events of a pool for a person on a terminal. Marks such as "whisper" come before the author's name, so that no
 // name or text of a member can make a marked message look unmarked. A name that could look like a mark is in quotes.
 
-import { bytesInWords, countInWords, nameWithId, settingInWords } from '@rockpool/client-core';
+import {
+  bytesInWords,
+  countInWords,
+  nameWithId,
+  settingInWords,
+} from '@rockpool/client-core/for-commands';
 import type { MessageEvents } from '../agent/message-events.ts';
 import type { FileMessage, MessageFacts, Named, PoolEvent } from '../agent/pool-events.ts';
 import { plainLine, plainLines, plainName } from '../platform/plain-text.ts';

@@ -2,7 +2,8 @@
 
 import type { Rockpool } from '@rockpool/client-core';
 import { type ActionInput, PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
-import { ACTION_NAMES, act } from '../agent/program-actions.ts';
+import { act } from '../agent/act.ts';
+import { ACTION_NAMES } from '../agent/program-actions.ts';
 import type { Choice, MessageId } from './api.ts';
 import { chosenMessage, typed } from './choices.ts';
 import type { Connections } from './connections.ts';

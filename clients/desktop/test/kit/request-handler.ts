@@ -1,10 +1,10 @@
 import type { Clock, Rockpool } from '@rockpool/client-core';
 import type { TestDevice } from '@rockpool/client-core/testing';
 import { loadForAgent, RunningFeatures } from '../../src/agent/running-features.ts';
-import { loadFeatures } from '../../src/features.ts';
+import { FEATURES } from '../../src/features.ts';
 
 /** Loaded once, because virtual time does not wait for modules. */
-export const features = await loadForAgent(await loadFeatures());
+export const features = await loadForAgent(FEATURES);
 
 /** Handles the requests of commands with this engine, as an agent does. */
 export async function handlerOf(rockpool: Rockpool, place: TestDevice, clock: Clock) {

@@ -1,7 +1,7 @@
 // `rockpool pools app-pass`, `app-passes` and `end-app-pass`
 
 import { type Terminal, UsageError } from '@rockpool/cli';
-import { isAppOrigin } from '@rockpool/protocol/app';
+import { isAppOrigin } from '@rockpool/protocol/app-origin';
 import { APP_PASS_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { choose, shortId } from '../../agent/choose.ts';
 import { localTime } from '../../cli/local-time.ts';

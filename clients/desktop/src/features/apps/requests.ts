@@ -1,7 +1,7 @@
 // The requests of `rockpool pools app-pass`, `app-passes` and `end-app-pass`.
 
 import type { AppPassView, ClientView } from '@rockpool/client-core';
-import { map, text, uint } from '@rockpool/protocol';
+import { map, text, uint } from '@rockpool/protocol/shape';
 import type { Named } from '../../agent/pool-events.ts';
 import { request, requestTable, unwrap } from '../../agent/request.ts';
 

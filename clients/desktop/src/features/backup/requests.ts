@@ -1,4 +1,4 @@
-import { map } from '@rockpool/protocol';
+import { map } from '@rockpool/protocol/shape';
 import { anyId, request, requestTable } from '../../agent/request.ts';
 import { poolIn } from '../mailbox/requests.ts';
 

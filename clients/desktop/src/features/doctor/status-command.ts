@@ -1,7 +1,7 @@
 // `rockpool status --agent`: whether the running agent is connected, and what it warns of.
 
 import { command } from '@rockpool/cli';
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import type { AgentStatus } from '../../agent/agent-requests.ts';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { AGENT_OPTIONS, EXIT, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';

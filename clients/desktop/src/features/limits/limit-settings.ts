@@ -1,6 +1,7 @@
 // The person's limits for the transfers of this device, and what follows from them at a given moment.
 
-import { map, oneOf, type ShapeType, tuple, uint } from '@rockpool/protocol';
+import type { ShapeType } from '@rockpool/protocol';
+import { map, oneOf, tuple, uint } from '@rockpool/protocol/shape';
 
 export const MINUTES_PER_DAY = 24 * 60;
 /** At a lower rate, other devices would think that a source has stopped sending. */

@@ -1,7 +1,7 @@
 // `rockpool limits`: shows and sets how fast and when this device transfers files.
 
 import { command, parseSize, UsageError } from '@rockpool/cli';
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine } from '../../platform/plain-text.ts';

@@ -1,7 +1,7 @@
 // The requests of `rockpool limits`, and of the commands that must obey the limits.
 
 import type { Shape } from '@rockpool/protocol';
-import { map, oneOf } from '@rockpool/protocol';
+import { map, oneOf } from '@rockpool/protocol/shape';
 import { request, requestTable } from '../../agent/request.ts';
 import type { LimitSettings } from './limit-settings.ts';
 import { limitsShape, NO_LIMITS } from './limit-settings.ts';

@@ -1,8 +1,8 @@
 // `rockpool pools mailbox POOL [on|off]`
 
 import { type Terminal, UsageError } from '@rockpool/cli';
+import { act } from '../../agent/act.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
-import { act } from '../../agent/program-actions.ts';
 import { type AgentOptions, sourceOf } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { stateInWords } from './mailbox-words.ts';

@@ -1,6 +1,6 @@
 // What the agent and its commands say about the mailbox.
 
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { MailboxState } from './api.ts';
 
 const TROUBLES = {

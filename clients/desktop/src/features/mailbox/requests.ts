@@ -1,7 +1,8 @@
 // The requests that show a pool's mailbox, and wait until a text is in it.
 
-import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool/client-core';
-import { map } from '@rockpool/protocol';
+import type { ClientView, Id, PoolView } from '@rockpool/client-core';
+import { deliveryMark } from '@rockpool/client-core/for-commands';
+import { map } from '@rockpool/protocol/shape';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
 import { unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';

@@ -2,9 +2,9 @@
 
 import { command, type Subcommand, UsageError } from '@rockpool/cli';
 import type { MessageEvents } from '../../agent/message-events.ts';
+import { loadEvents } from '../../agent/message-events.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import type { AgentFeature } from '../../agent/running-features.ts';
-import { loadEvents } from '../../agent/running-features.ts';
 import { eventInWords } from '../../cli/event-words.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { AGENT_OPTIONS, EXIT_CODES, sourceOf, withAgent } from '../../cli/with-agent.ts';

@@ -1,7 +1,8 @@
 // Handles the requests of commands that write, read and change messages.
 
 import type { ActionResult, Delivery, Id } from '@rockpool/client-core';
-import { array, MESSAGE_TEXT_BYTES_MAX, map } from '@rockpool/protocol';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
+import { array, map } from '@rockpool/protocol/shape';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Caller } from '../../agent/control-server.ts';

@@ -1,9 +1,9 @@
 // `rockpool say`, `reply`, `forward`, `react`, `edit` and `retract`: the commands that write.
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
-import { asEmoji, countInWords, deliveryInWords } from '@rockpool/client-core';
-import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { countInWords, deliveryInWords } from '@rockpool/client-core/for-commands';
 import { decodeText } from '@rockpool/protocol/decode-text';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
 import { AGENT, checkedText } from '../../agent/agent-requests.ts';
 import { choose } from '../../agent/choose.ts';
 import type { MessageChoice } from '../../agent/find-messages.ts';
@@ -234,10 +234,11 @@ export const reactCommand = command({
   terms: { ID, EMOJI: 'one emoji, such as 👍' },
   options: { remove: { help: 'take this reaction back' }, ...OPTIONS },
   notes: EXIT_CODES,
-  run(context) {
+  async run(context) {
     const { options, positionals } = context;
     const [id, typed = ''] = positionals;
     if (positionals.length !== 2) throw new UsageError('rockpool react takes ID EMOJI');
+    const { asEmoji } = await import('@rockpool/client-core/emoji');
     const emoji = asEmoji(typed);
     if (emoji === undefined) throw new UsageError('a reaction is one emoji, such as 👍');
     const isOn = options.remove !== true;

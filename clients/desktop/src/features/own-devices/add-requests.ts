@@ -1,7 +1,7 @@
 // The two steps of `rockpool devices add`. Between them, the person compares the digits.
 
 import type { ActionResult, LinkingView, Rockpool } from '@rockpool/client-core';
-import { map } from '@rockpool/protocol';
+import { map } from '@rockpool/protocol/shape';
 import type { Caller } from '../../agent/control-server.ts';
 import { anyId, flag, request, requestTable, unwrap } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';

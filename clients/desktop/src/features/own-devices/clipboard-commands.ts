@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { command, UsageError } from '@rockpool/cli';
-import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
 import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { readShortInput } from '../../platform/sending/read-short-input.ts';

@@ -1,7 +1,9 @@
 // The requests of `rockpool copy` and `paste`.
 
-import { type ClientView, deliveryMark } from '@rockpool/client-core';
-import { MESSAGE_TEXT_BYTES_MAX, map } from '@rockpool/protocol';
+import type { ClientView } from '@rockpool/client-core';
+import { deliveryMark } from '@rockpool/client-core/for-commands';
+import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
+import { map } from '@rockpool/protocol/shape';
 import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';

@@ -2,10 +2,11 @@
 // command prints a link to the web client, and waits until the change is made there.
 
 import { type CommandContext, command, confirm, UsageError } from '@rockpool/cli';
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import { choose, KIND_WORDS, shortId } from '../../agent/choose.ts';
 import { linkLines, spaced } from '../../cli/code-lines.ts';
 import { LiveLine } from '../../cli/live-line.ts';
+import { day, dayAndTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
   AGENT_OPTIONS,
@@ -19,9 +20,6 @@ import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { ADDING } from './add-requests.ts';
 import type { AccountSummary } from './requests.ts';
 import { DEVICES } from './requests.ts';
-
-const day = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
-const dayAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
 export const devicesCommand = command({
   name: 'devices',
@@ -77,13 +75,13 @@ function list({ terminal }: CommandContext, { json }: AgentOptions, account: Acc
     return;
   }
   const rows = devices.map(({ id, name, kind, isThis, online, addedMs, lastSeenMs, expiredMs }) => {
-    const seen = lastSeenMs === undefined ? '' : dayAndTime.format(lastSeenMs);
-    const away = expiredMs === undefined ? seen : `expired ${day.format(expiredMs)}`;
+    const seen = lastSeenMs === undefined ? '' : dayAndTime(lastSeenMs);
+    const away = expiredMs === undefined ? seen : `expired ${day(expiredMs)}`;
     return [
       name,
       shortId(id),
       KIND_WORDS[kind],
-      day.format(addedMs),
+      day(addedMs),
       isThis ? 'this device' : online ? 'online' : away,
     ];
   });

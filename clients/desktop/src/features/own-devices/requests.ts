@@ -1,7 +1,8 @@
 // The requests about the account and its devices.
 
 import type { ClientView, DeviceView } from '@rockpool/client-core';
-import { FULL_NAME_BYTES_MAX, map, oneOf } from '@rockpool/protocol';
+import { FULL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
+import { map, oneOf } from '@rockpool/protocol/shape';
 import { anyId, noInput, passOn, request, requestTable, typedText } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';

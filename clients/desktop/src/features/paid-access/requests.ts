@@ -1,6 +1,6 @@
 // The requests that set and list the ends of invites, and the steps that commands and library share.
 
-import { map, uint } from '@rockpool/protocol';
+import { map, uint } from '@rockpool/protocol/shape';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';

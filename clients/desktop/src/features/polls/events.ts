@@ -1,6 +1,6 @@
 // Adds polls to messages and events.
 
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import type { MessageEvents } from '../../agent/message-events.ts';
 import type { Poll } from './api.ts';
 

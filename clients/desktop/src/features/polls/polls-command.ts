@@ -1,10 +1,9 @@
 // `rockpool polls`: asks a question, votes, closes a poll, and shows its result.
 
 import { command, UsageError } from '@rockpool/cli';
-import { CLIENT_ERRORS } from '@rockpool/client-core';
+import { act } from '../../agent/act.ts';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { Message } from '../../agent/pool-events.ts';
-import { act } from '../../agent/program-actions.ts';
 import { nameOf } from '../../cli/event-words.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { AGENT_OPTIONS, EXIT_CODES, sourceOf, withAgent } from '../../cli/with-agent.ts';
@@ -52,6 +51,7 @@ export const pollsCommand = command({
       if (action === 'close') await act(agent, 'closePoll', found.id, entry);
       const message = await agent.request(AGENT.message, { message: entry, pool: found.id });
       if (message.poll === undefined) {
+        const { CLIENT_ERRORS } = await import('@rockpool/client-core');
         throw new ReportedError({ code: 'POLL_UNKNOWN', ...CLIENT_ERRORS.POLL_UNKNOWN });
       }
       terminal.out(

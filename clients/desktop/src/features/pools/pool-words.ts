@@ -1,6 +1,7 @@
 // Describes paths through members, reports, and the cost of leaving. The names in these texts come from other people.
 
-import { bytesInWords, countInWords, deviceInWords, type StorageUse } from '@rockpool/client-core';
+import type { StorageUse } from '@rockpool/client-core';
+import { bytesInWords, countInWords, deviceInWords } from '@rockpool/client-core/for-commands';
 import { shortId } from '../../agent/choose.ts';
 import type { Connection, Named, ReportSummary } from '../../agent/pool-events.ts';
 import type { PoolMembers } from '../../agent/pool-facts.ts';

@@ -1,15 +1,15 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
-import { countInWords } from '@rockpool/client-core';
-import { INVITE_DAYS_MAX, INVITE_USES_MAX } from '@rockpool/protocol';
+import { countInWords } from '@rockpool/client-core/for-commands';
+import { INVITE_DAYS_MAX, INVITE_USES_MAX } from '@rockpool/protocol/limits';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, OTHER_WORDS, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Named } from '../../agent/pool-events.ts';
 import type { PoolMembers, PoolSummary } from '../../agent/pool-facts.ts';
 import { askPerson } from '../../cli/ask-person.ts';
-import { localTime } from '../../cli/local-time.ts';
+import { dayAndTime, localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import {
   AGENT_OPTIONS,
@@ -23,7 +23,6 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { appPassActions } from '../apps/app-pass-actions.ts';
 import { backupAction } from '../backup/backup-action.ts';
-import { listOf } from '../files/requests.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
 import { DATE_FORM, parseUntil } from '../paid-access/access-end.ts';
@@ -197,8 +196,6 @@ interface PoolAction {
   prepare(given: readonly string[], options: PoolOptions): (use: Use) => Promise<void>;
 }
 
-const dateTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
-
 const REPORTED_WORDS = {
   ...OTHER_WORDS,
   none: 'this pool has no reports',
@@ -288,7 +285,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     for (const it of reports ?? []) use.terminal.error(faultInWords(pool, it));
     if (invites.length === 0) return;
     const open = invites.map(({ id: invite, usesLeft, expiryMs }) => {
-      return [shortId(invite), String(usesLeft), dateTime.format(expiryMs)];
+      return [shortId(invite), String(usesLeft), dayAndTime(expiryMs)];
     });
     use.terminal.out(`\n${textTable(['open invite', 'people left', 'ends'], open)}`);
   }),
@@ -331,9 +328,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
         terminal.out(link);
         const people = countInWords(uses, 'person', 'people');
         terminal.error(
-          plainLine(
-            `With this link, ${people} can join ${name} until ${dateTime.format(expiryMs)}.`,
-          ),
+          plainLine(`With this link, ${people} can join ${name} until ${dayAndTime(expiryMs)}.`),
         );
         if (untilMs)
           terminal.error(
@@ -390,6 +385,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   leave: inPool([], async (use, pool, _, options) => {
     const facts = await membersOf(use, pool);
     const me = facts.members.find(({ isMe }) => isMe);
+    const { listOf } = await import('../files/requests.ts');
     const uses = pool.members > 1 ? await listOf(use.agent, { of: 'cache' }) : [];
     const warnings = leavingWarnings(
       facts,

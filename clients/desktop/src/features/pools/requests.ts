@@ -1,13 +1,7 @@
 // The requests that make and change pools.
 
-import {
-  INVITE_DAYS_MAX,
-  INVITE_USES_MAX,
-  map,
-  oneOf,
-  POOL_NAME_BYTES_MAX,
-  uint,
-} from '@rockpool/protocol';
+import { INVITE_DAYS_MAX, INVITE_USES_MAX, POOL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
+import { map, oneOf, uint } from '@rockpool/protocol/shape';
 import { poolWithId } from '../../agent/pool-facts.ts';
 import {
   anyId,

@@ -1,7 +1,7 @@
 // `rockpool relaying`: shows what this device relays for other members, and sets its quota.
 
 import { command, parseSize, UsageError } from '@rockpool/cli';
-import { bytesInWords, deviceInWords } from '@rockpool/client-core';
+import { bytesInWords, deviceInWords } from '@rockpool/client-core/for-commands';
 import { localTime } from '../../cli/local-time.ts';
 import { AGENT_OPTIONS, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';

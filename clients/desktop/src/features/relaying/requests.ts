@@ -1,8 +1,8 @@
 // The request of `rockpool relaying`.
 
 import type { ClientView, Relaying } from '@rockpool/client-core';
-import { findMemberDevice } from '@rockpool/client-core';
-import { map, uint } from '@rockpool/protocol';
+import { findMemberDevice } from '@rockpool/client-core/for-commands';
+import { map, uint } from '@rockpool/protocol/shape';
 import type { MemberDevice } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { request, requestTable, unwrap } from '../../agent/request.ts';

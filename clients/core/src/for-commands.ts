@@ -1,0 +1,11 @@
+// What a command needs to read a view and to word it, without the engine. The main entry loads 400 modules in a clone.
+
+export { ENGINE_ERRORS } from './base/errors.ts';
+export { bytesInWords, countInWords, secondsInWords } from './base/text/words.ts';
+export { mayLackOwnMessages, unsentIn } from './features/messages/unsent.ts';
+export { deliveryMark } from './pool/delivery/delivery-mark.ts';
+export { settingInWords } from './view/change-in-words.ts';
+export { deliveryInWords } from './view/delivery-in-words.ts';
+export { deviceInWords, findMemberDevice } from './view/device-in-words.ts';
+export { isMentioned } from './view/mentions.ts';
+export { nameWithId, sharesNameWith } from './view/shared-names.ts';

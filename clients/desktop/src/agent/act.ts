@@ -1,0 +1,21 @@
+// The caller's side of program-actions.ts, which would make a command load the declarations of the whole engine.
+
+import type { ProgramActionName, Rockpool } from '@rockpool/client-core';
+import type { AgentConnection } from './control-client.ts';
+import type { ActionValue } from './pool-events.ts';
+
+/** The agent checks the input. */
+const ACTION = { op: 'action', input: () => undefined };
+
+/** Runs an action in the agent. */
+export function act<Name extends ProgramActionName>(
+  agent: AgentConnection,
+  name: Name,
+  ...args: Parameters<Rockpool[Name]>
+) {
+  // JSON would turn an argument that was left out into null.
+  const given = args.slice(0, args.findLastIndex((it) => it !== undefined) + 1);
+  return agent.request(ACTION, { name, args: given }).then((it) => it ?? undefined) as Promise<
+    ActionValue<Name>
+  >;
+}
