@@ -50,6 +50,9 @@ export async function timeCommands(member: Member): Promise<Sample> {
     const out = await plain(DECLARED.includes(action) ? action : name, ...all);
     return JSON.parse(out.trim().split('\n').at(-1) || '{}');
   };
+  // This fills the compile cache.
+  await succeeded(member.agent, 'help');
+  await settled(member.agentMs);
   await plain('help', 'help');
   await plain('open', 'open', '--print');
   await plain('status', 'status', '--agent');
@@ -82,8 +85,9 @@ async function messages({ oldWords }: Member, run: Run): Promise<void> {
 async function pools(member: Member, run: Run): Promise<void> {
   const { library, neighbour, ben } = member;
   await run('pools');
-  await run('pools', 'new', 'Choir');
-  await run('pools', 'rename', 'Choir', 'Chorus');
+  const [first, second] = [basename(member.newPath('Choir')), basename(member.newPath('Tennis'))];
+  await run('pools', 'new', first);
+  await run('pools', 'rename', first, `${first} (new)`);
   for (const action of ['show', 'drop', 'keep', 'mailbox', 'backup'])
     await run('pools', action, POOL);
   await run('pools', 'invite', POOL);
@@ -97,9 +101,9 @@ async function pools(member: Member, run: Run): Promise<void> {
   await run('pools', 'app-pass', POOL);
   const { id: pass = '' } = await run('pools', 'app-passes');
   await run('pools', 'end-app-pass', pass);
-  await succeeded(neighbour, 'pools', 'new', 'Tennis');
-  await run('pools', 'join', (await ben.invite('Tennis')).link);
-  await run('pools', 'leave', 'Tennis', '--yes');
+  await succeeded(neighbour, 'pools', 'new', second);
+  await run('pools', 'join', (await ben.invite(second)).link);
+  await run('pools', 'leave', second, '--yes');
 }
 
 async function files(member: Member, run: Run): Promise<void> {
@@ -127,7 +131,7 @@ async function archives({ newPath, scale }: Member, run: Run): Promise<void> {
     (_, at) => `20/01/2020, 10:00 - Zoë: ${at}\n`,
   );
   await writeFile(chat, lines.join(''));
-  await run('import-chat', chat, '--to', 'Chorus', '--yes');
+  await run('import-chat', chat, '--to', SMALL_POOL, '--yes');
 }
 
 async function folders(member: Member, run: Run): Promise<void> {

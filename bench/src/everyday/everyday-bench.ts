@@ -32,6 +32,7 @@ export const everydayBench: Bench = {
       if (part === undefined) throw new Error(`--only takes ${Object.keys(PARTS).join(', ')}`);
       return part;
     });
+    const hasPage = parts.includes(timePage);
     directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
     const root = unpack(directory, packed);
     const contestant = (key: string, scale: number): Contestant => ({
@@ -41,7 +42,7 @@ export const everydayBench: Bench = {
         .join(', ')}`,
       async measure() {
         await using running = new AsyncDisposableStack();
-        const [member, sample] = [await makeMember(running, { root, scale, seed }), {}];
+        const [member, sample] = [await makeMember(running, { root, scale, seed, hasPage }), {}];
         for (const part of parts) Object.assign(sample, await part(member));
         return sample;
       },

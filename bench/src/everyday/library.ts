@@ -71,7 +71,7 @@ async function pools(member: Member, agent: Library): Promise<void> {
   await agent.pools();
   await agent.members(POOL);
   await agent.mailbox(POOL);
-  await agent.setMailbox(POOL, true);
+  await agent.setMailbox(SMALL_POOL, true);
   await agent.setBackup(SMALL_POOL, true);
   await agent.repairBackup(SMALL_POOL);
   const invite = await agent.invite(POOL, { until: inDays(20) });

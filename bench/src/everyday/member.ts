@@ -25,10 +25,20 @@ const QUIET_MS = 1_500;
 
 export type Member = Awaited<ReturnType<typeof makeMember>>;
 
-/** `root`: the unpacked package. `scale` multiplies USUAL. `running` ends everything. The page is closed afterwards. */
+interface MemberOptions {
+  /** The unpacked package. */
+  readonly root: string;
+  /** Multiplies USUAL. */
+  readonly scale: number;
+  readonly seed: number;
+  /** Whether the browser gets the pools and their history too, which takes half of the time. */
+  readonly hasPage: boolean;
+}
+
+/** `running` ends everything. The page is closed afterwards. */
 export async function makeMember(
   running: AsyncDisposableStack,
-  { root, scale, seed }: { root: string; scale: number; seed: number },
+  { root, scale, seed, hasPage }: MemberOptions,
 ) {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
   running.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
@@ -60,14 +70,16 @@ export async function makeMember(
   await closePage(person);
   const library = await packed.connect({ data: agent.data });
   const names = Array.from({ length: scale * USUAL.pools - 1 }, (_, at) => `Pool ${at + 1}.`);
-  for (const name of [...names, POOL]) await succeeded(agent, 'pools', 'new', name);
-  await succeeded(agent, 'pools', 'new', SMALL_POOL);
-  // The backup would upload the written messages while actions are timed.
-  for (const name of [...names, POOL]) await library.setBackup(name, false);
+  await Promise.all([...names, POOL, SMALL_POOL].map((it) => succeeded(agent, 'pools', 'new', it)));
+  // A backup would upload the written messages while actions are timed.
+  await library.setMailbox(POOL, true);
+  await library.setBackup(SMALL_POOL, true);
   const friends: Awaited<ReturnType<typeof newFriend>>[] = [];
   while (friends.length < scale * USUAL.members) {
     const { link } = await library.invite(POOL, { people: USUAL.members });
-    friends.push(...(await Promise.all(Array.from({ length: USUAL.members }, () => newFriend(link)))));
+    friends.push(
+      ...(await Promise.all(Array.from({ length: USUAL.members }, () => newFriend(link)))),
+    );
   }
   await becomes(async () => (await library.members(POOL)).length, friends.length + 1);
   for (let at = 0; at < scale * USUAL.files; at++) await library.send(POOL, await newFile());
@@ -76,19 +88,31 @@ export async function makeMember(
   const neighbour = await newAgent('neighbour');
   neighbour.start((await library.invite(SMALL_POOL)).link, '--name', 'Ben');
   await neighbour.event('linked');
-  await person.open(origin);
-  await person.page.locator('.pool-rail').getByRole('button', { name: POOL }).first().click();
-  await person.reads('Welcome.');
-  await settled(threadsMeter(agent.pid), QUIET_MS);
+  if (hasPage) {
+    await person.open(origin);
+    await person.page.locator('.pool-rail').getByRole('button', { name: POOL }).first().click();
+    await person.reads('Welcome.');
+  }
+  await settled(
+    threadsMeter(() => agent.pid),
+    QUIET_MS,
+  );
 
   await closePage(person);
   await agent.end('SIGTERM');
-  await writeHistory({ agent, person, pools, friends, scale, random });
+  await writeHistory({
+    agent,
+    person: hasPage ? person : undefined,
+    pools,
+    friends,
+    scale,
+    random,
+  });
   agent.start();
   await agent.event('status');
   // Each pool gets news, so that the page takes in the written rows of a pool that slept.
   for (const pool of pools) await library.say(pool, 'Back again.');
-  const agentMs = threadsMeter(agent.pid);
+  const agentMs = threadsMeter(() => agent.pid);
   await settled(agentMs, QUIET_MS);
   return {
     ...{ root, origin, scale, random, person, agent, agentMs, library, friends, neighbour },
@@ -100,7 +124,8 @@ export async function makeMember(
 }
 
 /** The icon is a document of the same origin in which no engine runs. */
-export const closePage = (person: Person) => person.open(new URL('/icon.svg', person.page.url()).href);
+export const closePage = (person: Person) =>
+  person.open(new URL('/icon.svg', person.page.url()).href);
 
 function drawnFiles(directory: string, scale: number, random: () => number) {
   let made = 0;
@@ -126,7 +151,7 @@ function drawnFiles(directory: string, scale: number, random: () => number) {
 
 interface History {
   readonly agent: AgentProcess;
-  readonly person: Person;
+  readonly person: Person | undefined;
   readonly pools: readonly { readonly id: string; readonly name: string }[];
   readonly friends: readonly { readonly deviceId: string }[];
   readonly scale: number;
@@ -150,7 +175,7 @@ async function writeHistory({ agent, person, pools, friends, scale, random }: Hi
     const count = Math.round((scale * USUAL.messages) / 2 / (name === POOL ? 1 : pools.length - 1));
     const rows = [...writtenPeriod(headers, count, WRITTEN.spanMs, undefined, 2 ** 31 * random())];
     await store.rows.write(rows);
-    await writeRows(person.page, rows);
+    if (person !== undefined) await writeRows(person.page, rows);
   }
   await store.close();
 }

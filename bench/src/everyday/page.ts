@@ -108,7 +108,7 @@ async function attach({ person }: Member, hands: Hands): Promise<void> {
   await press('begin a poll', 'Start a poll', dialog.getByLabel('Question'));
   for (const name of ['Question', 'Answer 1', 'Answer 2'])
     await dialog.getByRole('textbox', { name }).fill(`My ${name}`);
-  const answer = person.page.getByRole('checkbox', { name: 'My Answer 1' });
+  const answer = person.page.getByRole('checkbox', { name: 'My Answer 1' }).last();
   await press('ask a poll', 'Ask', answer);
   await answer.focus();
   await time('vote', () => person.page.keyboard.press('Space'), text('1 vote'));
@@ -139,7 +139,7 @@ async function look({ person }: Member, hands: Hands): Promise<void> {
   await time('close a dialog', () => page.keyboard.press('Escape'));
   await person.leavesDialog();
   for (const name of ['Pool settings', 'Invite', 'Change name or picture']) {
-    await press(`open ${name}`, name, dialog);
+    await press(`open ${name}`, page.getByRole('button', { name: new RegExp(`${name}$`) }), dialog);
     await close();
   }
   await press('open Settings', 'Settings', dialog);

@@ -5,7 +5,7 @@ import { childrenCpuSecondsOf } from '../harness/process-cpu.ts';
 
 const QUIET = { forMs: 120, cpuMs: 3 };
 /** An animation never becomes quiet. */
-const SETTLE_MAX_MS = 10_000;
+const SETTLE_MAX_MS = 3_000;
 
 /** Resolves to the CPU milliseconds that were used so far. */
 export type Meter = () => number | Promise<number>;
@@ -15,12 +15,12 @@ export const childrenMs = () =>
   1000 * childrenCpuSecondsOf(readFileSync('/proc/self/stat', 'utf8'));
 
 /** Threads count nanoseconds, while their process counts hundredths of a second. */
-export function threadsMeter(pid: number): () => number {
+export function threadsMeter(pid: () => number): () => number {
   const threadMs = new Map<string, number>();
   return () => {
-    for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    for (const thread of readdirSync(`/proc/${pid()}/task`)) {
       try {
-        const stat = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8');
+        const stat = readFileSync(`/proc/${pid()}/task/${thread}/schedstat`, 'utf8');
         threadMs.set(thread, Number.parseInt(stat, 10) / 1e6);
       } catch (error) {
         // The thread has ended since it was listed, and keeps its last figure.
