@@ -182,9 +182,9 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   /** Devices that are never online together still hear of each other through their messages. */
   #markWriters(entries: PoolView['entries']): void {
-    const { session } = this.#engine;
+    const nowMs = this.#engine.session.nowMs();
     for (const { kind, mine, deviceId, timeMs } of entries) {
-      if (!mine || (kind !== 'text' && kind !== 'file') || timeMs > session.nowMs()) continue;
+      if (!mine || (kind !== 'text' && kind !== 'file') || timeMs > nowMs) continue;
       if (timeMs < this.#values.version('seen', deviceId) + WRITER_SEEN_STEP_MS) continue;
       const marking = this.#values.raise('seen', deviceId, timeMs, timeMs);
       this.#log.spawn(marking, 'It was not noted that a device has written.');

@@ -11,9 +11,9 @@ import {
   type Result,
   refShape,
   type StoredLink,
-  toHex,
   uint,
 } from '@rockpool/protocol';
+import { idOf } from '../../base/id-of.ts';
 import type { ChainPosition, HeldChain } from './held-chain.ts';
 
 const ROW_BYTES_MAX = 16 * 1024;
@@ -43,7 +43,7 @@ export class StoredChains<State extends ChainPosition> {
   }
 
   get(ref: Ref): HeldChain<State> | undefined {
-    const id = toHex(ref[1]);
+    const id = idOf(ref);
     const held = this.#chains.get(id);
     if (!Array.isArray(held)) return held;
     const chain = this.#replay(id, held);
@@ -54,7 +54,7 @@ export class StoredChains<State extends ChainPosition> {
 
   /** A chain without links is not kept. */
   keep(chain: HeldChain<State>): void {
-    if (chain.states.length > 0) this.#chains.set(toHex(chain.ref[1]), chain);
+    if (chain.states.length > 0) this.#chains.set(idOf(chain.ref), chain);
   }
 
   refs(): readonly Ref[] {

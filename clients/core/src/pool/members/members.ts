@@ -11,6 +11,7 @@ import {
   type Ref,
   toHex,
 } from '@rockpool/protocol';
+import { idOf } from '../../base/id-of.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
@@ -144,7 +145,7 @@ export class Members {
   }
 
   has(user: Ref): boolean {
-    return this.#members.has(toHex(user[1]));
+    return this.#members.has(idOf(user));
   }
 
   /** Whether another device has shown that this membership has ended, and no node has yet. */
