@@ -55,14 +55,7 @@ export async function makeMember(
     pathToFileURL(join(root, 'bin', 'library.mjs')).href
   );
   const { newPath, newFile, newFolder } = drawnFiles(directory, scale, random);
-  /** Resolves to the ids of somebody who has joined and is offline since. */
-  const newFriend = async (link: string) => {
-    await using friend = await EngineDevice.open(newPath('friend'), origin);
-    await friend.createAccount(link);
-    await friend.untilPool('the friend has joined', () => true);
-    const { userId = '', deviceId = '' } = friend.rockpool.view().me ?? {};
-    return { id: userId, deviceId };
-  };
+  const newFriend = (link: string) => joinAndLeave(newPath('friend'), link);
 
   await person.createAccount(await cluster.firstAdminLink(), 'Ada');
   const agent = await newAgent('agent');
@@ -121,6 +114,15 @@ export async function makeMember(
     oldWords: () => `#${Math.floor((random() * scale * USUAL.messages) / 2)}.`,
     ben: await packed.connect({ data: neighbour.data }),
   };
+}
+
+/** Resolves to the ids of somebody who has joined and is offline since. */
+async function joinAndLeave(directory: string, link: string) {
+  await using friend = await EngineDevice.open(directory, new URL(link).origin);
+  await friend.createAccount(link);
+  await friend.untilPool('the friend has joined', () => true);
+  const { userId = '', deviceId = '' } = friend.rockpool.view().me ?? {};
+  return { id: userId, deviceId };
 }
 
 /** The icon is a document of the same origin in which no engine runs. */

@@ -4,8 +4,8 @@ import type { ProgramActionName, Rockpool } from '@rockpool/client-core';
 import type { AgentConnection } from './control-client.ts';
 import type { ActionValue } from './pool-events.ts';
 
-/** The agent checks the input. */
-const ACTION = { op: 'action', input: () => undefined };
+/** The agent checks the input, and runs its own declaration of this request. */
+const ACTION = { op: 'action', input: () => undefined, run: (): unknown => undefined };
 
 /** Runs an action in the agent. */
 export function act<Name extends ProgramActionName>(
