@@ -24,7 +24,8 @@ if (Number(process.versions.node.split('.')[0]) >= NODE_MAJOR_MIN) {
 } else {
   let node;
   try {
-    node = require('./node-24.cjs').findNode24(CACHE);
+    const { findNode24 } = require('./node-24.cjs');
+    node = findNode24(CACHE);
   } catch (error) {
     console.error(error.message);
     process.exit(1);
