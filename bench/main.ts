@@ -120,7 +120,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --profiles DIRECTORY
                heavy: write a CPU profile of one more opening of each person there
   --seed N     everyday: draws the data (1)
-  --only LIST  everyday: some of start, page, library, commands
+  --parts LIST everyday: some of start, page, library, commands
   --package FILE
                everyday: measure this file of \`npm pack\`, and do not pack the checkout`;
 
@@ -200,7 +200,7 @@ function readArguments(): Arguments | undefined {
         messages: { type: 'string' },
         profiles: { type: 'string' },
         seed: { type: 'string', default: '1' },
-        only: { type: 'string' },
+        parts: { type: 'string' },
         package: { type: 'string' },
         kills: { type: 'string', default: `${FAILOVER_DEFAULTS.kills}` },
         minutes: { type: 'string', default: `${FAILOVER_DEFAULTS.minutes}` },
@@ -218,7 +218,7 @@ function readArguments(): Arguments | undefined {
       isCount(minutes, MINUTES_MAX);
     const failover = { kills, minutes };
     const heavy = { size: readSize(values), profiles: values.profiles };
-    const everyday = { seed: Number(values.seed), only: values.only, packed: values.package };
+    const everyday = { seed: Number(values.seed), parts: values.parts, packed: values.package };
     if (!Number.isSafeInteger(everyday.seed)) throw new Error('a seed is a whole number');
     if (isWithin)
       return { names: positionals, json, list, help, rounds, seconds, failover, heavy, everyday };

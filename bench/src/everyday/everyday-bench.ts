@@ -12,7 +12,7 @@ import { unpack } from './packed.ts';
 import { timePage } from './page.ts';
 import { timeStart } from './start.ts';
 
-/** By the name that --only takes. A figure `KIND.ACTION` is CPU milliseconds, and can be a gap. */
+/** By the name that --parts takes. A figure `KIND.ACTION` is CPU milliseconds, and can be a gap. */
 const PARTS: Readonly<Record<string, (member: Member) => Promise<Sample>>> = {
   start: timeStart,
   page: timePage,
@@ -26,10 +26,10 @@ export const everydayBench: Bench = {
   name: 'everyday',
   summary: 'times the commands, library calls and page actions of a member, and lists the gaps',
   missingRequirement: missingBrowser,
-  async contestants(_, { seed, only, packed } = { seed: 1 }) {
-    const parts = (only?.split(',') ?? Object.keys(PARTS)).map((name) => {
+  async contestants(_, { seed, parts: names, packed } = { seed: 1 }) {
+    const parts = (names?.split(',') ?? Object.keys(PARTS)).map((name) => {
       const part = PARTS[name];
-      if (part === undefined) throw new Error(`--only takes ${Object.keys(PARTS).join(', ')}`);
+      if (part === undefined) throw new Error(`--parts takes ${Object.keys(PARTS).join(', ')}`);
       return part;
     });
     const hasPage = parts.includes(timePage);

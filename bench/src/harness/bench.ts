@@ -28,7 +28,7 @@ export interface HeavyOptions {
 export interface EverydayOptions {
   readonly seed: number;
   /** The names of its parts, with commas. */
-  readonly only?: string | undefined;
+  readonly parts?: string | undefined;
   /** A file of `npm pack`. */
   readonly packed?: string | undefined;
 }
