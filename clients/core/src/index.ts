@@ -179,7 +179,7 @@ export type { ProgramTopic, ProgramTopicHost } from './features/program-topics/a
 export type { Reaction } from './features/reactions/api.ts';
 export { asEmoji } from './features/reactions/emoji.ts';
 export type { PaperKeyUse } from './features/recovery/api.ts';
-export type { SearchHit, SearchQuery, SearchResult } from './features/search/api.ts';
+export type { PossibleIds, SearchHit, SearchQuery, SearchResult } from './features/search/api.ts';
 export { SEARCH_HITS } from './features/search/limits.ts';
 export type {
   GuestDeletion,

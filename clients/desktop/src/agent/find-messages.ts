@@ -7,6 +7,7 @@ import type {
   FileEntry,
   Id,
   PoolView,
+  PossibleIds,
   RetractedEntry,
   Rockpool,
   SearchQuery,
@@ -109,10 +110,13 @@ export async function searchMessages(
 export async function findMessage(source: Source, choice: MessageChoice): Promise<Found> {
   const wanted = choice.message.trim().toLowerCase();
   const matches: Found[] = [];
-  for (const pool of poolsOf(source.view, choice.pool)) {
+  const pools = poolsOf(source.view, choice.pool);
+  const short = wanted.includes('-') ? [] : pools.map(({ id }) => id);
+  const possible = short.length === 0 ? [] : unwrap(await source.rockpool.possibleIds(short));
+  for (const [at, pool] of pools.entries()) {
     // A short id is compared with all messages. Otherwise a member could write a newer message with the same short id, and get a
     // reply that was meant for another message.
-    const ids = wanted.includes('-') ? [wanted] : await idsWithShortId(source, pool.id, wanted);
+    const ids = possible[at] ? idsWithShortId(source, possible[at], wanted) : [wanted];
     for (const id of ids) {
       const entry =
         pool.entries.findLast((it) => it.id === id) ?? (await storedMessage(source, pool, id));
@@ -128,8 +132,7 @@ export async function findMessage(source: Source, choice: MessageChoice): Promis
 /** For each engine and prefix of `possibleIds`: the short ids as numbers, which take 8 bytes each and never change. */
 const shortIds = new WeakMap<Rockpool, Map<string, number[]>>();
 
-async function idsWithShortId({ rockpool }: Source, pool: Id, wanted: string): Promise<Id[]> {
-  const { runs, others } = unwrap(await rockpool.possibleIds(pool));
+function idsWithShortId({ rockpool }: Source, { runs, others }: PossibleIds, wanted: string): Id[] {
   const known = shortIds.get(rockpool) ?? new Map<string, number[]>();
   shortIds.set(rockpool, known);
   const [ids, number] = [new Set(others), Number.parseInt(wanted, 16)];

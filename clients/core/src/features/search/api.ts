@@ -54,8 +54,8 @@ export const search = {
   name: 'search',
   actions: {
     search: onDevice<(query: SearchQuery) => Acted<SearchResult>>(),
-    /** Reads no record. Empty unless the person is a member, as the search is. */
-    possibleIds: onDevice<(poolId: Id) => Acted<PossibleIds>>(),
+    /** For each of these pools, in one action because each action builds the view. Reads no record. */
+    possibleIds: onDevice<(poolIds: readonly Id[]) => Acted<readonly PossibleIds[]>>(),
     /**
      * Brings an entry into the view of a pool: the one with this id, the first from this time on, or the first unread one. If it
      * is older than all of `entries`, it appears in `earlier`, with the entries around it. Resolves with its id, if it exists.

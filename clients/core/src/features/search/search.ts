@@ -41,7 +41,8 @@ export function start(engine: FeatureContext): PartOf<typeof search> {
   return {
     actions: {
       search: async (query) => succeeded(await finder.run(query)),
-      possibleIds: async (poolId) => succeeded(await possibleIds(engine, poolId)),
+      possibleIds: async (ids) =>
+        succeeded(await Promise.all(ids.map((id) => possibleIds(engine, id)))),
     },
     pool: (room) => ({ actions: { showFrom: (from) => finder.showFrom(room, from) } }),
     stop: () => finder.stop(),
