@@ -2,13 +2,22 @@
 // [BOX-19] If this device has the file from another pool, it downloads only a few blocks, which prove that the sender has it too.
 
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
-import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import { sampleBlocks } from '../blocks/files/sample-blocks.ts';
 import type { Room } from '../pool/room.ts';
 import type { Box, Part, PartAnswer } from './box.ts';
+import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
-import { cipherFor, type OfferedFile, type Offers, openBlock, Pace } from './offers.ts';
+import {
+  cipherFor,
+  comesFromBackup,
+  isRecent,
+  type OfferedFile,
+  type Offers,
+  openBlock,
+  Pace,
+} from './offers.ts';
+import type { OwnNews } from './statuses.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
 type FilePart = Part & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
@@ -18,6 +27,8 @@ type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
 const REQUESTS_AT_ONCE = 2;
 
 export class FileFetcher {
+  /** Whether this device waited for any file when `tags` was last called. */
+  isWaiting = false;
   readonly #room: Room;
   readonly #box: Box;
   readonly #index: StreamIndex;
@@ -32,6 +43,8 @@ export class FileFetcher {
   readonly #coming = new Set<string>();
   /** By entry: the valid blocks of a sample that is not whole yet. */
   readonly #sampled = new Map<string, Set<number>>();
+  /** The streams in which `hasNewPointer` has last seen one, each with its version. */
+  #pointers = new Set<string>();
 
   constructor(room: Room, box: Box, index: StreamIndex, offers: Offers) {
     this.#room = room;
@@ -42,14 +55,52 @@ export class FileFetcher {
   }
 
   /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
-  tags(): Record<'has' | 'wants', readonly Bytes[]> {
-    const sinceMs = this.#room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
-    const { files } = this.#room;
+  tags(backup: BackupRoute): Pick<OwnNews, 'has' | 'wants' | 'lacksBackup'> {
+    const room = this.#room;
     const offers = this.#offers.all().toReversed();
+    const wanted = offers.filter((it) => this.#isWanted(it));
+    this.isWaiting = wanted.length > 0;
+    const isUnreadable = this.isWaiting && backup.isUnreadable;
+    // [BOX-25] Nobody is asked for what this device can download from the backup.
+    const isAskedFor = (offer: OfferedFile) =>
+      ['due', 'absent'].includes(backup.stateOf(offer)) ||
+      (isUnreadable && comesFromBackup(room, offer));
+    const wants = tagsOf(wanted.filter(isAskedFor));
     return {
-      has: tagsOf(offers.filter(({ entry }) => entry.timeMs > sinceMs && files.hasCome(entry.id))),
-      wants: tagsOf(offers.filter((it) => this.#isWanted(it))),
+      has: tagsOf(offers.filter((it) => isRecent(room, it) && room.files.hasCome(it.entry.id))),
+      wants,
+      ...(isUnreadable && wants.length > 0 && { lacksBackup: 1 }),
     };
+  }
+
+  /** [BOX-24] Whether the box has got a pointer to a lacking file since the last call. */
+  hasNewPointer(): boolean {
+    const before = this.#pointers;
+    const pointers = this.#listedAndLacking().flatMap((offer) =>
+      this.#index
+        .ofFile(offer.entry.id)
+        .filter(({ stream }) => covers(stream.ranges, pointerOf(offer)))
+        .map(({ stream }) => `${stream.id}/${stream.version}`),
+    );
+    this.#pointers = new Set(pointers);
+    return pointers.some((it) => !before.has(it));
+  }
+
+  /** Whether this device would download a block of the file now, if the box listed it. */
+  awaits(offer: OfferedFile): boolean {
+    if (this.#room.files.hasCome(offer.entry.id)) return false;
+    const [block] = this.#missingBlocks(offer);
+    return block !== undefined;
+  }
+
+  #listedAndLacking(): readonly OfferedFile[] {
+    if (this.#index.fileEntries().length === 0) return [];
+    return this.#offers
+      .all()
+      .filter(
+        ({ entry }) =>
+          this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
+      );
   }
 
   /** The tags of the wanted files of which the box lists a block that did not come, or was not valid. */
@@ -96,13 +147,7 @@ export class FileFetcher {
 
   /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
   #nextParts(): readonly FilePart[] {
-    if (this.#index.fileEntries().length === 0) return [];
-    const offers = this.#offers
-      .all()
-      .filter(
-        ({ entry }) =>
-          this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
-      );
+    const offers = this.#listedAndLacking();
     const { exchange } = this.#room.host.swarm;
     // Of the files that devices send, the box begins with the one that they would send last.
     const inOrder = offers
@@ -134,9 +179,9 @@ export class FileFetcher {
     return parts;
   }
 
-  #missingBlocks({ entry, file }: OfferedFile): Iterable<number> {
-    // [BKP-12] Otherwise a new phone would download the photos of years.
-    const onlyForReads = this.#box.isBackup && !this.#room.files.isRequested(entry.id);
+  #missingBlocks(offer: OfferedFile): Iterable<number> {
+    const { entry, file } = offer;
+    const onlyForReads = this.#box.isBackup && !comesFromBackup(this.#room, offer);
     if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id, onlyForReads);
     return onlyForReads ? [] : this.#missingOfSample(entry.id, file);
   }

@@ -91,17 +91,23 @@ export const statusItemShape = map(
   { sealed: tuple(shortId, content) },
 );
 export const signedStatusShape = tuple(content, signature);
-export const statusShape = map({
-  v,
-  pool: id,
-  ms: uint(),
-  /** Each is [tag, length, the beginning of the newest id, the length up to the first awaited body]. */
-  logs: array(tuple(tag, uint(), tag, uint()), STATUS_LOGS_MAX),
-  failed: array(tag, STATUS_FAULTS_MAX),
-  contradicting: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), STATUS_FAULTS_MAX),
-  has: array(tag, STATUS_FILES_MAX),
-  wants: array(tag, STATUS_FILES_MAX),
-});
+export const statusShape = map(
+  {
+    v,
+    pool: id,
+    ms: uint(),
+    /** Each is [tag, length, the beginning of the newest id, the length up to the first awaited body]. */
+    logs: array(tuple(tag, uint(), tag, uint()), STATUS_LOGS_MAX),
+    failed: array(tag, STATUS_FAULTS_MAX),
+    contradicting: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), STATUS_FAULTS_MAX),
+    has: array(tag, STATUS_FILES_MAX),
+    wants: array(tag, STATUS_FILES_MAX),
+  },
+  {
+    /** [BOX-25] The wanted files must come through the mailbox. */
+    lacksBackup: oneOf(1),
+  },
+);
 export type Status = ShapeType<typeof statusShape>;
 
 /** Undefined unless the bytes have this form. */

@@ -153,6 +153,11 @@ export class Keys {
     }
   }
 
+  /** Whether a lacking key has a grant for this device, so that nobody will grant it again unasked. */
+  get hasJunkGrant(): boolean {
+    return this.lacking().some((id) => !this.#lacks({ id })(this.#host.room.self));
+  }
+
   get hasOpenKey(): boolean {
     return [...this.#keys.values()].some(isOpen);
   }
@@ -490,7 +495,7 @@ export class Keys {
     return this.rules.recipientsOf(key.statement).filter(this.#lacks(key));
   }
 
-  #lacks({ id }: Key): (recipient: Pick<Recipient, 'device'>) => boolean {
+  #lacks({ id }: Pick<Key, 'id'>): (recipient: Pick<Recipient, 'device'>) => boolean {
     const [{ box, room }, hex] = [this.#host, toHex(id)];
     const grants = [...this.#grants].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);

@@ -1,6 +1,7 @@
 // [BOX-16] The files of a pool's entries as the mailbox needs them: their tags, their ciphers, and the form of a block.
 
 import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Clock } from '../base/ports.ts';
 import type { SharedFile } from '../blocks/files/shared-file.ts';
 import type { UnshownEntry } from '../pool/entries/pool-files.ts';
@@ -56,6 +57,16 @@ export class Offers {
     this.#tags.set(entryId, { tag, tagHex: toHex(tag) });
     return { tag, tagHex: toHex(tag) };
   }
+}
+
+/** Whether mail about the offer can still exist. */
+export function isRecent({ host }: Room, { entry }: OfferedFile): boolean {
+  return host.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
+}
+
+/** [BKP-12] Older files come from the backup only on request. Otherwise a new phone would download the photos of years. */
+export function comesFromBackup(room: Room, offer: OfferedFile): boolean {
+  return isRecent(room, offer) || room.files.isRequested(offer.entry.id);
 }
 
 export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cipher {

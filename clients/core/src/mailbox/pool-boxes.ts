@@ -19,8 +19,8 @@ export function addBoxes(
   { mailbox: service, sleepingBoxes }: { mailbox: MailboxService; sleepingBoxes: SleepingBoxes },
   memos: Summary['memos'] | undefined,
 ): void {
-  const mail = new MailboxInPool(service, sleepingBoxes, room, memos?.mailbox);
-  const backup = new BackupInPool(service, room, memos?.backup);
+  const mail = new MailboxInPool(service, sleepingBoxes, room, memos?.mailbox, () => backup.route);
+  const backup: BackupInPool = new BackupInPool(service, room, memos?.backup, mail);
   all.set(room, { mail, backup });
   room.addPart('box of mail', mail);
   room.addPart('box of the backup', backup);

@@ -42,10 +42,11 @@ export interface DeviceStatus {
   readonly failed: ReadonlySet<string>;
   readonly has: ReadonlySet<string>;
   readonly wants: ReadonlySet<string>;
+  readonly lacksBackup?: 1;
 }
 
 /** What the other parts put into this device's status. */
-export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants'> {
+export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants' | 'lacksBackup'> {
   readonly contradicting: readonly HeldRecord[];
   readonly hasGap: boolean;
 }
@@ -309,7 +310,7 @@ export class Statuses {
     this.#own = { content, ms: status.ms };
   }
 
-  #compose({ failed, has, wants, contradicting }: OwnNews): Status {
+  #compose({ failed, has, wants, contradicting, lacksBackup }: OwnNews): Status {
     const { ref, host } = this.#room;
     const ms = Math.max(Math.floor(host.session.nowMs()), (this.#own?.ms ?? 0) + 1);
     return {
@@ -323,6 +324,7 @@ export class Statuses {
         .map(({ wire }) => wire.record),
       has: has.slice(0, STATUS_FILES_MAX),
       wants: wants.slice(0, STATUS_FILES_MAX),
+      ...(lacksBackup && { lacksBackup }),
     };
   }
 
@@ -351,7 +353,7 @@ function contentOf(status: Status, lacks: readonly Bytes[]): Bytes {
   return encodeCbor([{ ...status, ms: 0 }, lacks]);
 }
 
-function deviceStatusOf({ ms, logs, failed, has, wants }: Status): DeviceStatus {
+function deviceStatusOf({ ms, logs, failed, has, wants, lacksBackup }: Status): DeviceStatus {
   const setOf = (tags: readonly Bytes[]) => new Set(tags.map(toHex));
   return {
     ms,
@@ -362,5 +364,6 @@ function deviceStatusOf({ ms, logs, failed, has, wants }: Status): DeviceStatus 
     failed: setOf(failed),
     has: setOf(has),
     wants: setOf(wants),
+    ...(lacksBackup && { lacksBackup }),
   };
 }

@@ -1,14 +1,14 @@
 // [BOX-17] Uploads the files that somebody lacks who is away. The box's list says where an upload goes on.
 
 import { BLOCK_BYTES, fromHex, toHex } from '@rockpool/protocol';
-import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import { logIdOf } from '../records/logs/device-log.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
 import type { MailboxFile } from '../view/mailbox.ts';
 import type { NewItem } from './box.ts';
-import { PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
-import { cipherFor, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
+import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
+import { BACKUP_WAIT_MS, PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
+import { cipherFor, isRecent, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
 import type { OwnItems } from './own-items.ts';
 import type { DeviceStatus, Statuses } from './statuses.ts';
 import { NotNow } from './task.ts';
@@ -20,12 +20,22 @@ export interface FileUploadHost extends UploadHost {
   readonly offers: Offers;
   fileBytesMax(): number;
   readonly left: OwnItems;
+  backup(): BackupRoute;
 }
 
 /** `online`: all who lack it are here, and get it directly unless they leave. */
 type Demand = 'none' | 'online' | 'away';
 
+interface Plan {
+  readonly offer: OfferedFile;
+  readonly demand: Demand;
+  /** [BOX-24] What the mailbox gets: the `blocks`, a `pointer` to the backup, or nothing while it waits for the `backup`. */
+  readonly route: 'blocks' | 'pointer' | 'backup';
+}
+
 export class FileUploader {
+  /** The entries whose blocks are going to the mailbox. */
+  uploading: ReadonlySet<string> = new Set();
   /** One of this device's files is not in the box, and will have to go there unless its recipients fetch it directly. */
   hasUndecided = false;
   readonly #host: FileUploadHost;
@@ -33,6 +43,8 @@ export class FileUploader {
   readonly #pace: Pace;
   /** By entry: when the mailbox refused the file for lack of room. */
   readonly #refusedMs = new Map<string, number>();
+  /** Since when a file has been waiting for the first read of the backup. */
+  #waitingSinceMs: number | undefined;
 
   constructor(host: FileUploadHost) {
     const { clock } = host.room.host.platform;
@@ -49,34 +61,63 @@ export class FileUploader {
 
   /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
   async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
+    const { left, room, backup } = this.#host;
     const offers = this.#host.offers.all();
     this.#countReceipts(offers);
     this.#noteEvictions(offers);
-    const demands = new Map(offers.map((offer) => [offer, this.#demandFor(offer)]));
-    this.#host.left.updateFiles(
-      Object.fromEntries([...demands].flatMap(([offer, demand]) => this.#stateOf(offer, demand))),
+    const plans = this.#plan(offers);
+    left.updateFiles(Object.fromEntries(plans.flatMap((plan) => this.#stateOf(plan))));
+    const open = plans.filter(
+      (it) => it.demand !== 'none' && this.#fits(it.offer) && this.#missing(it).length > 0,
     );
-    const undecided = offers.filter(
-      (it) => demands.get(it) === 'online' && this.#fits(it) && this.#missing(it).length > 0,
-    );
-    this.hasUndecided = undecided.some((it) => it.entry.deviceId === this.#host.room.deviceId);
-    const due = offers.filter(
-      (it) =>
-        demands.get(it) === 'away' &&
-        this.#fits(it) &&
-        !this.#staysEvicted(it) &&
-        this.#missing(it).length > 0,
-    );
+    const undecided = open.filter(({ demand }) => demand === 'online');
+    this.hasUndecided = undecided.some(({ offer }) => offer.entry.deviceId === room.deviceId);
+    const due = open.filter((it) => it.demand === 'away' && !this.#staysEvicted(it.offer));
+    const mailed = due.filter(({ offer, route }) => route === 'blocks' && !this.#wasRefused(offer));
+    this.uploading = new Set(mailed.map(({ offer }) => offer.entry.id));
+    if (due.some(({ route }) => route === 'backup')) backup().uploadSoon();
+    const pointer = due.find(({ offer, route }) => route === 'pointer' && !this.#wasRefused(offer));
     // The smallest first, so that a photo does not wait behind a film.
-    const [next] = due
-      .filter((it) => !this.#wasRefused(it))
-      .sort((a, b) => a.file.size - b.file.size);
+    const next = pointer ?? mailed.sort((a, b) => a.offer.file.size - b.offer.file.size)[0];
     if (next === undefined) return due.length + undecided.length > 0 ? 'waiting' : 'done';
     await this.#upload(next).catch((cause: unknown) => {
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
-      this.#refusedMs.set(next.entry.id, this.#host.room.host.platform.clock.nowMs());
+      this.#refusedMs.set(next.offer.entry.id, room.host.platform.clock.nowMs());
     });
     return 'uploaded';
+  }
+
+  /** Leaves out the files of others that nobody lacks. */
+  #plan(offers: readonly OfferedFile[]): readonly Plan[] {
+    const backup = this.#host.backup();
+    const nowMs = this.#host.room.host.platform.clock.nowMs();
+    const sinceMs = this.#waitingSinceMs ?? nowMs;
+    this.#waitingSinceMs = undefined;
+    const routeOf = (offer: OfferedFile, demand: Demand): Plan['route'] => {
+      // The mailbox refuses an item beyond its limit for files, and so the pointer of a file that reaches it.
+      const hasPointer = offer.file.size + BLOCK_BYTES <= this.#host.fileBytesMax();
+      const state = hasPointer && !this.#isAskedOfMail(offer) ? backup.stateOf(offer) : 'absent';
+      if (state === 'absent' || covers(this.#listed(offer), [0, offer.file.blocks]))
+        return 'blocks';
+      if (state === 'due') return 'backup';
+      if (state === 'stored' || covers(this.#listed(offer), pointerOf(offer))) return 'pointer';
+      if (demand === 'away') this.#waitingSinceMs = sinceMs;
+      return backup.isTooSlowFor(offer) || nowMs >= sinceMs + BACKUP_WAIT_MS ? 'blocks' : 'backup';
+    };
+    return offers.flatMap((offer) => {
+      const demand = this.#demandFor(offer);
+      const isListed =
+        offer.entry.mine && (offer.file.blocks === 0 || this.#listed(offer).length > 0);
+      return demand !== 'none' || isListed ? { offer, demand, route: routeOf(offer, demand) } : [];
+    });
+  }
+
+  /** [BOX-25] */
+  #isAskedOfMail({ tagHex }: OfferedFile): boolean {
+    const { room, statuses } = this.#host;
+    return [...statuses.all].some(
+      ([device, { lacksBackup, wants }]) => lacksBackup && wants.has(tagHex) && room.device(device),
+    );
   }
 
   /** A status that has one of this person's files is its receipt. */
@@ -97,7 +138,8 @@ export class FileUploader {
   #noteEvictions(offers: readonly OfferedFile[]): void {
     const { left } = this.#host;
     const isListed = (offer: OfferedFile) =>
-      rangesWithout([0, offer.file.blocks], this.#listed(offer)).length === 0;
+      covers(this.#listed(offer), [0, offer.file.blocks]) ||
+      covers(this.#listed(offer), pointerOf(offer));
     const gone = offers.filter(
       (offer) => left.files[offer.entry.id]?.state === 'left' && !isListed(offer),
     );
@@ -117,8 +159,8 @@ export class FileUploader {
     const wanting = (room.host.platform.network.isMetered?.() ? [] : [...statuses.all]).filter(
       ([device, { wants }]) => wants.has(tagHex) && room.device(device),
     );
-    const isRecent = room.host.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
-    const isOffered = isRecent && room.members.newestId(entry.deviceId) === room.deviceId;
+    const isOffered =
+      isRecent(room, offer) && room.members.newestId(entry.deviceId) === room.deviceId;
     const lacking = [
       ...wanting.map(([device]) => [device]),
       ...(isOffered ? this.#recipientsWithout(offer) : []),
@@ -179,30 +221,40 @@ export class FileUploader {
     return sources.flatMap(({ stream }) => stream.ranges);
   }
 
-  #missing(offer: OfferedFile): readonly Range[] {
-    return this.#counts.missing(offer.entry.id, [0, offer.file.blocks], this.#listed(offer));
+  #missing({ offer, route }: Plan): readonly Range[] {
+    // A pointer that is there already says nothing of a file that the backup has lost and is getting again.
+    if (route === 'backup') return [pointerOf(offer)];
+    const range: Range = route === 'blocks' ? [0, offer.file.blocks] : pointerOf(offer);
+    return this.#counts.missing(offer.entry.id, range, this.#listed(offer));
   }
 
-  #stateOf(offer: OfferedFile, demand: Demand): readonly (readonly [string, MailboxFile])[] {
+  #stateOf(plan: Plan): readonly (readonly [string, MailboxFile])[] {
+    const { offer, demand, route } = plan;
     const { entry, file } = offer;
     if (!entry.mine) return [];
-    const unlisted = rangesWithout([0, file.blocks], this.#listed(offer));
-    if (unlisted.length === 0) return [[entry.id, { state: 'left' }]];
+    const listed = this.#listed(offer);
+    if (
+      route !== 'backup' &&
+      covers(listed, route === 'blocks' ? [0, file.blocks] : pointerOf(offer))
+    )
+      return [[entry.id, { state: 'left' }]];
     if (demand !== 'away') return [];
     if (!this.#fits(offer)) return [[entry.id, { state: 'tooLarge' }]];
     const isStuck = this.#refusedMs.has(entry.id) || this.#staysEvicted(offer);
-    if (isStuck || this.#missing(offer).length === 0) return [[entry.id, { state: 'noRoom' }]];
+    if (isStuck || this.#missing(plan).length === 0) return [[entry.id, { state: 'noRoom' }]];
+    const uploaded = route === 'blocks' ? listed : this.#host.backup().blocksOf(offer);
+    const unlisted = rangesWithout([0, file.blocks], uploaded);
     const blocks = unlisted.reduce((rest, [from, to]) => rest - (to - from), file.blocks);
     return [[entry.id, { state: 'uploading', bytes: Math.min(file.size, blocks * BLOCK_BYTES) }]];
   }
 
-  async #upload(offer: OfferedFile): Promise<void> {
-    await uploadBlocks(this.#host, offer, this.#missing(offer), this.#pace);
-    this.#refusedMs.delete(offer.entry.id);
+  async #upload(plan: Plan): Promise<void> {
+    await uploadBlocks(this.#host, plan.offer, this.#missing(plan), this.#pace);
+    this.#refusedMs.delete(plan.offer.entry.id);
   }
 }
 
-/** Makes one request with the first of the missing blocks. */
+/** Makes one request with the first of the missing blocks, or with the pointer. */
 export async function uploadBlocks(
   { room, box, keys, index, counts }: Omit<UploadHost, 'needs'>,
   offer: OfferedFile,
@@ -215,8 +267,9 @@ export async function uploadBlocks(
   const before = record && keys.rules.beforeFor(record.header);
   // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
   if (before === undefined || !keys.rules.admits(room.userId, before))
-    return counts.files.add(entry.id, [0, file.blocks]);
-  await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+    return counts.files.add(entry.id, [0, file.blocks + 1]);
+  const isPointer = from === file.blocks;
+  if (!isPointer) await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
   const key = await keys.forSealing(before);
   const [logKey, seq] = recordPlace(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
@@ -225,7 +278,9 @@ export async function uploadBlocks(
   const reader =
     entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
   const itemOf = async (block: number): Promise<NewItem> => {
-    const [data, proof] = await Promise.all([file.readBlock(block), file.proof(block)]);
+    const [data, proof] = isPointer
+      ? [new Uint8Array(0), []]
+      : await Promise.all([file.readBlock(block), file.proof(block)]);
     if (data === undefined || proof === undefined) {
       await room.host.swarm.checkOriginal(file.id);
       throw new NotNow('later');
@@ -241,10 +296,10 @@ export async function uploadBlocks(
   };
   const items = await Promise.all(Array.from({ length: to - from }, (_, at) => itemOf(from + at)));
   keys.checkSealing([key]);
-  await pace.time(() => box.put(items));
+  await (isPointer ? box.put(items) : pace.time(() => box.put(items)));
   await index.update();
   counts.files.add(entry.id, [from, to]);
   // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
   const stream = room.files.ofEntry(entry.id) === undefined && box.own('file', name);
-  if (stream) await box.drop([{ stream, range: [0, file.blocks] }]);
+  if (stream) await box.drop([{ stream, range: [0, file.blocks + 1] }]);
 }

@@ -1,23 +1,26 @@
 // [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
-import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import type { Range } from '@rockpool/protocol/mailbox';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
+import { covers } from '../file-routes.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
-import { cipherFor, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
+import { cipherFor, isRecent, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
 import { StoredBox } from '../stored-box.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
-import { AUTHORS_FILE_TURN_MS } from './limits.ts';
+import { AUTHORS_FILE_TURN_MS, UPLOAD_STALL_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
+  /** The entries that were sent since the room opened. Their upload needs no listing. */
+  readonly sent = new Set<Id>();
   /** With the box and the index of the files. */
   readonly #host: Parts;
   readonly #offers: Offers;
@@ -25,6 +28,9 @@ export class BackupFiles {
   readonly #stored: StoredBox;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
   readonly #failed = new Map<Id, string>();
+
+  /** When the running call of `uploadSome` began. */
+  #uploadingSinceMs = Infinity;
 
   constructor(parts: Parts) {
     const { service, room, keys } = parts;
@@ -45,10 +51,49 @@ export class BackupFiles {
     return this.#host.box.cursor !== undefined;
   }
 
+  get isStalled(): boolean {
+    return this.#host.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
+  }
+
   async look(): Promise<void> {
     await this.#host.box.look();
     await this.#stored.noteListing()();
     await this.#host.index.update();
+  }
+
+  /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */
+  async unlock(readKeys: () => Promise<unknown>): Promise<void> {
+    if (!this.#host.index.hasLocked) return;
+    await readKeys();
+    await this.#host.index.update();
+  }
+
+  /** [BKP-21] Whether this device waits for a file that the backup may get, and does not list completely. */
+  get awaitsUpload(): boolean {
+    return this.#offers
+      .all()
+      .some((it) => this.#fits(it) && this.fetcher.awaits(it) && !this.#isComplete(it));
+  }
+
+  /** Whether `blocksOf` knows all that there is. */
+  knows({ entry }: OfferedFile): boolean {
+    return this.isListed || this.sent.has(entry.id);
+  }
+
+  /** For this person's files only the streams of their own account count, because any member can upload junk. */
+  blocksOf({ entry }: OfferedFile): readonly Range[] {
+    const { index, room } = this.#host;
+    return index
+      .ofFile(entry.id)
+      .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId)
+      .flatMap(({ stream }) => stream.ranges);
+  }
+
+  /** Whether this device will upload the file, or leaves it to its author, who is online. */
+  isComing(offer: OfferedFile): boolean {
+    return (
+      this.#isDue(offer) || (!this.isOwn(offer) && this.#isLeftToAuthor(offer) && this.#fits(offer))
+    );
   }
 
   /** The entries whose files are listed completely. */
@@ -57,9 +102,11 @@ export class BackupFiles {
   }
 
   #complete(): readonly OfferedFile[] {
-    return this.#offers
-      .all()
-      .filter((it) => rangesWithout([0, it.file.blocks], this.#listed(it)).length === 0);
+    return this.#offers.all().filter((it) => this.#isComplete(it));
+  }
+
+  #isComplete(offer: OfferedFile): boolean {
+    return covers(this.#listed(offer), [0, offer.file.blocks]);
   }
 
   /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
@@ -131,12 +178,14 @@ export class BackupFiles {
     if (allowed.length > 0) await box.drop(allowed);
   }
 
-  /** This device's own files come first, and the smallest, so that a photo does not wait behind a film. */
+  /** This device's own files come first, then the recent ones, and the smallest: a photo waits for no history and no film. */
   due(): readonly OfferedFile[] {
     const due = this.#offers.all().filter((it) => this.#isDue(it));
-    return due.sort(
-      (a, b) => Number(this.isOwn(b)) - Number(this.isOwn(a)) || a.file.size - b.file.size,
-    );
+    const rankOf = (it: OfferedFile) =>
+      4 * Number(this.isOwn(it)) +
+      2 * Number(this.#isNew(it)) +
+      Number(isRecent(this.#host.room, it));
+    return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
   isOwn({ entry }: OfferedFile): boolean {
@@ -146,25 +195,34 @@ export class BackupFiles {
   /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
-    if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.isListed) await this.look();
-    const missing = this.#missing(offer);
-    if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
-    return missing.length > 0;
+    this.#uploadingSinceMs = this.#host.room.scope.nowMs();
+    try {
+      if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.knows(offer)) await this.look();
+      const missing = this.#missing(offer);
+      if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
+      return missing.length > 0;
+    } finally {
+      this.#uploadingSinceMs = Infinity;
+    }
   }
 
   #isDue(offer: OfferedFile): boolean {
-    const { room, service } = this.#host;
-    const { entry, file } = offer;
+    const { room } = this.#host;
+    const { entry } = offer;
     const { network, onlySends } = room.host.platform;
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
-      typeof service.offer === 'object' &&
-      file.size <= service.offer.fileBytesMax &&
+      this.#fits(offer) &&
       // [FILE-5] The offer of a known root must not fetch a file out of another pool.
       room.files.hasCome(entry.id) &&
       lifeOf(room, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0
     );
+  }
+
+  #fits({ file }: OfferedFile): boolean {
+    const { offer } = this.#host.service;
+    return typeof offer === 'object' && file.size <= offer.fileBytesMax;
   }
 
   #isLeftToAuthor(offer: OfferedFile): boolean {

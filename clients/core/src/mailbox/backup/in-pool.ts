@@ -11,6 +11,7 @@ import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
+import type { BackupRoute, MailRoute } from '../file-routes.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
 import { ownRanges } from '../own-items.ts';
 import type { Visitor } from '../scheduler.ts';
@@ -43,12 +44,12 @@ export class BackupInPool implements PoolPart, Visitor {
   /** The follow-up of a removal waits for records that may be here. */
   #isAwaited = false;
 
-  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined) {
+  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined, mail: MailRoute) {
     this.parts = createParts(service, room, {
       maySeal: () => this.#visit.maySeal,
       onSwitched: () => this.#onSwitched(),
     });
-    this.#visit = new Visit(this.parts, () => {
+    this.#visit = new Visit(this.parts, mail, () => {
       room.keeping.resume();
       if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
       this.#isAwaited = false;
@@ -58,6 +59,10 @@ export class BackupInPool implements PoolPart, Visitor {
     const { own, upkeep, upload, read } = this.#visit.tasks;
     this.urgent = [own, upkeep, upload, read];
     service.scheduler.join(room.scope, this);
+  }
+
+  get route(): BackupRoute {
+    return this.#visit;
   }
 
   /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
@@ -115,7 +120,8 @@ export class BackupInPool implements PoolPart, Visitor {
     if (room.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
   }
 
-  onSent(): void {
+  onSent(entryId: Id): void {
+    if (this.parts.room.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
     if (!this.parts.setting.isOn) return;
     this.#hasSent = true;
     for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
@@ -130,6 +136,7 @@ export class BackupInPool implements PoolPart, Visitor {
     // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
     if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (!setting.isOn) return;
+    if (kind === 'file' || kind === 'whisper') this.#visit.expectFiles();
     if (needs.isOwn(record.logKey)) own.runAfter(GATHER_MS);
     else if (this.#visit.isFetching && kind !== 'ruling') return;
     if (kind === 'setting' || kind === 'ruling') read.runAfter(GATHER_MS);

@@ -1,11 +1,13 @@
 // [BKP-7] to [BKP-12] What an open pool does at its backup. Each kind of work is a task, so that a slow one holds up no other.
 
+import type { Range } from '@rockpool/protocol/mailbox';
 import { backoffMs } from '../../base/backoff.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
+import { type BackupRoute, type BackupState, covers, type MailRoute } from '../file-routes.ts';
 import {
   CONFIRMATION_WAIT_MS,
   FEW_MEMBERS,
@@ -13,6 +15,7 @@ import {
   TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
 } from '../limits.ts';
+import type { OfferedFile } from '../offers.ts';
 import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
 import { BackupFiles } from './backup-files.ts';
@@ -21,6 +24,7 @@ import { fetchNewest } from './fetch-newest.ts';
 import {
   AUTHORS_TURN_MS,
   CHECK_PAUSES,
+  FILE_LOOK_PAUSES,
   FOUND_EMPTY_MS,
   FULL_PAUSE_MS,
   KEY_WAIT_MS,
@@ -30,10 +34,10 @@ import { msSince, noteMoment } from './moments.ts';
 import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
 
-/** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. */
-type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download' | 'duplicates';
+/** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
+type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'look' | 'download' | 'duplicates';
 
-export class Visit {
+export class Visit implements BackupRoute {
   /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
   isFetching = false;
@@ -48,11 +52,16 @@ export class Visit {
   readonly tasks: Readonly<Record<Work, Task>>;
   readonly files: BackupFiles;
   readonly #parts: Parts;
+  readonly #mail: MailRoute;
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
   readonly #stored: StoredBox;
   /** Looks again while the room is open. It does not keep it open. */
   readonly #later: Task;
+  /** [BKP-21] Lists the files again while one is awaited. It does not keep the room open either. */
+  readonly #laterFiles: Task;
+  /** How often each work has failed in a row, also without an answer. */
+  readonly #failures = new Map<Work, number>();
   /** An item is written again only after the records that are on their way, which may have the retracted body. */
   readonly #writes = new Turns();
   readonly #listings = new Turns();
@@ -64,17 +73,24 @@ export class Visit {
   #emptiedMs = -Infinity;
   #listedMs = 0;
   #waits = 0;
+  #fileWaits = 0;
   /** The reads in a row after which listed records were lacking. One may be an item that was replaced meanwhile. */
   #faults = 0;
   #hasFaultyFiles = false;
 
-  constructor(parts: Parts, onFetched: () => void) {
+  constructor(parts: Parts, mail: MailRoute, onFetched: () => void) {
+    this.#mail = mail;
     this.#parts = parts;
     this.#onFetched = onFetched;
     this.#rewriter = new Rewriter(parts);
     this.#stored = new StoredBox(parts.room, parts.box, 'records');
     this.files = new BackupFiles(parts);
     this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
+    this.#laterFiles = new Task(parts.room.scope, async () => {
+      if (!parts.setting.isOn || !this.files.awaitsUpload) return;
+      this.#fileWaits += 1;
+      await this.tasks.look.run();
+    });
     this.tasks = {
       read: this.#task('read', () => {
         const { lackingNewest } = parts.service.scheduler;
@@ -86,6 +102,7 @@ export class Visit {
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
       duplicates: this.#task('duplicates', () => dropDuplicates(parts, this.#writes)),
+      look: this.#task('look', () => this.#lookAtFiles()),
       download: this.#task('download', () => this.#download()),
     };
   }
@@ -147,6 +164,67 @@ export class Visit {
     return room.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;
   }
 
+  stateOf(offer: OfferedFile): BackupState {
+    const { service, setting, box } = this.#parts;
+    const { files } = this;
+    // The backup has no files without an entry.
+    if (!setting.isOn || !service.hasBackup || box.switch?.on === 0 || 'recipients' in offer.entry)
+      return 'absent';
+    if (covers(files.blocksOf(offer), [0, offer.file.blocks])) return 'stored';
+    if (!files.knows(offer) || !this.maySeal) return 'unknown';
+    const mayUpload = this.#mayUpload && (!this.#isPatient || files.isOwn(offer));
+    const isWorking =
+      this.trouble === undefined && !this.#failures.has('upload') && !files.isStalled;
+    return mayUpload && isWorking && files.isComing(offer) ? 'due' : 'absent';
+  }
+
+  blocksOf(offer: OfferedFile): readonly Range[] {
+    return this.files.blocksOf(offer);
+  }
+
+  isTooSlowFor({ entry }: OfferedFile): boolean {
+    const mayBeStopped = this.#parts.room.isHidden && this.files.sent.has(entry.id);
+    return mayBeStopped || this.trouble !== undefined || this.#failures.has('read');
+  }
+
+  get isUnreadable(): boolean {
+    const { trouble } = this;
+    // One request without an answer is more likely a fault of this device's network.
+    const isSilent = (['read', 'look', 'download'] as const).some(
+      (it) => (this.#failures.get(it) ?? 0) > 1,
+    );
+    return trouble === 'down' || trouble === 'faulty' || isSilent || this.#parts.keys.hasJunkGrant;
+  }
+
+  uploadSoon(): void {
+    if (!this.maySeal) return;
+    const { look, upload } = this.tasks;
+    if (!upload.isPending) void upload.run();
+    if (!this.files.isListed && this.stage === 'fetched' && !look.isPending) void look.run();
+  }
+
+  onPointer(): void {
+    this.#fileWaits = 0;
+    void this.tasks.look.run();
+  }
+
+  /** A file has been offered, or blocks have come, so more are likely to follow. */
+  expectFiles(): void {
+    this.#fileWaits = 0;
+    this.#lookAtFilesLater();
+  }
+
+  #lookAtFilesLater(): void {
+    const { random } = this.#parts.room.host.platform;
+    this.#laterFiles.runAfter(backoffMs(FILE_LOOK_PAUSES, this.#fileWaits, random));
+  }
+
+  async #lookAtFiles(): Promise<void> {
+    await this.files.look();
+    await this.files.unlock(() => this.#list());
+    void this.tasks.download.run();
+  }
+
   /** Looks soon whether the backup has all that is here. */
   checkSoon(): void {
     this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.room.host.platform.random));
@@ -161,15 +239,20 @@ export class Visit {
       try {
         await work();
         this.#refusals.delete(name);
+        this.#failures.delete(name);
       } catch (cause) {
+        this.#failures.set(name, (this.#failures.get(name) ?? 0) + 1);
         if (!(cause instanceof NotNow) || cause.reason === 'later') throw cause;
         this.#refusals.set(name, { reason: cause.reason, ms: room.scope.nowMs() });
         if (cause.reason === 'down') throw cause;
         // It may stay full for months, so that is no reason to keep the room open.
         this.#lookLater();
       } finally {
-        this.saving.delete(name);
+        const hasSavedFiles = this.saving.delete(name) && name === 'upload';
+        const isNews =
+          hasSavedFiles || name === 'read' || name === 'look' || this.#failures.has(name);
         if (setting.wasChosen) room.changed();
+        if (setting.wasChosen && isNews) this.#mail.onBackupChanged(false);
       }
     });
   }
@@ -226,6 +309,7 @@ export class Visit {
     // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
+    if (this.files.sent.size > 0) void this.tasks.upload.run();
     const isFetched = room.host.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
@@ -365,11 +449,13 @@ export class Visit {
       for (const next of this.files.due()) {
         if (!this.#mayUpload || (this.#isPatient && !this.files.isOwn(next))) return;
         // People wait for the mailbox, and a phone has one line for both.
-        const isMailed = room.view().mailbox?.files[next.entry.id]?.state === 'uploading';
+        const isMailed = this.#mail.isUploading(next.entry.id) && !this.#failures.has('upload');
         if (isMailed && next.file.blocks > PUT_BLOCKS_MAX)
           return this.tasks.upload.runAfter(CONFIRMATION_WAIT_MS);
         this.#onSaving('upload');
         while (this.#mayUpload && (await this.files.uploadSome(next))) {
+          this.#failures.delete('upload');
+          this.#mail.onBackupChanged(true);
           // A new file must not wait behind the earlier ones.
           if (room.entries.fileEntries().length !== count) return void this.tasks.upload.run();
         }
@@ -383,8 +469,10 @@ export class Visit {
     const { fetcher } = this.files;
     if (this.#parts.room.host.platform.onlySends) return;
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
-    await fetcher.fetch();
+    if (await fetcher.fetch()) this.#fileWaits = 0;
     this.#hasFaultyFiles = fetcher.failedTags().length > 0;
+    if (this.#hasFaultyFiles) this.#mail.onBackupChanged(false);
+    if (this.files.awaitsUpload) this.#lookAtFilesLater();
   }
 
   #onSaving(name: Work): void {

@@ -11,16 +11,18 @@ import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
+import type { BackupRoute, MailRoute } from '../file-routes.ts';
 import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from '../limits.ts';
 import type { Visitor } from '../scheduler.ts';
 import type { MailboxService, Watched } from '../service.ts';
+import type { Source } from '../stream-index.ts';
 import type { Task } from '../task.ts';
 import { createParts, type Parts } from './parts.ts';
 import { Reader } from './reader.ts';
 import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
 import { Writer } from './writer.ts';
 
-export class MailboxInPool implements PoolPart, Visitor, Watched {
+export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   readonly readers = [
     { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
@@ -41,19 +43,25 @@ export class MailboxInPool implements PoolPart, Visitor, Watched {
     sleeping: SleepingBoxes,
     room: Room,
     memo: MailboxMemo | undefined,
+    backup: () => BackupRoute,
   ) {
     this.#sleeping = sleeping;
     this.#memo = memo;
     this.#role = memo?.role ?? 'none';
     this.ref = room.ref;
-    this.parts = createParts(service, room, {
-      maySeal: () => this.#writer.isReady,
-      onLooked: () => {
-        this.#reader.isStale = false;
-        void this.#reader.tasks.records.run();
+    this.parts = createParts(
+      service,
+      room,
+      {
+        maySeal: () => this.#writer.isReady,
+        onLooked: () => {
+          this.#reader.isStale = false;
+          void this.#reader.tasks.records.run();
+        },
+        onSwitched: () => this.#onSwitched(),
       },
-      onSwitched: () => this.#onSwitched(),
-    });
+      backup,
+    );
     this.#reader = new Reader(this.parts, {
       onListed: (isFirst) => {
         const { own } = this.#writer.tasks;
@@ -207,6 +215,18 @@ export class MailboxInPool implements PoolPart, Visitor, Watched {
     );
   }
 
+  isUploading(entryId: string): boolean {
+    return this.parts.fileUploader.uploading.has(entryId);
+  }
+
+  onBackupChanged(hasUploaded: boolean): void {
+    if (this.#reader.stage === 'unread' || !this.parts.switch.isOn) return;
+    const { files, upkeep } = this.#writer.tasks;
+    // A hidden page may be stopped before its next timer. The task waits only while somebody lacks a file.
+    if (!hasUploaded || files.isPending) void files.run();
+    if (this.parts.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
+  }
+
   onMembersChanged(): void {
     const { room, service, keys, recordUploader } = this.parts;
     const role = room.isOwner ? 'owner' : room.isMember ? 'member' : 'none';
@@ -279,8 +299,12 @@ export class MailboxInPool implements PoolPart, Visitor, Watched {
     const isFetching = this.#reader.isFetching || this.#isFirstRead;
     if (!isOn && !waitsForKey && !isFetching) return {};
     const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
-    const isLacking = (id: string) =>
-      !room.host.swarm.file(room.files.ofEntry(id)?.id ?? '')?.complete;
+    const isLacking = (id: string) => {
+      const file = room.host.swarm.file(room.files.ofEntry(id)?.id ?? '');
+      // A pointer is no part of the file. The view of the backup says whether that has it.
+      const hasBlock = ({ stream }: Source) => (stream.ranges[0]?.[0] ?? 0) < (file?.blocks ?? 1);
+      return !file?.complete && index.ofFile(id).some(hasBlock);
+    };
     const listed = reuseIfEqual(this.#view?.listed, index.fileEntries().filter(isLacking));
     this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
       isOn,

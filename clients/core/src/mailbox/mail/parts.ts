@@ -4,6 +4,7 @@ import type { Room } from '../../pool/room.ts';
 import { Box } from '../box.ts';
 import { Drops } from '../drops.ts';
 import { FileFetcher } from '../fetch-files.ts';
+import type { BackupRoute } from '../file-routes.ts';
 import { Needs } from '../needs.ts';
 import { Offers } from '../offers.ts';
 import { OwnItems } from '../own-items.ts';
@@ -29,12 +30,13 @@ export function createParts(
   service: MailboxService,
   room: Room,
   events: PartEvents & { onLooked(): void },
+  backup: () => BackupRoute,
 ) {
   const shared = partsOfBox(service, room, new Box(service, room, events.onLooked), events);
   const { box, keys, index } = shared;
   const statuses = new Statuses(room, box, keys);
   const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
-  const common = { ...shared, statuses, needs, offers, left };
+  const common = { ...shared, statuses, needs, offers, left, backup };
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
   return {
     ...common,

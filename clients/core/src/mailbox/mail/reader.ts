@@ -135,6 +135,7 @@ export class Reader {
     const { room, fileFetcher } = this.#parts;
     if (room.host.platform.onlySends) return;
     await room.allEntries();
+    if (fileFetcher.hasNewPointer()) this.#parts.backup().onPointer();
     if (!this.isUsable || !(await fileFetcher.fetch())) return;
     this.#checkForFaults();
     room.changed();

@@ -134,7 +134,7 @@ export class Writer {
     const { room, statuses, recordFetcher, fileFetcher } = this.#parts;
     await room.allEntries();
     const news = {
-      ...fileFetcher.tags(),
+      ...fileFetcher.tags(this.#parts.backup()),
       failed: [
         ...recordFetcher.failedLogs().map((logKey) => tagOf(logKey)),
         ...fileFetcher.failedTags(),
@@ -171,6 +171,7 @@ export class Writer {
       this.#counts.files = sent;
       return;
     }
+    fileUploader.uploading = new Set();
     if (!this.#parts.switch.isOn) left.updateFiles({});
   }
 

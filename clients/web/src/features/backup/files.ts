@@ -6,7 +6,7 @@ import { useServices } from '../../platform/services.ts';
 import { t } from './texts.ts';
 
 /**
- * For a file on the screen. One that would come by itself from a device is now asked of the backup, which sends nothing unasked.
+ * For a file on the screen. One that would come by itself from a device is now asked of the backup, which sends no old file unasked.
  * Returns words for a lacking file that is there.
  */
 export function useFileFromBackup(poolId: Id, { id, transfer }: FileEntry): string | undefined {

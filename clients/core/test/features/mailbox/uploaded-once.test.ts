@@ -1,0 +1,143 @@
+import { BLOCK_BYTES } from '@rockpool/protocol';
+import t from 'tap';
+import type { Id } from '../../../src/index.ts';
+import { deliveryMark } from '../../../src/pool/delivery/delivery-mark.ts';
+import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
+import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
+import { contentHash, hashOf, offer, transferOf } from '../../../testing/files.ts';
+import { fileOf, type TestClient, type TestDevice } from '../../../testing/test-client.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
+
+const BLOCKS = 3;
+const content = new Uint8Array(randomBytes((BLOCKS - 0.5) * BLOCK_BYTES));
+const send = (it: TestClient) => offer(it, fileOf('crab.jpg', content, 'image/jpeg'));
+const itemsIn = ({ disk }: FakeMailbox) =>
+  disk.items.filter((it) => it.kind === 'file' && !it.isDeleted);
+const blocksIn = (box: FakeMailbox) => itemsIn(box).filter(({ from }) => from < BLOCKS).length;
+/** In whole copies of the file. */
+const uploadsTo = ({ requests }: FakeMailbox) =>
+  Math.round(requests.reduce((sum, { body }) => sum + body.length, 0) / content.length);
+const stateAt = (place: TestDevice, id: Id) => visit(place, (it) => transferOf(it, id)?.state);
+const markOf = ({ pool }: TestClient, id: Id) => {
+  const entry = pool.files.find((it) => it.id === id);
+  return entry && deliveryMark(entry, pool)?.state;
+};
+
+t.test('[BOX-24] [BKP-12] a photo is uploaded once, and comes unasked', async (t) => {
+  const { mailbox, a, b, c } = await threeApart();
+  const id = await visit(a, send);
+  t.equal(await visit(a, (it) => markOf(it, id)), 'left');
+  t.equal(await visit(b, (it) => contentHash(it, id)), hashOf(content));
+  t.equal(await visit(a, (it) => markOf(it, id)), 'delivered');
+  t.equal(await stateAt(c, id), 'complete');
+  t.same([uploadsTo(mailbox), uploadsTo(mailbox.backup)], [0, 1]);
+  t.same([itemsIn(mailbox).length, blocksIn(mailbox), blocksIn(mailbox.backup)], [1, 0, BLOCKS]);
+  await visit(a, (it) => it.succeeds(it.rockpool.retract(it.pool.id, id)));
+  t.same([itemsIn(mailbox), itemsIn(mailbox.backup)], [[], []], 'a deletion takes the pointer too');
+});
+
+t.test('[BOX-24] a sender who stops after two seconds has left the photo', async (t) => {
+  const { world, mailbox, a, b } = await threeApart();
+  mailbox.roundTripMs = 150;
+  const sender = a.open();
+  await world.time.pass(3_000);
+  const id = await send(sender);
+  await world.time.pass(100);
+  t.same([markOf(sender, id), sender.pool.mailbox?.files[id]?.state], ['here', 'uploading']);
+  await world.time.pass(1_900);
+  t.equal(markOf(sender, id), 'left');
+  await sender.stop();
+  t.equal(await stateAt(b, id), 'complete');
+  t.equal(uploadsTo(mailbox), 0);
+});
+
+t.test('[BOX-24] a whispered photo is uploaded once', async (t) => {
+  const { mailbox, a, b, c, userB } = await threeApart();
+  const whisper = (it: TestClient) =>
+    it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf('a', content), { whisperTo: userB }));
+  const { entryId = '' } = await visit(a, whisper);
+  t.equal(await stateAt(c, entryId), undefined);
+  t.equal(await stateAt(b, entryId), 'complete');
+  t.same([uploadsTo(mailbox), uploadsTo(mailbox.backup)], [0, 1]);
+  t.ok(itemsIn(mailbox).every((it) => it.reader !== undefined));
+});
+
+for (const state of ['full', 'down', 'silent'] as const) {
+  t.test(`[BOX-24] the mailbox takes the photo while the backup is ${state}`, async (t) => {
+    const { world, mailbox, a, b } = await threeApart();
+    const id = await visit(a, async (it) => {
+      mailbox.backup.state = state;
+      const id = await send(it);
+      if (state === 'silent') await world.time.pass(20_000);
+      return id;
+    });
+    t.equal(blocksIn(mailbox), BLOCKS);
+    t.equal(await stateAt(b, id), 'complete');
+  });
+}
+
+t.test('[BOX-24] a backup that is full or down later causes no second upload', async (t) => {
+  const { mailbox, a } = await threeApart();
+  const id = await visit(a, send);
+  for (const state of ['full', 'down'] as const) {
+    mailbox.backup.state = state;
+    t.equal(await visit(a, (it) => markOf(it, id)), 'left');
+  }
+  t.equal(uploadsTo(mailbox), 0);
+});
+
+t.test('[BOX-24] a photo goes to the mailbox once its backup is turned off', async (t) => {
+  const { mailbox, a, b, c } = await threeApart();
+  const id = await visit(b, send);
+  await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
+  await visit(b);
+  t.equal(blocksIn(mailbox), BLOCKS);
+  t.equal(await stateAt(c, id), 'complete');
+});
+
+t.test('[BOX-25] a recipient who cannot read the backup gets the photo as mail', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  const id = await visit(a, send);
+  mailbox.backup.lie = (item) => (item.kind === 'file' ? [] : [item]);
+  t.equal(await stateAt(b, id), 'waiting');
+  await visit(a);
+  t.equal(await stateAt(b, id), 'complete');
+});
+
+t.test('[BOX-25] [BKP-12] a newcomer gets recent photos unasked, and none again', async (t) => {
+  const { world, mailbox, a } = await threeApart();
+  const old = await visit(a, (it) => offer(it, fileOf('old.jpg', content.subarray(0, 100))));
+  await world.time.pass(20 * DAY_MS);
+  const recent = await visit(a, send);
+  await world.time.pass(11 * DAY_MS);
+  const { place } = await joinApart(world, await visit(a, (it) => it.inviteFragment()));
+  for (const it of [a, place, a]) await visit(it);
+  t.same([await stateAt(place, old), await stateAt(place, recent)], ['waiting', 'complete']);
+  t.same([uploadsTo(mailbox), uploadsTo(mailbox.backup)], [0, 1]);
+});
+
+t.test('[BKP-21] a recipient who waits gets a photo as soon as the backup has it', async (t) => {
+  const { world, mailbox, a, b } = await threeApart();
+  const id = await visit(a, send);
+  const [mail, backup] = [mailbox.disk, mailbox.backup.disk];
+  for (const [box, disk] of [
+    [mailbox, mail],
+    [mailbox.backup, backup],
+  ] as const)
+    box.restore({ ...disk, items: disk.items.filter(({ kind }) => kind !== 'file') });
+  const reader = b.open();
+  await world.time.pass(2_000);
+  t.equal(transferOf(reader, id)?.state, 'waiting');
+  const looks = () => mailbox.backup.requests.filter(({ name }) => name === 'look').length;
+  const before = looks();
+  await world.time.pass(20 * 60_000);
+  t.ok(looks() - before > 5 && looks() - before < 20, 'it asks less and less often');
+  mailbox.backup.restore(backup);
+  mailbox.restore({
+    ...mailbox.disk,
+    items: [...mailbox.disk.items, ...mail.items.filter(({ kind }) => kind === 'file')],
+  });
+  await world.time.pass(1_000);
+  t.equal(transferOf(reader, id)?.state, 'complete', 'the pointer ends the pause');
+  await reader.stop();
+});
