@@ -107,3 +107,8 @@ export const COPIES_KNOWN_MAX = 32;
 export const COPY_TRUSTED_MS = 30 * 86_400_000;
 /** A confirmation replaces a stored one only after this time, so that not each meeting writes a row for each file. */
 export const COPY_RENEWED_MS = 7 * 86_400_000;
+
+/** [FILE-27] Up to this many rows of files are all read at a start. */
+export const FILES_READ_AT_START_MAX = 2_000;
+/** Once the rows of this many roots were read one by one, all are read, which costs less for each. */
+export const ROOTS_READ_SINGLY_MAX = 5_000;

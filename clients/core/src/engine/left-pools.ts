@@ -74,10 +74,16 @@ export class LeftPools {
   async #erase(room: PoolRoom): Promise<void> {
     const kept = new Set([...room.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
     if (kept.size > 0 && logKeysOf(room).every((key) => room.logs.isSecond(key))) return;
-    const { sleep, pools } = this.#engine;
-    const others = [...room.files.all()].length > 0 ? [...pools.keys()] : [];
+    const { sleep, pools, rooms } = this.#engine;
+    const hasFiles = room.history.hasSettled || [...room.files.all()].length > 0;
+    const others = hasFiles ? [...pools.keys()] : [];
+    const withdraw = async () => {
+      const staying = others.filter((id) => id !== room.id).flatMap((id) => rooms.get(id) ?? []);
+      await Promise.all(staying.map((it) => it.allFiles()));
+      await this.#withdrawFiles(room, kept);
+    };
     await this.#reopen(room.ref, async () => {
-      await sleep.whileOpen(others, () => this.#withdrawFiles(room, kept));
+      await sleep.whileOpen(others, withdraw);
       await beginErasing(this.#engine, room.ref, kept);
     });
   }

@@ -83,6 +83,8 @@ export class Box {
   cursor: Bytes | undefined;
   /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
   onStream: (id: string) => void = () => {};
+  /** Is told of each answer to a look: whether it lists everything anew, and which streams have gone. */
+  onAnswer: (isWhole: boolean, gone: readonly Stream[]) => void = () => {};
   /** Gives the listing of an earlier opening, from which the first look goes on. */
   loadStored: (() => Promise<{ cursor: Bytes; streams: Stream[] } | undefined>) | undefined;
   readonly #service: MailboxService;
@@ -167,7 +169,7 @@ export class Box {
       const answer = await this.#ask('look', request).finally(() => {
         this.#putMeanwhile = undefined;
       });
-      addPage(pages, answer);
+      this.onAnswer(answer.whole === 1, addPage(pages, answer));
       this.#pages = pages;
       if (!('more' in answer)) {
         if (!this.#mayHaveLostPuts(pages)) {
@@ -206,6 +208,11 @@ export class Box {
     this.limit = 'limit' in last ? last.limit : undefined;
     this.room = 'room' in last ? last.room : undefined;
     this.#onLooked();
+  }
+
+  /** Adds a stream from a part of the stored listing that the first look did not get. What has been listed since is newer. */
+  addStored(stream: Stream): void {
+    if (!this.streams.has(stream.id)) this.#set(stream.id, stream);
   }
 
   #set(id: string, stream: Stream | undefined): void {
@@ -358,19 +365,23 @@ export class Box {
   }
 }
 
-function addPage(pages: Pages, answer: Listing): void {
+/** Returns the streams that have gone. */
+function addPage(pages: Pages, answer: Listing): readonly Stream[] {
   if (answer.whole === 1) pages.streams.clear();
   pages.isWhole ||= answer.whole === 1;
   pages.isReloaded ||= 'reloaded' in answer;
   pages.cursor = answer.cursor;
   let ranges = 0;
+  const gone: Stream[] = [];
   for (const stream of answer.streams) {
     const id = idOf(stream);
     pages.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
+    if (stream.ranges.length === 0) gone.push({ ...stream, id });
     ranges += stream.ranges.length;
   }
   // An honest page is full unless it is the last, so empty pages cannot go on for ever.
   pages.ranges += Math.max(ranges, BACKUP_PAGE_RANGES);
+  return gone;
 }
 
 export function allItemsOf(stream: Stream): Part {

@@ -19,7 +19,7 @@ import type { Room } from '../pool/room.ts';
 import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
 import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
 
-const streamShape = map(
+export const streamShape = map(
   {
     account: bytesUpTo(32),
     kind: oneOf('key', 'status', 'records', 'file'),
@@ -32,7 +32,7 @@ const streamShape = map(
     items: array(tuple(uint(), uint(), bytesUpTo(MAILBOX_ITEM_BYTES_MAX)), MAX),
   },
 );
-const rowShape = map({
+export const listingShape = map({
   v: oneOf(1),
   user: bytesUpTo(32),
   cursor: bytesUpTo(32),
@@ -56,7 +56,7 @@ export class StoredBox {
   #cursor: Bytes | undefined;
   #isSaved = false;
 
-  constructor(room: Room, box: Box, name: 'mail' | 'records' | 'files') {
+  constructor(room: Room, box: Box, name: 'mail' | 'records') {
     this.#room = room;
     this.#box = box;
     this.#rowKey = `mailboxLeft/${room.id}/stored/${name}`;
@@ -66,7 +66,7 @@ export class StoredBox {
   async #load() {
     const { host, self } = this.#room;
     const bytes = await host.platform.store.get(this.#rowKey);
-    const row = bytes && decodeCbor(bytes, rowShape, MAX);
+    const row = bytes && decodeCbor(bytes, listingShape, MAX);
     // Another person may sign in here after a sign-in has expired, and may be a late member.
     if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
     const { cursor, keys, streams } = row.value;

@@ -88,6 +88,17 @@ export class StreamIndex {
     if (byName?.get(of)?.size === 0) byName.delete(of);
   }
 
+  /** The entry whose file a listed stream has. */
+  entryOf({ id }: Stream): string | undefined {
+    return this.#labelled.get(id)?.[1];
+  }
+
+  /** Like `entryOf`, for a stream that need not be listed. */
+  async readLabel({ name }: Stream): Promise<string | undefined> {
+    const label = await this.#keys.of(name)?.cipher.labelOf(name);
+    return label?.[0] === 'file' ? entryId(logKeyOf(label[1], label[2]), label[3]) : undefined;
+  }
+
   /** Whether some streams are sealed with a key that this device lacks. */
   get hasLocked(): boolean {
     return this.#locked.size > 0;

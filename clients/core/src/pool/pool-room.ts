@@ -166,6 +166,7 @@ export class PoolRoom {
       privateMessages: () => this.privateMessages,
       memberChanged: (user) => this.memberChanged(user),
       onPrivateMessage: (entry) => this.unread.add(entry),
+      onRequested: (id) => this.history.unsettle(recordPlace(id)),
       onAwaited: () => host.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });
@@ -238,6 +239,8 @@ export class PoolRoom {
 
   #createHistory(): StoredHistory {
     return new StoredHistory({
+      // [CHAT-7] Only its offers tell which files of an opened chat are private.
+      needsAllFiles: () => !this.host.platform.poolsSleep || !!this.authors.openedChat,
       scope: this.scope,
       logs: this.logs,
       window: this.entries.window,
@@ -532,11 +535,18 @@ export class PoolRoom {
     return this.entries.find(id);
   }
 
-  /** Resolves with the entries once they include all offers of files and all private messages. */
+  /** Resolves with the entries once they include all private messages, and all offers of files but the settled ones. */
   async allEntries(): Promise<PoolEntries> {
     await this.history.read;
     await this.privateMessages?.opened;
+    if (this.host.swarm.stored.hasUnread) await this.host.swarm.offersProcessed();
     return this.entries;
+  }
+
+  /** [FILE-26] Like `allEntries`, with the settled offers too. That takes time in a pool with many files. */
+  async allFiles(): Promise<PoolEntries> {
+    await this.history.readSettled();
+    return this.allEntries();
   }
 
   /** Devices (hex) came online, went offline or have another path. */

@@ -27,7 +27,7 @@ interface Room extends RoomWithChains {
   readonly logs: PoolLogs;
   readonly review: Review;
   readonly peers: RoomPeers;
-  allEntries(): Promise<PoolEntries>;
+  allFiles(): Promise<PoolEntries>;
   onReadFailed(cause: unknown): void;
   changed(): void;
 }
@@ -94,7 +94,7 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     onRemoved: (record) => {
       removed.add(record.header);
       if (room.logs.isDeleted(record)) {
-        const deleting = entries.deleteFileOf(record, () => room.allEntries());
+        const deleting = entries.deleteFileOf(record, () => room.allFiles());
         log.spawn(deleting, 'The file of a deleted message could not be deleted.');
       }
       for (const reader of [...readers, entries]) reader.remove?.(record);

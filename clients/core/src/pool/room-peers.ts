@@ -37,7 +37,7 @@ export interface PeersRoom {
   readonly keeping: Keeping;
   readonly entries: PoolEntries;
   readonly logs: PoolLogs;
-  readonly history: { readonly isReading: boolean };
+  readonly history: { readonly isReading: boolean; readonly hasUnreadFiles: boolean };
   readonly review: Review;
   readonly topics: Topics;
   readonly parts: ReadonlyMap<string, PoolPart>;
@@ -157,7 +157,8 @@ export class RoomPeers {
     if (keeping.chatClosedTo(user) === undefined) return false;
     const offers = entries.files.offersOf(fileId);
     // No entry offers the files of a shared folder. But the entry may also be among those that are not read yet.
-    return offers.length === 0 ? history.isReading : offers.every((it) => keeping.isPrivate(it));
+    if (offers.length === 0) return history.isReading || history.hasUnreadFiles;
+    return offers.every((it) => keeping.isPrivate(it));
   }
 
   add(peer: Peer): PeerHandlers {

@@ -167,6 +167,7 @@ export class RoomView {
       ...(history.isReading ? { isReading: true } : {}),
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
+      ...(history.hasUnreadFiles && { hasOlderFiles: true }),
       ...this.#room.unread.view(),
       ...(delivery.length > 0 ? { delivery } : {}),
       ignored: this.#room.ignored.view(entries.people, members),

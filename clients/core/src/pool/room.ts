@@ -11,7 +11,7 @@ type People = 'members' | 'people' | 'authors' | 'ignored' | 'recipients';
 type Devices = 'device' | 'deviceNames' | 'programs' | 'away';
 type Settings = 'rules' | 'keeping' | 'values';
 type Records = 'logs' | 'record' | 'newestRecords' | 'chainEnds' | 'onReadFailed';
-type Entries = 'entries' | 'allEntries' | 'entry' | 'message' | 'files' | 'unread';
+type Entries = 'entries' | 'allEntries' | 'allFiles' | 'entry' | 'message' | 'files' | 'unread';
 type Writing = 'write' | 'writeSecond' | 'retract' | 'privateMessages';
 type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
 type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
@@ -28,7 +28,10 @@ export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
     Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
   readonly topics: Pick<PoolRoom['topics'], 'add'>;
-  readonly history: Pick<PoolRoom['history'], 'read'>;
+  readonly history: Pick<
+    PoolRoom['history'],
+    'read' | 'settle' | 'hasSettled' | 'hasUnreadFiles' | 'isReadingSettled'
+  >;
   readonly review: Pick<PoolRoom['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
   readonly peers: Pick<PoolRoom['peers'], 'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'>;
   readonly parts: { values(): Iterable<Pick<PoolPart, Told | Delivery>> };

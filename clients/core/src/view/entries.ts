@@ -105,6 +105,8 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly isPaused?: true;
     /** Only with `onRequest`: the original that this device offered was moved, changed or deleted. */
     readonly isOriginalLost?: true;
+    /** What this device has of the file is still being read from its store, so `state` is not known yet. */
+    readonly isLoading?: true;
     /** It would come, or go on, if this device had more free space. */
     readonly lacksRoom?: true;
     /** Names of the people whose connected devices have too little free space for it; omitted if there is none. */

@@ -197,6 +197,8 @@ export interface PoolView extends Worded<'name'> {
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
+  /** Only with `Platform.poolsSleep`: `files` may lack old files that the backup has. `readOlderFiles` adds them. */
+  readonly hasOlderFiles?: true;
   /**
    * Devices that may have newer messages: they are offline, and this one has not met them since it came online. Omitted if
    * there are none, or it has met an always-on device.

@@ -8,6 +8,7 @@ import { DialogBack } from '../ui/dialog.tsx';
 import type { DialogProps, PoolProps } from './feature.ts';
 import { isFullDevice } from './rights.ts';
 import { useSlots } from './slots.ts';
+import { useOlderFiles } from './use-older-files.ts';
 
 /** The address `settings` belongs to the settings of a pool. */
 export const SETTINGS_DIALOG = 'preferences';
@@ -51,8 +52,9 @@ export function ofFile(
     readonly onClose: () => void;
   }>,
 ) {
-  return inPool(({ pool, id, onClose }) => {
+  return inPool(function OfFile({ pool, id, onClose }) {
     const entry = pool.files.find((file) => file.id === id);
+    useOlderFiles(pool, entry === undefined);
     return entry && <Shown key={id} poolId={pool.id} entry={entry} onClose={onClose} />;
   });
 }

@@ -167,6 +167,7 @@ export const rowKeys = {
     `vector/${toHex(pool)}/${toHex(device)}${page === 0 ? '' : `/${digits(page)}`}`,
   file: (id: string) => `file/${id}`,
   files: 'file/',
+  fileTotals: 'fileTotals',
   fileUse: (id: string) => `fileUse/${id}`,
   fileCopies: (id: string) => `fileCopies/${id}`,
   /** It exists while files come only on request, because too many must stay. */

@@ -42,6 +42,8 @@ export interface ExchangeHost
     ReuseHost {
   readonly copies: KnownCopies;
   save(file: SharedFile): void;
+  /** Calls `run` once the stored files with these roots are in the registry, and at once if they are. */
+  whenLoaded(roots: readonly Bytes[], run: () => void): void;
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
@@ -171,7 +173,10 @@ export class BlockExchange {
     if (state === undefined) return;
     switch (frame.type) {
       case 'seek':
-        for (const root of frame.roots) this.#answerSeek(peer, root, frame.all === 1);
+        this.#host.whenLoaded(frame.roots, () => {
+          if (!this.#peers.has(peer)) return;
+          for (const root of frame.roots) this.#answerSeek(peer, root, frame.all === 1);
+        });
         break;
       case 'have':
         for (const fileState of this.#registry.ofRoot(frame.root))

@@ -3,6 +3,7 @@
 
 import {
   array,
+  type Bytes,
   bytes,
   decodeCbor,
   encodeCbor,
@@ -32,10 +33,9 @@ export class KnownCopies {
     this.#clock = clock;
   }
 
-  /** Deletes the rows of files that are not complete here. An earlier version leaves those behind. */
-  async load(loading: Promise<readonly SharedFile[]>): Promise<void> {
+  /** Takes in the stored rows about these files, and deletes those of files that are not complete here, as earlier versions left them. */
+  add(rows: readonly (readonly [string, Bytes])[], files: readonly SharedFile[]): void {
     const prefix = rowKeys.fileCopies('');
-    const [rows, files] = await Promise.all([this.#stores.store.list(prefix), loading]);
     const complete = new Set(files.flatMap(({ id, complete }) => (complete ? id : [])));
     for (const [key, row] of rows) {
       const id = key.slice(prefix.length);

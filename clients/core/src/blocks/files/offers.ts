@@ -11,6 +11,7 @@ import type { FileState } from './file-state.ts';
 import { noteOffer } from './file-use.ts';
 import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
+import type { StoredFiles } from './stored-files.ts';
 
 export interface OfferedFile {
   /** The pool, or a smaller audience in it. */
@@ -29,8 +30,9 @@ export interface OffersHost {
   readonly registry: FileRegistry;
   readonly settings: StoredFileSettings;
   readonly drafts: ReceivedDrafts;
-  /** Resolves when the stored files are known. */
-  load(): Promise<void>;
+  readonly stored: StoredFiles;
+  /** Resolves when the stored files with these roots are known. */
+  load(roots: readonly Bytes[]): Promise<void>;
   /** Files were offered in a pool, so its devices can be asked for them. */
   onOffered(pool: string, files: readonly FileState[]): void;
   /** Whether only this person's devices are in the pool (hex). */
@@ -97,16 +99,25 @@ export class Offers {
   }
 
   newBlobName(): string {
-    return toHex(this.#host.platform.random.bytes(16));
+    const { platform, stored } = this.#host;
+    const name = toHex(platform.random.bytes(16));
+    if (stored.hasUnread) stored.newBlobs.add(name);
+    return name;
   }
 
   async #process(): Promise<void> {
-    const { platform, registry, settings, load, onOffered } = this.#host;
-    await load();
-    let freeBytes = await this.#freeBytesLeft();
+    const { platform, registry, settings, stored, load, onOffered } = this.#host;
+    let freeBytes: number;
+    try {
+      do {
+        await load(this.#pending.map(({ root }) => root));
+        freeBytes = await this.#freeBytesLeft();
+      } while (!this.#pending.every(({ root }) => stored.isLoaded(root)));
+    } finally {
+      this.#processing = undefined;
+    }
     const offers = this.#pending;
     this.#pending = [];
-    this.#processing = undefined;
     const byPool = new Map<string, FileState[]>();
     for (const offer of offers) {
       const { audience: pool, root, size, automaticIn } = offer;

@@ -25,6 +25,7 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { Bitfield } from './bitfield.ts';
 import { type DraftBlocks, draftProofs } from './draft-blocks.ts';
+import type { FileTotals, Totals } from './file-totals.ts';
 import { decodeFileUse, encodeFileUse, newFileUse } from './file-use.ts';
 import { readFirstVersionHashes } from './first-version-hashes.ts';
 import type { HashPages } from './hash-pages.ts';
@@ -56,6 +57,8 @@ export interface FileStores {
   readonly writer: RowWriter;
   readonly blobs: BlobPort;
   readonly pages: HashPages;
+  /** Only on a platform that need not read all rows at a start. */
+  readonly totals?: FileTotals;
 }
 
 /** The id includes the size, because the root hash does not determine it and an offer may claim any size. */
@@ -125,6 +128,12 @@ export class SharedFile {
     return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
   }
 
+  /** What its row adds to the totals. */
+  get share(): Totals {
+    const { isInPlace, wasSpare } = this.use;
+    return { files: 1, bytes: isInPlace ? 0 : this.bytesHeld, spare: Number(wasSpare) };
+  }
+
   /** Sibling hashes of a block; undefined if they are unknown. */
   async proof(block: number): Promise<readonly Bytes[] | undefined> {
     await this.#migrateHashes();
@@ -183,9 +192,10 @@ export class SharedFile {
     const { blobs, writer } = this.#stores;
     if (this.complete) this.#verify = undefined;
     if (this.isLost) return;
-    const [row, use] = [this.#row(), encodeFileUse(this.use)];
+    const [row, use, share] = [this.#row(), encodeFileUse(this.use), this.share];
     await this.#migrateHashes();
     await blobs.flush(this.blob);
+    this.#stores.totals?.onWritten(this.id, share);
     await Promise.all([
       this.#hashes.save(writer),
       writer.put(rowKeys.file(this.id), row),
@@ -221,6 +231,7 @@ export class SharedFile {
   async remove(written?: Promise<unknown>): Promise<void> {
     const { writer } = this.#stores;
     await this.#saving;
+    this.#stores.totals?.onWritten(this.id);
     await Promise.all(
       [rowKeys.file, rowKeys.fileUse].map((key) => writer.put(key(this.id), undefined)),
     );

@@ -1,9 +1,12 @@
 // Loads the files that earlier runs stored, and deletes content without a row, which an interrupted import
 // left behind.
 
-import { BLOCK_BYTES } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
+import { ROOTS_READ_SINGLY_MAX } from '../limits.ts';
+import type { FileRegistry } from './file-registry.ts';
 import { HashTree } from './hash-tree.ts';
+import type { KnownCopies } from './known-copies.ts';
 import { type FileStores, SharedFile } from './shared-file.ts';
 
 /** Root hashes are evenly distributed, so their first digit splits the rows into pages of similar size. */
@@ -11,7 +14,116 @@ const KEY_PAGES = [...'0123456789abcdef'];
 /** Each page is a round trip to the store before the first pool is shown, so a few files are read at once. */
 const FILES_IN_ONE_PAGE_MAX = 1000;
 
-export async function loadStoredFiles(stores: FileStores): Promise<readonly SharedFile[]> {
+/**
+ * [FILE-27] A browser with many files reads only the rows of the roots that it needs. Nothing may add a file to the registry before
+ * its root is loaded, or it would replace the stored one. So a row that is not loaded never changes, and may be read twice.
+ */
+export class StoredFiles {
+  /** Some rows have not been read. */
+  hasUnread = false;
+  /** The names of the content that this run has made, which may have no row yet. */
+  readonly newBlobs = new Set<string>();
+  readonly #stores: FileStores;
+  readonly #registry: FileRegistry;
+  readonly #copies: KnownCopies;
+  /** The loaded roots (hex), while `hasUnread`. */
+  readonly #roots = new Set<string>();
+  #loadingAll: Promise<void> | undefined;
+
+  constructor(stores: FileStores, registry: FileRegistry, copies: KnownCopies) {
+    this.#stores = stores;
+    this.#registry = registry;
+    this.#copies = copies;
+  }
+
+  /** Must have ended before the other methods are used. */
+  async start(): Promise<void> {
+    this.hasUnread = (await this.#stores.totals?.load(this.#stores.store)) === true;
+    if (!this.hasUnread) await this.loadAll();
+  }
+
+  isLoaded(root: Bytes): boolean {
+    return !this.hasUnread || this.#roots.has(toHex(root));
+  }
+
+  async load(roots: readonly Bytes[]): Promise<void> {
+    const due = new Set(roots.filter((it) => !this.isLoaded(it)).map(toHex));
+    if (due.size === 0) return;
+    if (this.#roots.size + due.size > ROOTS_READ_SINGLY_MAX) return this.loadAll();
+    await Promise.all([...due].map((root) => this.#loadRoot(root)));
+  }
+
+  async #loadRoot(root: string): Promise<void> {
+    const { store, blobs } = this.#stores;
+    const rows = await store.list(rowKeys.file(`${root}/`));
+    const uses = rows.length > 0 ? await store.list(rowKeys.fileUse(`${root}/`)) : [];
+    const hasContent = async (blob: string) => (await blobs.size(blob)) !== undefined;
+    const files = await restoreAll(rows, uses, this.#stores, hasContent);
+    const isHere = files.some(({ complete }) => complete);
+    const copies = isHere ? await store.list(rowKeys.fileCopies(`${root}/`)) : [];
+    if (!this.hasUnread) return;
+    this.#add(files, copies);
+    this.#roots.add(root);
+  }
+
+  loadAll(): Promise<void> {
+    this.#loadingAll ??= Promise.all([
+      loadStoredFiles(this.#stores, this.newBlobs),
+      this.#stores.store.list(rowKeys.fileCopies('')),
+    ]).then(
+      ([files, copies]) => {
+        this.#add(files, copies);
+        this.hasUnread = false;
+        this.#roots.clear();
+        this.newBlobs.clear();
+        this.#stores.totals?.onAllRead();
+      },
+      (cause: unknown) => {
+        this.#loadingAll = undefined;
+        throw cause;
+      },
+    );
+    return this.#loadingAll;
+  }
+
+  #add(files: readonly SharedFile[], copies: Rows): void {
+    const isNew = (id: string) => !this.#roots.has(id.slice(0, id.indexOf('/')));
+    const added = files.filter(({ id }) => isNew(id));
+    const idAt = rowKeys.fileCopies('').length;
+    this.#copies.add(
+      copies.filter(([key]) => isNew(key.slice(idAt))),
+      added,
+    );
+    for (const file of added) {
+      this.#registry.add(file);
+      this.#stores.totals?.onRead(file.id, file.share);
+    }
+  }
+}
+
+type Rows = readonly (readonly [key: string, row: Bytes])[];
+
+/** Leaves out the rows that are unreadable. */
+async function restoreAll(
+  rows: Rows,
+  useRows: Rows,
+  stores: FileStores,
+  hasContent: (blob: string) => Promise<boolean>,
+): Promise<readonly SharedFile[]> {
+  const uses = new Map(useRows);
+  const files: SharedFile[] = [];
+  for (const [key, row] of rows) {
+    const use = uses.get(rowKeys.fileUse(key.slice(rowKeys.files.length)));
+    const file = await SharedFile.restore([key, row, use], stores, hasContent);
+    if (file !== undefined) files.push(file);
+  }
+  return files;
+}
+
+export async function loadStoredFiles(
+  stores: FileStores,
+  newBlobs: ReadonlySet<string> = new Set(),
+): Promise<readonly SharedFile[]> {
   const { store, blobs } = stores;
   const names = await blobs.names?.();
   const orphans = names && new Set(names);
@@ -25,17 +137,14 @@ export async function loadStoredFiles(stores: FileStores): Promise<readonly Shar
       store.list(rowKeys.fileUse(digit)),
       store.list(rowKeys.files + digit),
     ]);
-    const uses = new Map(useRows);
-    for (const [key, row] of rows) {
-      const use = uses.get(rowKeys.fileUse(key.slice(rowKeys.files.length)));
-      const file = await SharedFile.restore([key, row, use], stores, hasContent);
-      if (file === undefined) unread++;
-      else files.push(file);
-    }
+    const restored = await restoreAll(rows, useRows, stores, hasContent);
+    unread += rows.length - restored.length;
+    for (const file of restored) files.push(file);
   }
   for (const { blob } of files) orphans?.delete(blob);
+  for (const blob of newBlobs) orphans?.delete(blob);
   // Keep everything if a row is unreadable, because any content may belong to it. Failed deletions are
-  // retried at the next start.
+  // retried when all rows are read again.
   if (orphans !== undefined && unread === 0) removeOrphans([...orphans], stores).catch(() => {});
   return files;
 }

@@ -1,6 +1,6 @@
 // The files of all pools on this device, from their offer to their deletion. `exchange` moves their blocks.
 
-import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, fromHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { DRAFT_BYTES_MIN } from '../limits.ts';
 import { BlockExchange } from './exchange.ts';
@@ -8,13 +8,14 @@ import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
 import type { FileSource, StreamSource } from './file-source.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
+import { FileTotals, type Totals } from './file-totals.ts';
 import { isBetterContent, poolOfOffer, requestKey } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { KnownCopies } from './known-copies.ts';
 import { type OfferedFile, Offers } from './offers.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
-import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
+import { loadStoredFile, StoredFiles } from './stored-files.ts';
 
 export interface SwarmHost extends FileSettingsHost {
   /** The state of the file with this id has changed. */
@@ -29,6 +30,7 @@ export interface SwarmHost extends FileSettingsHost {
 export class Swarm {
   readonly exchange: BlockExchange;
   readonly settings: StoredFileSettings;
+  readonly stored: StoredFiles;
   readonly #host: SwarmHost;
   readonly #stores: FileStores;
   readonly #registry: FileRegistry;
@@ -45,10 +47,12 @@ export class Swarm {
     const { store, blobs } = platform;
     const registry = new FileRegistry(platform.clock);
     this.#host = host;
-    this.#stores = { store, writer, blobs, pages: new HashPages(store) };
+    const totals = platform.poolsSleep && { totals: new FileTotals(writer) };
+    this.#stores = { store, writer, blobs, pages: new HashPages(store), ...totals };
     this.#registry = registry;
     this.settings = new StoredFileSettings(host);
     this.#copies = new KnownCopies(this.#stores, platform.clock);
+    this.stored = new StoredFiles(this.#stores, registry, this.#copies);
     this.exchange = new BlockExchange({
       platform,
       registry,
@@ -61,6 +65,7 @@ export class Swarm {
       save: (file) => {
         if (!this.#stopped) this.#save(file);
       },
+      whenLoaded: (roots, run) => this.#whenLoaded(roots, run),
       checkOriginal: (id) => this.checkOriginal(id),
     });
     this.#offers = new Offers({
@@ -69,7 +74,8 @@ export class Swarm {
       registry,
       settings: this.settings,
       drafts: this.exchange.receivedDrafts,
-      load: () => this.load(),
+      stored: this.stored,
+      load: (roots) => this.#loadRoots(roots),
       onOffered: (pool, files) => this.exchange.seek(pool, files),
       isOwnPool,
       onServed: ({ file }) => {
@@ -79,14 +85,39 @@ export class Swarm {
     });
   }
 
-  /** Loads the files that this device stores, which all other methods need. */
+  /** Loads the files that this device stores, or prepares for loading them one by one. All other methods need that. */
   load(): Promise<void> {
-    this.#loading ??= this.settings.load().then(async () => {
-      const files = loadStoredFiles(this.#stores);
-      await this.#copies.load(files);
-      for (const file of await files) this.#registry.add(file);
-    });
+    this.#loading ??= this.settings.load().then(() => this.stored.start());
     return this.#loading;
+  }
+
+  /** Afterwards `files` has all of them. */
+  async loadAll(): Promise<void> {
+    await this.load();
+    await this.stored.loadAll();
+  }
+
+  /** The sums over the files that `files` lacks. */
+  get unread(): Totals | undefined {
+    return this.stored.hasUnread ? this.#stores.totals?.unread : undefined;
+  }
+
+  offersProcessed(): Promise<void> {
+    return this.#offers.settled();
+  }
+
+  async #loadRoots(roots: readonly Bytes[]): Promise<void> {
+    await this.load();
+    if (this.stored.hasUnread) await this.stored.load(roots);
+  }
+
+  #whenLoaded(roots: readonly Bytes[], run: () => void): void {
+    if (roots.every((root) => this.stored.isLoaded(root))) run();
+    else
+      logOf(this.#host.platform, 'files').spawn(
+        this.stored.load(roots).then(run),
+        'Stored files were not read.',
+      );
   }
 
   async stop(): Promise<void> {
@@ -122,6 +153,7 @@ export class Swarm {
 
   /** Serves an imported file in these pools from now on. Resolves with true if the file was new here. */
   async shareFile(pools: readonly string[], file: SharedFile): Promise<boolean> {
+    if (!this.stored.isLoaded(file.root)) await this.stored.load([file.root]);
     await this.checkOriginal(file.id);
     const known = this.#registry.get(file.id);
     if (known?.file.complete === true && !isBetterContent(file.use, known.file.use)) {
@@ -180,7 +212,7 @@ export class Swarm {
 
   /** [CLI-47] The copies that a device (hex) has confirmed before this time count again only once it confirms them anew. */
   async withdrawCopies(device: string, beforeMs: number): Promise<void> {
-    await this.load();
+    await this.loadAll();
     for (const id of this.#stopped ? [] : this.#copies.withdraw(device, beforeMs)) {
       const fileState = this.#registry.get(id);
       if (fileState === undefined) continue;
@@ -215,6 +247,8 @@ export class Swarm {
   /** These pools offer the file no more. Deletes it unless another one does. */
   async withdraw(id: string, pools: readonly string[]): Promise<void> {
     this.#host.onWithdrawn?.();
+    const root = fromHex(id.slice(0, id.indexOf('/')));
+    if (root && !this.stored.isLoaded(root)) await this.stored.load([root]);
     await this.#offers.settled();
     const fileState = this.#registry.get(id);
     if (fileState === undefined || this.#stopped) return;
@@ -228,6 +262,7 @@ export class Swarm {
 
   /** Withdraws all files but the `kept` ones (ids) from these pools. Rejects if some may be left. */
   async withdrawAll(pools: ReadonlySet<string>, kept: ReadonlySet<string>): Promise<void> {
+    if (this.stored.hasUnread) await this.stored.loadAll();
     await this.#offers.settled();
     for (const { file, pools: offeredIn } of [...this.#registry.all()]) {
       const from = [...offeredIn, ...file.servedPools].filter((pool) => pools.has(pool));
@@ -316,7 +351,7 @@ export class Swarm {
 
   /** Prepares a file for `read`, without downloading it. */
   async register(pool: string, root: Bytes, size: number): Promise<FileState | undefined> {
-    await this.load();
+    await this.#loadRoots([root]);
     const fileState = this.#offers.register({ audience: pool, root, size });
     if (fileState?.file.isLost) await this.dropContent(fileState.file.id);
     return fileState;
@@ -370,6 +405,8 @@ export class Swarm {
   }
 
   servesRoot(pool: string, root: Bytes): boolean {
+    // The device that lacks the file asks again.
+    this.#whenLoaded([root], () => {});
     return this.#registry
       .ofRoot(root)
       .some(({ file }) => file.complete && file.servedPools.has(pool));

@@ -35,7 +35,7 @@ export async function exportPools(engine: FeatureContext): Promise<Export> {
 }
 
 async function exportPool(engine: FeatureContext, room: Room, folder: string): Promise<Export> {
-  const entries = await room.allEntries();
+  const entries = await room.allFiles();
   const history = new WholeHistory(room.logs, entries);
   const { files, pathOf, bytes: fileBytes } = exportedFiles(engine, room, entries.fileEntries());
   const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);

@@ -47,6 +47,7 @@ export async function importPools(
     const room = await importHistory(engine, history, counts);
     done(history);
     if (room === undefined) continue;
+    await room.allFiles();
     const folder = `${history.path.slice(0, -HISTORY.length)}files/`;
     for (const file of files.filter(({ path }) => path.startsWith(folder))) {
       await importContent(engine, room, file, counts);

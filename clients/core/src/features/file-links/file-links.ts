@@ -113,6 +113,7 @@ class OwnLinks {
     const room = rooms.get(poolId);
     if (room === undefined) return false;
     if (!room.isMember) return isHere;
+    await room.message(entryId);
     await room.allEntries();
     const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
     if (file !== undefined) return isHere && !file.complete && !file.isLost;

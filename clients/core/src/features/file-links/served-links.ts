@@ -216,6 +216,7 @@ export class ServedLinks {
   async #open(place: Pick<FileLinkValue, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
     const room = await this.#engine.sleep.wake(place.poolId);
     if (!room?.isMember) return failed('CHAIN_UNKNOWN');
+    await room.message(place.entryId);
     await room.allEntries();
     return openFile(this.#engine, room, place.entryId);
   }

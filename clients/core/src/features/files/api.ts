@@ -181,6 +181,8 @@ export const files = {
     openFile: inPool<
       (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
     >({ isLocal: true }),
+    /** Adds to the pool's `files` those that `hasOlderFiles` stands for. They stay until the pool sleeps. */
+    readOlderFiles: inPool<(poolId: Id) => Acted>({ isLocal: true }),
     /** Reads the preview of a file, also of one that is too old to be in the view. Without a preview, the result is `{}`. */
     readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
     /** Starts, continues or retries the download of a file. */

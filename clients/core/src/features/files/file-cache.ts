@@ -149,17 +149,22 @@ export class FileCache {
   }
 
   async #check(): Promise<void> {
-    const { swarm, platform, pools } = this.#engine;
+    const { swarm, platform, pools, rooms } = this.#engine;
     if (this.#engine.isStarting) return this.checkSoon();
     const { cacheBytes } = swarm.settings.current;
-    const over = () => Math.max(0, bytesOf(swarm.files()) - cacheBytes);
+    const over = () =>
+      Math.max(0, bytesOf(swarm.files()) + (swarm.unread?.bytes ?? 0) - cacheBytes);
     const [ms, overBytes] = [platform.clock.nowMs(), over()];
-    const mayFetch = this.#haveDevicesChanged && swarm.files().some(({ use }) => use.wasSpare);
+    const hasSpare = () => !!swarm.unread?.spare || swarm.files().some(({ use }) => use.wasSpare);
+    const mayFetch = this.#haveDevicesChanged && hasSpare();
     if (overBytes === 0) await this.#setExcess(0);
     if (overBytes === 0 && !mayFetch) return;
     const last = this.#lastTrim;
     const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * CACHE_WAKES_AT_SHARE;
-    const wakes = [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
+    const wakes =
+      swarm.stored.hasUnread ||
+      [...rooms.values()].some((it) => it.history.hasUnreadFiles) ||
+      [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
     if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return this.checkSoon();
     await this.#withAllOffers(() => this.#trim());
     this.#lastTrim = { ms, overBytes: over() };
@@ -168,6 +173,7 @@ export class FileCache {
   async #trim(): Promise<void> {
     const { swarm, platform } = this.#engine;
     const { cacheBytes } = swarm.settings.current;
+    await swarm.loadAll();
     if (this.#haveDevicesChanged) await this.#fetchAsKeeper();
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
     const cached = (await this.#withBackups()).filter(countsForCache);
@@ -294,9 +300,10 @@ export class FileCache {
 
   /** Any pool may have pinned a file, or rely on it. */
   async #allRead(): Promise<void> {
-    const { rooms, replacing } = this.#engine;
+    const { rooms, replacing, swarm } = this.#engine;
     await replacing;
-    await Promise.all([...rooms.values()].map((room) => room.allEntries()));
+    await swarm.loadAll();
+    await Promise.all([...rooms.values()].map((room) => room.allFiles()));
   }
 
   /** Like `#stored`, but it first lists the backups that could make a difference. */

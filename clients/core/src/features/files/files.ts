@@ -73,7 +73,9 @@ function poolPart(
   let backedUp: readonly Id[] | undefined;
   return {
     marker: previewMarker,
-    summary: () => ({ memos: { files: { hasOffers: [...room.files.all()].length > 0 } } }),
+    summary: () => ({
+      memos: { files: { hasOffers: room.history.hasSettled || [...room.files.all()].length > 0 } },
+    }),
     onMembersChanged: () => cache.onDevicesChanged(),
     onPublished: ({ backup }) => {
       if (backup?.files !== backedUp) cache.checkSoon();
@@ -83,6 +85,10 @@ function poolPart(
     actions: {
       offerFile: (source, options) => offerFile(engine, room, { ...options, source }),
       openFile: (entryId, options) => openFile(engine, room, entryId, options),
+      readOlderFiles: async () => {
+        await room.allFiles();
+        return succeeded();
+      },
       readPreview: async (entryId) => succeeded((await readPreview(room, entryId)) ?? {}),
       fetchFile: async (entryId) =>
         (await room.files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),

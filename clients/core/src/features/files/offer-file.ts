@@ -119,7 +119,7 @@ export function writeOffer(
 
 /** The entry with which this device already offers the file to everybody under this name. */
 async function ownOffer(room: Room, fileId: string, name: string): Promise<Id | undefined> {
-  await room.history.read;
+  await room.allFiles();
   return [...room.files.entriesOf(fileId)].find((id) => {
     const entry = room.entry(id);
     if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;

@@ -227,7 +227,11 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
 function finished(before: PoolView, pool: PoolView, ownDevice: Id | undefined): FileEntry[] {
   if (pool.files === before.files) return [];
   const isComplete = ({ transfer }: FileEntry) => transfer.state === 'complete';
-  const awaited = new Set(before.files.filter((file) => !isComplete(file)).map(({ id }) => id));
+  const awaited = new Set(
+    before.files
+      .filter((file) => !isComplete(file) && !file.transfer.isLoading)
+      .map(({ id }) => id),
+  );
   return pool.files.filter(
     (file) =>
       awaited.has(file.id) &&

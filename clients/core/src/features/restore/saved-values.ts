@@ -22,6 +22,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { pointId } from '../../identity/person/person-keys.ts';
+import { Section } from '../../identity/values/section.ts';
 import type { Item, Stream } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
@@ -34,6 +35,8 @@ import type { Rings, Visit } from './rings.ts';
 
 /** It changes at every start, and an empty device can do without it. */
 export const UNSAVED_SECTION = 'seen';
+/** It changes with every file, so it is saved in parts. */
+const SPLIT_SECTION = 'transfer';
 /** Stands for the pool in the name of a section's stream. */
 const NO_POOL = '';
 const RECORD_OVERHEAD_BYTES = 24;
@@ -149,11 +152,13 @@ export class SavedValues {
     }
     for (const [section, held] of this.#signIn.values.sections) {
       if (section === UNSAVED_SECTION || held.values.size === 0) continue;
-      const name = nameOf(held.digest, utf8(section));
-      wanted.set(toHex(name), {
-        name,
-        content: () => ({ section: [section, [...held.values.values()]] }),
-      });
+      for (const part of section === SPLIT_SECTION ? partsOf(held) : [held]) {
+        const name = nameOf(part.digest, utf8(section));
+        wanted.set(toHex(name), {
+          name,
+          content: () => ({ section: [section, [...part.values.values()]] }),
+        });
+      }
     }
     return wanted;
   }
@@ -181,4 +186,18 @@ function fitting(records: readonly WireRecord[], pools: number): readonly WireRe
     bytes += record.length + (body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
     return bytes <= Math.min(STANDING_BYTES_MAX, ALL_STANDING_BYTES_MAX / pools);
   });
+}
+
+/**
+ * Cuts the values, in the order of their versions, after one key in sixteen. The keys are hashes, so all devices cut alike, and
+ * a new value or the loss of the oldest changes only one part.
+ */
+function partsOf({ values }: Section): readonly Section[] {
+  const parts = [new Section()];
+  const sorted = [...values.values()].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1));
+  for (const value of sorted) {
+    parts.at(-1)?.merge(value);
+    if (value[0].endsWith('0')) parts.push(new Section());
+  }
+  return parts.filter((it) => it.values.size > 0);
 }

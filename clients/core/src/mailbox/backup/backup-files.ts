@@ -2,20 +2,23 @@
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { logOf } from '../../base/log.ts';
+import { Turns } from '../../base/turns.ts';
+import { isImported } from '../../blocks/folders/imported.ts';
+import { entryId as entryAt, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import { covers } from '../file-routes.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
 import { cipherFor, isRecent, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
-import { StoredBox } from '../stored-box.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
-import { AUTHORS_FILE_TURN_MS, UPLOAD_STALL_MS } from './limits.ts';
+import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
+import { StoredListing } from './stored-listing.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
@@ -25,7 +28,10 @@ export class BackupFiles {
   readonly #host: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
-  readonly #stored: StoredBox;
+  readonly #stored: StoredListing;
+  readonly #looks = new Turns();
+  /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
+  #isSaved = false;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
   readonly #failed = new Map<Id, string>();
 
@@ -37,7 +43,7 @@ export class BackupFiles {
     const box = new Box(service, room, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
     this.#host = { ...parts, box, index };
-    this.#stored = new StoredBox(room, box, 'files');
+    this.#stored = new StoredListing(room, box, index);
     this.#offers = new Offers(room, { isForBackup: true });
     this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
@@ -55,10 +61,72 @@ export class BackupFiles {
     return this.#host.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
   }
 
-  async look(): Promise<void> {
-    await this.#host.box.look();
-    await this.#stored.noteListing()();
-    await this.#host.index.update();
+  /** Whether it is listed without the rows of some settled offers. */
+  get isPartial(): boolean {
+    return this.isListed && this.#stored.isPartial;
+  }
+
+  /** Whether the pool has read settled offers whose rows only another look adds. */
+  get lacksRows(): boolean {
+    if (!this.isPartial) return false;
+    return (
+      !this.#host.room.history.hasUnreadFiles || this.#offers.all().some((it) => !this.knows(it))
+    );
+  }
+
+  look(): Promise<void> {
+    return this.#looks.run(async () => {
+      const { room, box, index, keys } = this.#host;
+      await box.look();
+      await index.update();
+      if (keys.hasOpenKey) await this.#stored.showLosses();
+      // A stream of an offer that has not been read may have replaced one in a settled row.
+      await this.#stored.add(() => [
+        ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
+        ...index.fileEntries().filter((id) => !room.files.ofEntry(id)),
+      ]);
+      if (!this.#isSaved && keys.hasOpenKey) await this.#save();
+    });
+  }
+
+  /** Offers become unsettled before the cursor passes the loss of their files, and settled only after their rows are stored. */
+  async #save(): Promise<void> {
+    const { room } = this.#host;
+    const { history, logs, host } = room;
+    await room.allEntries();
+    const mayBeSettled = (it: OfferedFile) => !it.entry.whisperTo && !isRecent(room, it);
+    const old = this.#offers.all().filter((it) => mayBeSettled(it) && this.knows(it));
+    const done = new Set(old.flatMap((it) => (this.#isDone(it) ? it.entry.id : [])));
+    const settles =
+      history.hasSettled || (!!host.platform.poolsSleep && done.size >= SETTLED_FILES_MIN);
+    const marked = settles ? await logs.reader.positionsOf('file') : [];
+    const unsettled = new Set(marked.map((it) => entryAt(...it)));
+    const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
+    if (settles)
+      await logs.reader.settle(
+        undone.map(({ entry }) => recordPlace(entry.id)),
+        false,
+      );
+    // The pool may have been left and erased meanwhile.
+    const rows = !room.scope.isClosed && this.#stored.changes((id) => settles && done.has(id));
+    if (!rows) return;
+    this.#isSaved = true;
+    const settled = marked.filter((it) => done.has(entryAt(...it)));
+    const saving = host.writer.putAll(rows).then(async () => {
+      if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled);
+    });
+    logOf(host.platform, 'backup').spawn(saving, 'The list of files was not stored.');
+  }
+
+  /** [FILE-26] Whether nothing is left to do for an old offer, and no page looks for its entry. */
+  #isDone(offer: OfferedFile): boolean {
+    const { room } = this.#host;
+    const { entry, file } = offer;
+    if ('recipients' in entry || entry.isPinned || entry.folder || isImported(entry)) return false;
+    // "My devices" keeps all its files.
+    const isAwaited =
+      file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
+    return !isAwaited && this.#isComplete(offer);
   }
 
   /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */
@@ -76,8 +144,10 @@ export class BackupFiles {
   }
 
   /** Whether `blocksOf` knows all that there is. */
-  knows({ entry }: OfferedFile): boolean {
-    return this.isListed || this.sent.has(entry.id);
+  knows(offer: OfferedFile): boolean {
+    const { id } = offer.entry;
+    if (!this.isListed) return this.sent.has(id);
+    return this.#stored.has(id) || isRecent(this.#host.room, offer);
   }
 
   /** For this person's files only the streams of their own account count, because any member can upload junk. */

@@ -79,6 +79,14 @@ export class BackupInPool implements PoolPart, Visitor {
   onOpened(): void {
     const { room, drops } = this.parts;
     logOf(room.host.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
+    this.#readFilesIfOff();
+  }
+
+  /** [FILE-26] Offers were settled because the backup had their files. */
+  #readFilesIfOff(): void {
+    const { room, setting, service } = this.parts;
+    const isAbsent = service.offer !== undefined && !this.#mayExist && room.isMember;
+    if (room.history.hasUnreadFiles && (!setting.isOn || isAbsent)) void room.allFiles();
   }
 
   onActive(): void {
@@ -93,6 +101,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   onServiceChanged(): void {
     const { stage, tasks } = this.#visit;
+    this.#readFilesIfOff();
     if (!this.#visit.isUsable) return;
     if (stage === 'unread' && tasks.read.isPending) tasks.read.hurry();
     else if (stage === 'unread') void tasks.read.run();
@@ -132,6 +141,9 @@ export class BackupInPool implements PoolPart, Visitor {
     const { own, upkeep, read } = this.#visit.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
+    // [BKP-22] The stored list is read with the offer, which may be the first of many.
+    if (!isNew && kind === 'file' && this.#visit.files.isPartial)
+      this.#visit.tasks.download.postpone(FILES_DELAY_MS);
     if (!isNew || !this.#isInUse) return;
     // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
     if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
@@ -145,7 +157,9 @@ export class BackupInPool implements PoolPart, Visitor {
 
   #onSwitched(): void {
     this.parts.room.changed();
-    if (this.#visit.stage !== 'unread') this.#visit.tasks.read.runAfter(0);
+    if (this.#visit.stage === 'unread') return;
+    this.#readFilesIfOff();
+    this.#visit.tasks.read.runAfter(0);
   }
 
   /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
@@ -173,7 +187,8 @@ export class BackupInPool implements PoolPart, Visitor {
   /** Whether a visit would tell which files it has, and none has yet. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.parts;
-    return setting.isOn && service.hasBackup && service.isUsable && !this.#visit.files.isListed;
+    const { isListed, lacksRows } = this.#visit.files;
+    return setting.isOn && service.hasBackup && service.isUsable && (!isListed || lacksRows);
   }
 
   /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */

@@ -31,3 +31,5 @@ export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
 export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
 /** The streams that are compared with their survivors before some are dropped. */
 export const DUPLICATES_AT_ONCE = 16;
+/** [FILE-26] A pool settles offers once this many could be. With fewer, reading them all costs too little to matter. */
+export const SETTLED_FILES_MIN = 128;

@@ -325,7 +325,7 @@ export class Visit implements BackupRoute {
     this.#lookLater();
     this.#waits += 1;
     await room.allEntries();
-    if (room.entries.fileEntries().length > 0) await this.files.look();
+    if (room.history.hasSettled || room.entries.fileEntries().length > 0) await this.files.look();
     for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
     await removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
@@ -366,7 +366,13 @@ export class Visit implements BackupRoute {
   }
 
   async #carryOutDrops(): Promise<void> {
-    if (this.#parts.drops.due.length === 0) return;
+    const { room, drops } = this.#parts;
+    if (drops.due.length === 0) return;
+    // The streams of a settled offer are known only once all offers are.
+    for (const { what, of } of room.history.hasUnreadFiles ? drops.due : []) {
+      const record = of && (await room.logs.reader.find(of));
+      if (what !== 'retracted' || record?.header.kind === 'file') await room.allFiles();
+    }
     await Promise.all([this.#list(), this.files.look()]);
     await this.files.dropRetracted();
     // That may have made room.
@@ -444,6 +450,7 @@ export class Visit implements BackupRoute {
   async #uploadFiles(): Promise<void> {
     const { room } = this.#parts;
     await room.allEntries();
+    if (this.files.lacksRows) await this.files.look();
     try {
       const count = room.entries.fileEntries().length;
       for (const next of this.files.due()) {
@@ -468,6 +475,7 @@ export class Visit implements BackupRoute {
   async #download(): Promise<void> {
     const { fetcher } = this.files;
     if (this.#parts.room.host.platform.onlySends) return;
+    if (this.files.lacksRows) await this.files.look();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;
     this.#hasFaultyFiles = fetcher.failedTags().length > 0;

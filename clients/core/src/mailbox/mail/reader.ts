@@ -110,6 +110,8 @@ export class Reader {
     const { room, statuses, recordUploader, fileUploader } = this.#parts;
     recordUploader.reconsider();
     fileUploader.onStatus(status);
+    // [FILE-26] Only the offers tell which files its tags mean.
+    if (status.lacksBackup) void room.allFiles();
     for (const { key } of status.failed.size > 0 ? room.logs.logs() : []) {
       if (status.failed.has(statuses.logTag(key))) recordUploader.distrust(key);
     }

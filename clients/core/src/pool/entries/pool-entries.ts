@@ -93,6 +93,7 @@ export interface PoolEntriesHost {
   onPrivateMessage(entry: Entry): void;
   /** A private file is offered or requested, so this device must connect to its author. */
   onAwaited(): void;
+  onRequested(entryId: Id): void;
   /** Older records could not be read from the store. */
   failed(cause: unknown): void;
 }
@@ -190,12 +191,13 @@ export class PoolEntries {
     this.#host.members.deviceInUse(device, this.#host.nowMs());
 
   #createFiles(): PoolFiles {
-    const { pool, self, swarm, members, authors, onAwaited } = this.#host;
+    const { pool, self, swarm, members, authors, onAwaited, onRequested } = this.#host;
     return new PoolFiles({
       pool: toHex(pool[1]),
       self: this.#selfUser,
       swarm,
       onAwaited,
+      onRequested,
       nameOf: (user) =>
         authors.isMember(user) || this.people.tag(user) ? this.people.person(user).name : undefined,
       deviceInUse: this.holders.counted,

@@ -53,6 +53,8 @@ export interface PoolFilesHost extends TransferPeople {
   show(entryId: string, transfer: FileEntry['transfer']): void;
   /** Called when `awaitedAuthors` may have grown. */
   onAwaited(): void;
+  /** The person has asked for the file of this entry. */
+  onRequested(entryId: string): void;
 }
 
 export class PoolFiles {
@@ -122,6 +124,7 @@ export class PoolFiles {
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
+    this.#host.onRequested(entryId);
     for (const audience of this.#audiencesOf(entryId)) {
       await this.#host.swarm.fetch(audience, file.root, file.size);
     }
@@ -294,6 +297,7 @@ export class PoolFiles {
         ? this.#host.nameOf(user)
         : undefined;
     const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient, nameOf };
-    return transferView(swarm.transferFacts(id), offer, people);
+    const view = transferView(swarm.transferFacts(id), offer, people);
+    return swarm.stored.isLoaded(file.root) ? view : { ...view, isLoading: true };
   }
 }

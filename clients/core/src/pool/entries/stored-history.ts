@@ -1,6 +1,7 @@
 // Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
 
 import type { Scope } from '../../base/scope.ts';
+import type { Position } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { EntryWindow } from './entry-window.ts';
 
@@ -12,6 +13,8 @@ export interface StoredHistoryHost {
   startMs(): number;
   /** Whether the messages of some period are hidden from this device. That period may lie after `startMs`. */
   isWithholding(): boolean;
+  /** Whether the settled offers are read at once. */
+  needsAllFiles(): boolean;
   /** The store failed. */
   onFailed(cause: unknown): void;
   /** Called when reading has ended. */
@@ -19,8 +22,12 @@ export interface StoredHistoryHost {
 }
 
 export class StoredHistory {
-  /** Resolves once all offers of files are known. */
+  /** Resolves once all offers of files are known, except the settled ones. */
   read: Promise<void> = Promise.resolve();
+  /** [FILE-26] Whether the store has settled offers, which only `readSettled` reads. */
+  hasSettled = false;
+  #readingSettled: Promise<void> | undefined;
+  #settled: 'unread' | 'reading' | 'read' = 'unread';
   readonly #host: StoredHistoryHost;
   #isReading = false;
   /** The latest start that the window has had; undefined until it is open. */
@@ -33,13 +40,57 @@ export class StoredHistory {
 
   /** Entries or offers of files are still being read. */
   get isReading(): boolean {
-    return this.#isReading || this.#host.window.isReading;
+    return this.#isReading || this.isReadingSettled || this.#host.window.isReading;
+  }
+
+  get isReadingSettled(): boolean {
+    return this.#settled === 'reading';
+  }
+
+  get hasUnreadFiles(): boolean {
+    return this.hasSettled && this.#settled !== 'read';
+  }
+
+  /** Resolves once all offers of files are known. */
+  async readSettled(): Promise<void> {
+    await this.read;
+    await this.#readSettledOnce();
+  }
+
+  /** A download must go on at the next start, however old its offer is. */
+  unsettle(position: Position): void {
+    const { logs, onFailed } = this.#host;
+    if (this.hasSettled && !logs.isSecond(position[0]))
+      logs.reader.settle([position], false).catch(onFailed);
+  }
+
+  /** [FILE-26] These offers are in memory now, and are left out at the next start. */
+  settle(positions: readonly Position[]): Promise<void> {
+    if (!this.hasSettled) this.#settled = 'read';
+    this.hasSettled = true;
+    return this.#host.logs.reader.settle(positions, true);
+  }
+
+  #readSettledOnce(): Promise<void> {
+    if (this.hasUnreadFiles) this.#readingSettled ??= this.#readSettled();
+    return this.#readingSettled ?? Promise.resolve();
+  }
+
+  async #readSettled(): Promise<void> {
+    this.#settled = 'reading';
+    await this.#readPages(this.#host.logs.reader.showMarked('settled'));
+    this.#settled = 'read';
+    this.#host.onEnd();
   }
 
   async load(): Promise<void> {
     const { logs, window } = this.#host;
     await logs.load();
-    await window.open(logs.logs());
+    const [settled] = await Promise.all([
+      logs.reader.positionsOf('hasSettled'),
+      window.open(logs.logs()),
+    ]);
+    this.hasSettled = settled.length > 0;
     this.#startMs = this.#host.startMs();
     this.#wasWithholding = this.#host.isWithholding();
     this.#isReading = true;
@@ -60,19 +111,25 @@ export class StoredHistory {
   }
 
   async #readRest(): Promise<void> {
-    const { scope, logs } = this.#host;
-    try {
-      for await (const _ of logs.reader.readRest()) if (scope.isClosed) break;
-    } catch (cause) {
-      if (!scope.isClosed) this.#host.onFailed(cause);
-    }
+    await this.#readPages(this.#host.logs.reader.readRest());
+    if (this.hasSettled && this.#host.needsAllFiles()) await this.#readSettledOnce();
     this.#isReading = false;
     this.#host.onEnd();
   }
 
+  async #readPages(pages: AsyncIterable<void>): Promise<void> {
+    const { scope } = this.#host;
+    try {
+      for await (const _ of pages) if (scope.isClosed) break;
+    } catch (cause) {
+      if (!scope.isClosed) this.#host.onFailed(cause);
+    }
+  }
+
   /** Resolves once nothing is read any more. */
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#host.window.close();
-    return this.read;
+    await this.read;
+    await this.#readingSettled;
   }
 }

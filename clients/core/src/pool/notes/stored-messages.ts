@@ -71,7 +71,14 @@ export class StoredMessages {
     const { logs, addNotes } = this.#host;
     const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
     addNotes(edits);
+    if (record !== undefined) await this.#showOffer(record);
     return record;
+  }
+
+  /** [FILE-26] A file has an entry only in memory, and a settled offer is not there until somebody needs it. */
+  async #showOffer(record: HeldRecord): Promise<void> {
+    const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
+    if (isUnread) await this.#host.logs().reader.showAt([positionOf(record)]);
   }
 
   #shown({ logKey, header }: HeldRecord): Entry | undefined {
@@ -82,7 +89,7 @@ export class StoredMessages {
     return this.#shown(record) ?? this.#host.entryOf(record, () => ({}));
   }
 
-  /** Undefined for a file or whisper, which are always in memory. */
+  /** Undefined for a file or whisper, which have entries only in memory. */
   async of(record: HeldRecord): Promise<Entry | undefined> {
     let answers: string | undefined;
     const entry = this.#host.entryOf(record, (id) => {

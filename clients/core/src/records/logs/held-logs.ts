@@ -261,7 +261,13 @@ export class HeldLogs {
   ): Promise<void> {
     const record = { ...before, ...change };
     const mark = markOf(before);
-    const unmarked = mark === undefined ? [] : [this.index.removalOfMark(mark, positionOf(before))];
+    const unmarked =
+      mark === undefined
+        ? []
+        : [
+            this.index.removalOfMark(mark, positionOf(before)),
+            ...this.index.removalOfSettled(before),
+          ];
     const rows = [...this.rows.rowsOf(record), this.#summaries.removalOf(positionOf(record))];
     // A body that was deleted here is not missing.
     if (record.wire.body === undefined) await Promise.all([this.write(unmarked), this.erase(rows)]);

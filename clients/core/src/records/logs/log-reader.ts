@@ -102,16 +102,26 @@ export class LogReader {
     }
   }
 
+  /** Shows the records with a mark, and pauses after each page. */
+  async *showMarked(mark: Mark): AsyncIterable<void> {
+    for await (const [log, page] of this.#marked(mark)) {
+      await log.readAt(page, this.show);
+      yield;
+    }
+  }
+
+  /** Like `PoolLog.settle`. */
+  async settle(positions: readonly Position[], isSettled: boolean): Promise<void> {
+    await Promise.all(this.#host.logs.map((log) => log.settle(positions, isSettled)));
+  }
+
   /**
-   * Does what need not be done before a pool is shown, and pauses after each page: shows all offers of files and whispers, finds
+   * Does what need not be done before a pool is shown, and pauses after each page: shows whispers and unsettled offers, finds
    * missing bodies, carries out retractions, and adds what is missing to the index.
    */
   async *readRest(): AsyncIterable<void> {
     const { logs, bodies } = this.#host;
-    for await (const [log, page] of this.#marked('file')) {
-      await log.readAt(page, this.show);
-      yield;
-    }
+    yield* this.showMarked('file');
     for await (const [log, page] of this.#marked('open')) {
       const records = await log.readAt(page, this.show);
       for (const body of records.map(secondBodyOf)) {

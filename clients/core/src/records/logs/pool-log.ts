@@ -159,6 +159,13 @@ export class PoolLog {
     return this.#enqueue(() => this.#held.write(rows));
   }
 
+  /** [FILE-26] Says whether these offers are left out at the next start. */
+  settle(positions: readonly Position[], isSettled: boolean): Promise<void> {
+    const held = positions.filter(([logKey, seq]) => seq < (this.log(logKey)?.length ?? 0));
+    const rows = held.flatMap((position) => this.#held.index.settling(position, isSettled));
+    return rows.length === 0 ? Promise.resolve() : this.#enqueue(() => this.#held.write(rows));
+  }
+
   get isIndexed(): boolean {
     return this.#held.unindexed() === undefined;
   }

@@ -20,13 +20,15 @@ import { isPartOfMessage, messageOf, monthOf } from './expiring-notes.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
- * Why a record is read, however old it is: `board` when the whiteboard is opened, `poll` when events are listed, the others at
- * each start.
+ * Why a record is read, however old it is: `board` when the whiteboard is opened, `poll` when events are listed, `settled`
+ * when all files are needed, the others at each start.
  * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
  * - `file`: it offers a file or a parcel, or is a whisper or a grant of keys to whispers.
+ * - `settled`: [FILE-26] replaces `file` for an old offer for which nothing is left to do.
+ * - `hasSettled`: stands at seq 0 of a log in which offers were settled, so that a start need not list them.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
-export type Mark = 'state' | 'file' | 'open' | 'board' | 'poll';
+export type Mark = 'state' | 'file' | 'settled' | 'hasSettled' | 'open' | 'board' | 'poll';
 
 /** A change of an existing kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
@@ -100,7 +102,21 @@ export class RecordIndex {
   }
 
   removalOf(record: HeldRecord): readonly Row[] {
-    return this.rowsOf(record).map(([key]) => [key, undefined]);
+    const rows = this.rowsOf(record).map(([key]): Row => [key, undefined]);
+    return [...rows, ...this.removalOfSettled(record)];
+  }
+
+  removalOfSettled(record: HeldRecord): readonly Row[] {
+    return record.header.kind === 'file' ? [this.removalOfMark('settled', positionOf(record))] : [];
+  }
+
+  /** The rows that exchange an offer's mark `file` for `settled`, or the other way round. */
+  settling([logKey, seq]: Position, isSettled: boolean): readonly Row[] {
+    const rows: Row[] = [
+      [this.#keys.mark('file', logKey, seq), isSettled ? undefined : MARK_ROW],
+      [this.#keys.mark('settled', logKey, seq), isSettled ? MARK_ROW : undefined],
+    ];
+    return isSettled ? [...rows, [this.#keys.mark('hasSettled', logKey, 0), MARK_ROW]] : rows;
   }
 
   removalOfMark(mark: Mark, position: Position): Row {

@@ -5,6 +5,7 @@ import type { MailboxItem, MailboxPart, MailboxRequest } from '@rockpool/protoco
 import { decoded, grantsShape, type KeyStatement } from '../../../src/mailbox/forms.ts';
 import { KeyRules } from '../../../src/mailbox/key-rules.ts';
 import { createParts } from '../../../src/mailbox/mail/parts.ts';
+import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { Scheduler } from '../../../src/mailbox/scheduler.ts';
 import type { MailboxService } from '../../../src/mailbox/service.ts';
 import { UploadCounts } from '../../../src/mailbox/upload-counts.ts';
@@ -35,7 +36,12 @@ export class LocalBox {
       ...{ engine, ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true },
       ...{ scheduler: new Scheduler(engine.rooms), countsOf: () => counts },
     };
-    const parts = createParts(service as unknown as MailboxService, room, events);
+    const parts = createParts(
+      service as unknown as MailboxService,
+      room,
+      events,
+      () => boxesOf(room).backup.route,
+    );
     room.parts.set(`beside ${room.parts.size}`, { onMembersChanged: () => parts.keys.outdate() });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {

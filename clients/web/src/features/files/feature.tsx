@@ -20,6 +20,7 @@ import { filesOf, forEachPart } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
 import type { Message } from '../../shell/rights.ts';
+import { useOlderFiles } from '../../shell/use-older-files.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { backupOfCopies } from '../backup/files.ts';
 import { QuotedPicture } from './albums/quoted-picture.tsx';
@@ -53,8 +54,9 @@ const deleteHere: FileAct = (rockpool, poolId, id) => rockpool.deleteFileHere(po
 export const files: Feature = {
   dialogs: {
     folder: ofFile((props) => props.entry.folder && <FolderDialog {...props} />),
-    view: inPool(({ pool, id, onClose }) => {
+    view: inPool(function View({ pool, id, onClose }) {
       const entry = pool.files.find((file) => file.id === id);
+      useOlderFiles(pool, entry === undefined);
       if (entry === undefined) return null;
       if (isPicture(entry)) return <AlbumViewer key={id} {...{ pool, entry, onClose }} />;
       return <ViewerDialog key={id} poolId={pool.id} {...{ entry, onClose }} />;

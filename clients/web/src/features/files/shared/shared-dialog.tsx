@@ -5,6 +5,7 @@ import { useMemo } from 'react';
 import { goTo, openDialog, places, usePlace } from '../../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../../shell/feature.ts';
 import { isPicture, isVoice } from '../../../shell/pictures/preview-kind.ts';
+import { useOlderFiles } from '../../../shell/use-older-files.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { t } from '../albums/texts.ts';
 import { Viewer } from '../albums/viewer.tsx';
@@ -19,6 +20,7 @@ const PARTS = ['media', 'files', 'links'] as const;
 export function SharedDialog({ pool, id, onClose }: DialogProps & PoolProps) {
   const place = usePlace();
   const part = PARTS.find((name) => name === id) ?? 'media';
+  useOlderFiles(pool, part !== 'links');
   const { media, others } = useMemo(() => {
     const isListed = (file: FileEntry) =>
       pool.ignored[file.author.userId]?.how !== 'blocked' &&

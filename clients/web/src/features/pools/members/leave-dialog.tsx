@@ -26,7 +26,8 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   // The chosen member may turn out to be deleted while the dialog is open.
   const heir = (heirs.find(({ userId }) => userId === chosen) ?? heirs[0])?.userId ?? '';
   const lacksHeir = needsOwner && heirs.length === 0;
-  const mayLoseFiles = others.length > 0 && (pool.files.length > 0 || pool.isReading === true);
+  const mayLoseFiles =
+    others.length > 0 && (pool.files.length > 0 || !!pool.isReading || !!pool.hasOlderFiles);
   const [isCounted, setCounted] = useState(false);
   const me = pool.members.find(({ isMe }) => isMe);
   const leave = async () => {

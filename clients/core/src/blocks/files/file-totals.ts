@@ -1,0 +1,78 @@
+// [FILE-27] Sums over the rows of all files, so that a start need not read those rows to know whether the cache is full. The sums
+// are written in the batch of each row that changes them.
+
+import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
+import type { StorePort } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { RowWriter } from '../../base/store/row-writer.ts';
+import { FILES_READ_AT_START_MAX } from '../limits.ts';
+
+const ROW_BYTES_MAX = 128;
+const rowShape = map({ v: oneOf(1), files: uint(), bytes: uint(), spare: uint() });
+
+/** `spare` counts the files that the cache has left to other devices. */
+export type Totals = Readonly<Record<'files' | 'bytes' | 'spare', number>>;
+
+const NONE: Totals = { files: 0, bytes: 0, spare: 0 };
+
+export class FileTotals {
+  /** Of the rows that have not been read. */
+  unread = NONE;
+  readonly #writer: RowWriter;
+  /** By id: what the row of each file that was read or written adds. */
+  readonly #shares = new Map<string, Totals>();
+  #read = NONE;
+  #hasRow = false;
+
+  constructor(writer: RowWriter) {
+    this.#writer = writer;
+  }
+
+  /** Resolves with whether there are too many files to read them all. */
+  async load(store: StorePort): Promise<boolean> {
+    const bytes = await store.get(rowKeys.fileTotals);
+    const row = bytes && decodeCbor(bytes, rowShape, ROW_BYTES_MAX);
+    if (row?.ok) this.unread = row.value;
+    this.#hasRow = bytes !== undefined;
+    return row?.ok === true;
+  }
+
+  onRead(id: string, share: Totals): void {
+    this.#set(id, share);
+    this.unread = sum(this.unread, share, -1);
+  }
+
+  /** This also mends sums that are too high because the platform has lost content. */
+  onAllRead(): void {
+    this.unread = NONE;
+    this.#save();
+  }
+
+  /** Without `share`, the row is being removed. */
+  onWritten(id: string, share = NONE): void {
+    this.#set(id, share);
+    this.#save();
+  }
+
+  #set(id: string, share: Totals): void {
+    this.#read = sum(sum(this.#read, share, 1), this.#shares.get(id) ?? NONE, -1);
+    if (share === NONE) this.#shares.delete(id);
+    else this.#shares.set(id, share);
+  }
+
+  #save(): void {
+    const all = sum(this.#read, this.unread, 1);
+    const hadRow = this.#hasRow;
+    this.#hasRow = all.files > FILES_READ_AT_START_MAX;
+    if (hadRow || this.#hasRow)
+      this.#writer.putUnawaited(
+        rowKeys.fileTotals,
+        this.#hasRow ? encodeCbor({ v: 1, ...all }) : undefined,
+      );
+  }
+}
+
+function sum(a: Totals, b: Totals, sign: 1 | -1): Totals {
+  const of = (name: keyof Totals) => Math.max(0, a[name] + sign * b[name]);
+  return { files: of('files'), bytes: of('bytes'), spare: of('spare') };
+}

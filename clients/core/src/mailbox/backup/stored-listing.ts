@@ -1,0 +1,152 @@
+// [BKP-22] The stored list of a backup's files: a row for each stream, and the cursor. The rows of a settled offer (FILE-26) are
+// read only with that offer. The rows only save work: without them the backup is listed again.
+
+import {
+  type Bytes,
+  bytesUpTo,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  map,
+  oneOf,
+} from '@rockpool/protocol';
+import type { Row } from '../../base/store/row-writer.ts';
+import type { Room } from '../../pool/room.ts';
+import type { Id } from '../../view/entries.ts';
+import { type Box, idOf, type Stream, UNLISTED } from '../box.ts';
+import { decoded } from '../forms.ts';
+import { STORED_BOX_BYTES_MAX } from '../limits.ts';
+import { listingShape, streamShape } from '../stored-box.ts';
+import type { StreamIndex } from '../stream-index.ts';
+
+const cursorShape = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32) });
+
+export class StoredListing {
+  /** The backup has been listed anew, so any settled file may be missing from it. */
+  wasListedAnew = false;
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #index: StreamIndex;
+  readonly #prefix: string;
+  /** By key: the version in each row that has been read or written. */
+  #versions = new Map<string, number | undefined>();
+  /** The entries whose rows have been read. Undefined once all have. */
+  #entries: Set<Id> | undefined = new Set();
+  /** By id: the streams that have gone since the stored cursor, and may have rows that are not read yet. */
+  readonly #gone = new Map<string, Stream>();
+  /** Those of them whose entries have not been looked up. */
+  #unexplained: Stream[] = [];
+  #cursor: Bytes | undefined;
+
+  constructor(room: Room, box: Box, index: StreamIndex) {
+    this.#room = room;
+    this.#box = box;
+    this.#index = index;
+    this.#prefix = `mailboxLeft/${room.id}/stored/`;
+    box.loadStored = () => this.#load();
+    box.onAnswer = (isWhole, gone) => {
+      this.wasListedAnew ||= isWhole;
+      for (const stream of this.#entries ? gone : []) {
+        this.#gone.set(stream.id, stream);
+        this.#unexplained.push(stream);
+      }
+    };
+  }
+
+  get isPartial(): boolean {
+    return this.#entries !== undefined;
+  }
+
+  has(entryId: Id): boolean {
+    return this.#entries?.has(entryId) ?? true;
+  }
+
+  async #load() {
+    const { host, self, history } = this.#room;
+    const { store } = host.platform;
+    const row = decoded(await store.get(`${this.#prefix}fileCursor`), cursorShape);
+    const isPartial = history.hasUnreadFiles && row !== undefined;
+    const streams = await this.#read(isPartial ? 'open/' : '');
+    if (!isPartial) this.#entries = undefined;
+    const stored = row ? { ...row, streams } : await this.#readRowOf050();
+    // Another person may sign in here after a sign-in has expired, and may be a late member.
+    if (stored === undefined || !equalBytes(stored.user, self.user[1])) return undefined;
+    this.#cursor = row?.cursor;
+    return stored;
+  }
+
+  /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
+  async #readRowOf050() {
+    const bytes = await this.#room.host.platform.store.get(`${this.#prefix}files`);
+    const row = bytes && decodeCbor(bytes, listingShape, STORED_BOX_BYTES_MAX);
+    if (bytes) this.#versions.set(`${this.#prefix}files`, undefined);
+    if (!row?.ok) return undefined;
+    return { ...row.value, streams: row.value.streams.map((it) => ({ ...it, id: idOf(it) })) };
+  }
+
+  async #read(part: string): Promise<Stream[]> {
+    const rows = await this.#room.host.platform.store.list(`${this.#prefix}file/${part}`);
+    return rows.flatMap(([key, row]) => {
+      const stream = decoded(row, streamShape);
+      this.#versions.set(key, stream?.version);
+      return stream ? { ...stream, id: idOf(stream) } : [];
+    });
+  }
+
+  /** After a look, adds the rows of these entries to the box, or all rows once the pool has read all its offers. */
+  async add(entryIds: () => readonly Id[]): Promise<void> {
+    const [entries, room] = [this.#entries, this.#room];
+    if (entries === undefined) return;
+    if (this.wasListedAnew || room.history.isReadingSettled) await room.allFiles();
+    if (!room.history.hasUnreadFiles) {
+      await this.#addPart('settled/');
+      this.#entries = undefined;
+      return this.#index.update();
+    }
+    const unread = entryIds().filter((it) => !entries.has(it));
+    await Promise.all(unread.map((id) => this.#addPart(`settled/${id}/`)));
+    await this.#index.update();
+    for (const id of unread) entries.add(id);
+  }
+
+  async #addPart(part: string): Promise<void> {
+    for (const stream of await this.#read(part))
+      if (!this.wasListedAnew && !this.#gone.has(stream.id)) this.#box.addStored(stream);
+  }
+
+  /** Reads the offers whose streams have gone, so that their files are uploaded again. It needs the backup's keys. */
+  async showLosses(): Promise<void> {
+    for (const stream of this.#unexplained.splice(0)) {
+      const entryId = this.isPartial && (await this.#index.readLabel(stream));
+      if (entryId && (await this.#read(`settled/${entryId}/`)).length > 0)
+        await this.#room.message(entryId);
+    }
+  }
+
+  /** Returns the rows that have changed, for one batch. Undefined if the cursor does not vouch for the list. */
+  changes(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined {
+    const { cursor, streams } = this.#box;
+    if (cursor === undefined || this.#unexplained.length > 0) return undefined;
+    const versions = new Map<string, number>();
+    const rows: Row[] = [];
+    for (const stream of streams.values()) {
+      const { id, account, kind, name, ranges, version, writtenMs } = stream;
+      if (version === UNLISTED) return undefined;
+      const entryId = this.#index.entryOf(stream);
+      const part = entryId && isSettled(entryId) ? `settled/${entryId}` : 'open';
+      const key = `${this.#prefix}file/${part}/${id}`;
+      versions.set(key, version);
+      if (this.#versions.get(key) === version) continue;
+      rows.push([
+        key,
+        encodeCbor({ account, kind, name, ranges, version, ...(writtenMs && { writtenMs }) }),
+      ]);
+    }
+    for (const key of this.#versions.keys()) if (!versions.has(key)) rows.push([key, undefined]);
+    this.#versions = versions;
+    const isSame = this.#cursor ? equalBytes(cursor, this.#cursor) : streams.size === 0;
+    if (isSame && rows.length === 0) return rows;
+    const user = this.#room.self.user[1];
+    return [...rows, [`${this.#prefix}fileCursor`, encodeCbor({ v: 1, user, cursor })]];
+  }
+}

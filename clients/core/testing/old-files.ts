@@ -1,0 +1,116 @@
+// A pool with many old files, which are written straight into the owner's store and the backup. Sending them would take hours.
+
+import { createHash } from 'node:crypto';
+import {
+  type Bytes,
+  encodeCbor,
+  encodeRecordHeader,
+  joinRecord,
+  recordContent,
+  recordLink,
+  SALT_BYTES,
+  toHex,
+} from '@rockpool/protocol';
+import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
+import { encodeFileUse, newFileUse } from '../src/blocks/files/file-use.ts';
+import { noteTransfer } from '../src/features/files/transfer-history.ts';
+import { FOR_ALL } from '../src/mailbox/key-rules.ts';
+import { boxesOf } from '../src/mailbox/pool-boxes.ts';
+import { logIdOf } from '../src/records/logs/device-log.ts';
+import { recordPlace } from '../src/records/logs/entry-id.ts';
+import { DAY_MS, joinApart, visit } from './apart.ts';
+import { offer } from './files.ts';
+import { fileOf, type TestClient, type TestDevice } from './test-client.ts';
+import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
+
+const OLD_FILE_BYTES = 200_000;
+const TRANSFERS_MAX = 1_000;
+const NEWER_TEXTS = 60;
+
+/**
+ * Makes `owner` the owner of a pool with one other member, who is away. Its `count` files are over 30 days old, and all are in
+ * the backup. The first is real. The others have rows like files that the cache has left to the backup, and no content anywhere.
+ * Sixty texts follow them.
+ */
+export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 0) {
+  const { world } = owner;
+  const { mailbox } = world.cluster;
+  mailbox.state = 'up';
+  const create = async (it: TestClient) => {
+    await it.succeeds(it.rockpool.createAccount(undefined, true));
+    await it.createPool('Harbour');
+    await it.succeeds(it.rockpool.setBackup(it.pool.id, true));
+    return it.inviteFragment();
+  };
+  const { place: member } = await joinApart(world, await visit(owner, create, world.adminFragment));
+  const hashOf = (at: number) => createHash('sha256').update(`${seed}/${at}`).digest();
+  const first = new Uint8Array(hashOf(0));
+  const { firstId, pool, cipher } = await visit(owner, async (it) => {
+    const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
+    await world.time.pass(3_000);
+    await noteTransfers(it, Math.min(count, TRANSFERS_MAX));
+    const key = await world.time.settled(boxesOf(it.room).backup.parts.keys.forSealing(FOR_ALL));
+    return { firstId, pool: it.room.ref[1], cipher: key.cipher };
+  });
+
+  const [keys, [logKey]] = [logKeys(pool, 'first'), recordPlace(firstId)];
+  const [, newest] = (await owner.store.list(`${keys.records}${logKey}/`)).at(-1) ?? [];
+  const { disk } = mailbox.backup;
+  const item = disk.items.find(({ kind }) => kind === 'file');
+  if (newest === undefined || item === undefined) throw new Error('the first file was not saved');
+  let { header, headerBytes } = recordIn(newest);
+  const [salt, use] = [
+    new Uint8Array(SALT_BYTES),
+    encodeFileUse({ ...newFileUse(), isDeclined: true }),
+  ];
+  const rows: [string, Bytes][] = [];
+  const names: Promise<Bytes>[] = [];
+  for (let at = 1; at < count + NEWER_TEXTS; at++) {
+    const [root, size] = [new Uint8Array(hashOf(at)), OLD_FILE_BYTES];
+    const kind = at < count ? 'file' : 'text';
+    const file = { hash: 'sha256', root, size, type: 'image/jpeg', name: `photo-${at}.jpg` };
+    const body = encodeCbor({ v: 1, ...(kind === 'file' ? file : { text: `Text ${at}` }) });
+    const [seq, previous] = [header.seq + 1, recordLink(headerBytes)];
+    header = {
+      ...header,
+      seq,
+      previous,
+      ms: header.ms + 1,
+      kind,
+      content: recordContent(salt, body),
+    };
+    headerBytes = encodeRecordHeader(header);
+    const record = joinRecord(headerBytes, EMPTY_SIGNATURE);
+    rows.push([keys.record(logKey, seq), encodeCbor({ record, salt, body })]);
+    if (kind === 'text') continue;
+    const id = `${toHex(root)}/${size}`;
+    const stored = { v: 1, size, blob: id.slice(0, 32), bits: new Uint8Array(1), parts: 0 };
+    const row = encodeCbor({ ...stored, users: [], pools: [], wanted: 0, throughServer: 0 });
+    rows.push([rowKeys.file(id), row], [rowKeys.fileUse(id), use]);
+    names.push(cipher.nameOf(['file', ...logIdOf(logKey), seq]));
+  }
+  await owner.store.write(rows);
+  const items = (await Promise.all(names)).map((name) => ({
+    ...item,
+    name,
+    data: Uint8Array.of(0),
+  }));
+  await world.time.pass(31 * DAY_MS);
+  mailbox.backup.restore({ ...disk, items: [...disk.items, ...items] });
+  // The first visit builds the index, and uploads the records. The others find that nothing is left to do.
+  for (let visits = 0; visits < 3; visits++) await visit(owner, () => world.time.pass(20_000));
+  return { member, firstId, first };
+}
+
+/** Fills the history of transfers as the files would have. */
+async function noteTransfers({ engine, pool, room, world }: TestClient, count: number) {
+  const [entry, values] = [pool.files[0], engine.signedIn?.values];
+  if (entry === undefined || values === undefined) throw new Error('no file was sent');
+  const notes = Array.from({ length: count - 1 }, (_, at) => {
+    const timeMs = entry.timeMs + at;
+    // Transfers of a pool that this device does not know are never taken for deleted.
+    const place = { poolId: room.deviceId, deviceId: room.deviceId, timeMs };
+    return noteTransfer(values, { ...entry, id: `${entry.id}${at}`, timeMs }, place, {});
+  });
+  await world.time.settled(Promise.all(notes));
+}
