@@ -48,7 +48,6 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   const { firstId, pool, cipher } = await visit(owner, async (it) => {
     const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
     await world.time.pass(3_000);
-    await noteTransfers(it, Math.min(count, TRANSFERS_MAX));
     const key = await world.time.settled(boxesOf(it.room).backup.parts.keys.forSealing(FOR_ALL));
     return { firstId, pool: it.room.ref[1], cipher: key.cipher };
   });
@@ -98,19 +97,22 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   await world.time.pass(31 * DAY_MS);
   mailbox.backup.restore({ ...disk, items: [...disk.items, ...items] });
   // The first visit builds the index, and uploads the records. The others find that nothing is left to do.
-  for (let visits = 0; visits < 3; visits++) await visit(owner, () => world.time.pass(20_000));
+  await visit(owner, async (it) => {
+    it.rockpool.setActivePool(it.pool.id);
+    await world.time.pass(20_000);
+    await noteTransfers(it);
+  });
+  for (let visits = 0; visits < 2; visits++) await visit(owner, () => world.time.pass(20_000));
   return { member, firstId, first };
 }
 
 /** Fills the history of transfers as the files would have. */
-async function noteTransfers({ engine, pool, room, world }: TestClient, count: number) {
-  const [entry, values] = [pool.files[0], engine.signedIn?.values];
-  if (entry === undefined || values === undefined) throw new Error('no file was sent');
-  const notes = Array.from({ length: count - 1 }, (_, at) => {
-    const timeMs = entry.timeMs + at;
-    // Transfers of a pool that this device does not know are never taken for deleted.
-    const place = { poolId: room.deviceId, deviceId: room.deviceId, timeMs };
-    return noteTransfer(values, { ...entry, id: `${entry.id}${at}`, timeMs }, place, {});
+async function noteTransfers({ engine, pool, room, world }: TestClient) {
+  const values = engine.signedIn?.values;
+  if (values === undefined) throw new Error('the owner is not signed in');
+  const notes = pool.files.slice(-TRANSFERS_MAX).map((entry) => {
+    const place = { poolId: room.id, deviceId: room.deviceId, timeMs: entry.timeMs };
+    return noteTransfer(values, entry, place, { direction: 'sent' });
   });
   await world.time.settled(Promise.all(notes));
 }

@@ -77,13 +77,17 @@ export class BackupFiles {
   look(): Promise<void> {
     return this.#looks.run(async () => {
       const { room, box, index, keys } = this.#host;
+      const isInFirstLog = (id: Id) => {
+        const [logKey] = recordPlace(id);
+        return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
+      };
       await box.look();
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
       // A stream of an offer that has not been read may have replaced one in a settled row.
       await this.#stored.add(() => [
         ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
-        ...index.fileEntries().filter((id) => !room.files.ofEntry(id)),
+        ...index.fileEntries().filter((id) => !room.files.ofEntry(id) && isInFirstLog(id)),
       ]);
       if (!this.#isSaved && keys.hasOpenKey) await this.#save();
     });
@@ -94,6 +98,7 @@ export class BackupFiles {
     const { room } = this.#host;
     const { history, logs, host } = room;
     await room.allEntries();
+    await host.swarm.offersProcessed();
     const mayBeSettled = (it: OfferedFile) => !it.entry.whisperTo && !isRecent(room, it);
     const old = this.#offers.all().filter((it) => mayBeSettled(it) && this.knows(it));
     const done = new Set(old.flatMap((it) => (this.#isDone(it) ? it.entry.id : [])));

@@ -23,7 +23,7 @@ const cursorShape = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32
 
 export class StoredListing {
   /** The backup has been listed anew, so any settled file may be missing from it. */
-  wasListedAnew = false;
+  #wasListedAnew = false;
   readonly #room: Room;
   readonly #box: Box;
   readonly #index: StreamIndex;
@@ -45,7 +45,7 @@ export class StoredListing {
     this.#prefix = `mailboxLeft/${room.id}/stored/`;
     box.loadStored = () => this.#load();
     box.onAnswer = (isWhole, gone) => {
-      this.wasListedAnew ||= isWhole;
+      this.#wasListedAnew ||= isWhole;
       for (const stream of this.#entries ? gone : []) {
         this.#gone.set(stream.id, stream);
         this.#unexplained.push(stream);
@@ -96,8 +96,8 @@ export class StoredListing {
   /** After a look, adds the rows of these entries to the box, or all rows once the pool has read all its offers. */
   async add(entryIds: () => readonly Id[]): Promise<void> {
     const [entries, room] = [this.#entries, this.#room];
+    if (this.#wasListedAnew || room.history.isReadingSettled) await room.allFiles();
     if (entries === undefined) return;
-    if (this.wasListedAnew || room.history.isReadingSettled) await room.allFiles();
     if (!room.history.hasUnreadFiles) {
       await this.#addPart('settled/');
       this.#entries = undefined;
@@ -109,17 +109,21 @@ export class StoredListing {
     for (const id of unread) entries.add(id);
   }
 
-  async #addPart(part: string): Promise<void> {
-    for (const stream of await this.#read(part))
-      if (!this.wasListedAnew && !this.#gone.has(stream.id)) this.#box.addStored(stream);
+  /** Resolves with the number of rows. */
+  async #addPart(part: string): Promise<number> {
+    const streams = await this.#read(part);
+    for (const stream of streams)
+      if (!this.#wasListedAnew && !this.#gone.has(stream.id)) this.#box.addStored(stream);
+    return streams.length;
   }
 
   /** Reads the offers whose streams have gone, so that their files are uploaded again. It needs the backup's keys. */
   async showLosses(): Promise<void> {
     for (const stream of this.#unexplained.splice(0)) {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
-      if (entryId && (await this.#read(`settled/${entryId}/`)).length > 0)
-        await this.#room.message(entryId);
+      if (!entryId || (await this.#addPart(`settled/${entryId}/`)) === 0) continue;
+      this.#entries?.add(entryId);
+      await this.#room.message(entryId);
     }
   }
 

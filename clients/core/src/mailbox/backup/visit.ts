@@ -475,6 +475,7 @@ export class Visit implements BackupRoute {
   async #download(): Promise<void> {
     const { fetcher } = this.files;
     if (this.#parts.room.host.platform.onlySends) return;
+    if (this.files.isPartial) await this.#parts.room.host.swarm.offersProcessed();
     if (this.files.lacksRows) await this.files.look();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;
