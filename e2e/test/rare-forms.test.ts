@@ -230,7 +230,15 @@ for (const [commit, forms] of rare.rareSamples()) {
   }
 
   const { later, directory } = forms;
-  const { series } = forms.devices;
+  const { series, oldFiles } = forms.devices;
+  if (oldFiles !== undefined) {
+    t.test(`${commit}: settled offers stay`, async (t) => {
+      const owner = await openAlone(oldFiles);
+      t.equal(owner.pool.files.length, rare.OLD_FILES);
+      t.has(owner.pool.files[0], { name: 'first.jpg', transfer: { state: 'complete' } });
+      await owner.stop();
+    });
+  }
   if (series !== undefined) {
     t.test(`${commit}: a series stays, with its answers and cancelled dates`, async (t) => {
       const coach = await openAlone(series);

@@ -13,7 +13,7 @@ export { broadcastWithChurn } from './live/churn.ts';
 export { SimulatedFilm } from './live/simulated-film.ts';
 export { MemoryBlobs, MemoryStore } from './memory-store.ts';
 export { type DeliveryCost, sendsPerDelivery } from './mesh/sends-per-delivery.ts';
-export { poolWithOldFiles } from './old-files.ts';
+export { addRowsOfFiles, poolWithOldFiles } from './old-files.ts';
 export { furtherDevice, reopen, stopAll, textsOf } from './own-devices.ts';
 export { deviceOf, relayedPair } from './relayed-pair.ts';
 export {

@@ -13,6 +13,7 @@ import {
 } from '@rockpool/protocol';
 import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
 import { encodeFileUse, newFileUse } from '../src/blocks/files/file-use.ts';
+import { FILES_READ_AT_START_MAX } from '../src/blocks/limits.ts';
 import { noteTransfer } from '../src/features/files/transfer-history.ts';
 import { FOR_ALL } from '../src/mailbox/key-rules.ts';
 import { boxesOf } from '../src/mailbox/pool-boxes.ts';
@@ -104,6 +105,17 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   });
   for (let visits = 0; visits < 2; visits++) await visit(owner, () => world.time.pass(20_000));
   return { member, firstId, first };
+}
+
+/** Adds the rows of so many files of other pools that a start reads none, and lets one start count them. */
+export async function addRowsOfFiles(owner: TestDevice): Promise<void> {
+  const rows = await owner.store.list(rowKeys.files);
+  const [, row] = rows.find(([key]) => key.endsWith(`/${OLD_FILE_BYTES}`)) ?? [];
+  const keyOf = (at: number) => rowKeys.file(`${`${at}`.padStart(64, '0')}/${OLD_FILE_BYTES}`);
+  await owner.store.write(
+    Array.from({ length: FILES_READ_AT_START_MAX }, (_, at) => [keyOf(at), row]),
+  );
+  await visit(owner);
 }
 
 /** Fills the history of transfers as the files would have. */

@@ -22,6 +22,8 @@ export interface KeptDevice {
   readonly linked: readonly string[];
 }
 
+export const OLD_FILES = 130;
+
 export interface RareForms {
   /** Ben's device, and Ada's at several moments. */
   readonly devices: Record<'ben' | 'renewing' | 'renewed' | 'replacing' | 'last', KeptDevice> & {
@@ -33,6 +35,8 @@ export interface RareForms {
     silenced?: KeptDevice;
     /** Not in 819604aa. It has a series of three dates, of which the second is answered and the third cancelled. */
     series?: KeptDevice;
+    /** Not in 819604aa. Its pool has `OLD_FILES` settled offers. */
+    oldFiles?: KeptDevice;
     /** Not in 819604aa. Its "My devices" has a text that notifies, and a copy. */
     commanded?: KeptDevice;
   };

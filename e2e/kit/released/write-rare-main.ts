@@ -13,6 +13,7 @@ import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import { keptDevice, load, session, to } from './kept-device.ts';
 import { restoredDirectory } from './rare-directory.ts';
 import * as rare from './rare-forms.ts';
+import { keptOldFiles } from './write-old-files.ts';
 import { keptOwnPool } from './write-own-pool.ts';
 import { keptSeries } from './write-series.ts';
 import { silencedDevice } from './write-settings.ts';
@@ -559,7 +560,7 @@ const standbyRows = Object.fromEntries(
 
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
-  devices: { ...devices, series: await keptSeries() },
+  devices: { ...devices, series: await keptSeries(), oldFiles: await keptOldFiles() },
   later,
   directory: restored,
   standby: { timeMs: time.nowMs(), rows: standbyRows },

@@ -66,7 +66,7 @@ export class StoredListing {
     const { store } = host.platform;
     const row = decoded(await store.get(`${this.#prefix}fileCursor`), cursorShape);
     const isPartial = history.hasUnreadFiles && row !== undefined;
-    const streams = await this.#read(isPartial ? 'open/' : '');
+    const streams = await this.#read(isPartial ? '/open/' : '/');
     if (!isPartial) this.#entries = undefined;
     const stored = row ? { ...row, streams } : await this.#readRowOf050();
     // Another person may sign in here after a sign-in has expired, and may be a late member.
@@ -85,7 +85,7 @@ export class StoredListing {
   }
 
   async #read(part: string): Promise<Stream[]> {
-    const rows = await this.#room.host.platform.store.list(`${this.#prefix}file/${part}`);
+    const rows = await this.#room.host.platform.store.list(`${this.#prefix}file${part}`);
     return rows.flatMap(([key, row]) => {
       const stream = decoded(row, streamShape);
       this.#versions.set(key, stream?.version);
@@ -99,12 +99,12 @@ export class StoredListing {
     if (this.#wasListedAnew || room.history.isReadingSettled) await room.allFiles();
     if (entries === undefined) return;
     if (!room.history.hasUnreadFiles) {
-      await this.#addPart('settled/');
+      await this.#addPart('/settled/');
       this.#entries = undefined;
       return this.#index.update();
     }
     const unread = entryIds().filter((it) => !entries.has(it));
-    await Promise.all(unread.map((id) => this.#addPart(`settled/${id}/`)));
+    await Promise.all(unread.map((id) => this.#addPart(`/settled/${id}/`)));
     await this.#index.update();
     for (const id of unread) entries.add(id);
   }
@@ -121,7 +121,7 @@ export class StoredListing {
   async showLosses(): Promise<void> {
     for (const stream of this.#unexplained.splice(0)) {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
-      if (!entryId || (await this.#addPart(`settled/${entryId}/`)) === 0) continue;
+      if (!entryId || (await this.#addPart(`/settled/${entryId}/`)) === 0) continue;
       this.#entries?.add(entryId);
       await this.#room.message(entryId);
     }
@@ -137,8 +137,8 @@ export class StoredListing {
       const { id, account, kind, name, ranges, version, writtenMs } = stream;
       if (version === UNLISTED) return undefined;
       const entryId = this.#index.entryOf(stream);
-      const part = entryId && isSettled(entryId) ? `settled/${entryId}` : 'open';
-      const key = `${this.#prefix}file/${part}/${id}`;
+      const part = entryId && isSettled(entryId) ? `/settled/${entryId}` : '/open';
+      const key = `${this.#prefix}file${part}/${id}`;
       versions.set(key, version);
       if (this.#versions.get(key) === version) continue;
       rows.push([

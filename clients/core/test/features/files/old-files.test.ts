@@ -1,12 +1,11 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
-import { FILES_READ_AT_START_MAX } from '../../../src/blocks/limits.ts';
 import type { Id } from '../../../src/index.ts';
 import { SETTLED_FILES_MIN } from '../../../src/mailbox/backup/limits.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { visit } from '../../../testing/apart.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../../testing/files.ts';
-import { poolWithOldFiles } from '../../../testing/old-files.ts';
+import { addRowsOfFiles, poolWithOldFiles } from '../../../testing/old-files.ts';
 import {
   fileOf,
   type TestClient,
@@ -20,15 +19,7 @@ const world = new TestWorld();
 const { backup } = world.cluster.mailbox;
 const owner = Object.assign(world.device(), { poolsSleep: true, entriesShown: 20 });
 const { member, firstId, first } = await poolWithOldFiles(owner, COUNT);
-addRowsOfFiles(FILES_READ_AT_START_MAX);
-await shown();
-
-/** Stands for the files of other pools. The next start counts them. */
-function addRowsOfFiles(count: number): void {
-  const [, row] = [...owner.store.rows].find(([key]) => /^file\/.*\/200000$/.test(key)) ?? [];
-  for (let at = 0; row && at < count; at++)
-    owner.store.rows.set(`file/${`${at}`.padStart(64, '0')}/200000`, row);
-}
+await addRowsOfFiles(owner);
 
 function shown<T>(steps?: (client: TestClient) => T | Promise<T>): Promise<T> {
   return visit(owner, async (it) => {
