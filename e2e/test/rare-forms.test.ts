@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { type BigIntStats, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { reopen, stopAll, TestWorld, textsOf } from '@rockpool/client-core/testing';
+import { stopAll, textsOf } from '@rockpool/client-core/testing';
 import { decodeCbor, toHex } from '@rockpool/protocol';
 import { readConfig } from '@rockpool/server';
 import t from 'tap';
@@ -48,53 +48,11 @@ import { tableOf } from '../../server/src/mailbox/rows.ts';
 import { Replica } from '../../server/src/mailbox/standby/replica.ts';
 import { RestoredCluster } from '../../server/test/directory/restored-cluster.ts';
 import { MemoryDisk } from '../../server/test/mailbox/sim/memory-disk.ts';
+import { open, openAlone, worldOf } from '../kit/released/open-kept-device.ts';
 import * as rare from '../kit/released/rare-forms.ts';
 
 const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
 rare.fakeNearbyNetwork();
-
-/** The cluster and the time at which the device was kept. */
-function worldOf({ realm, id, nowMs, users, pools }: rare.KeptDevice['cluster']): TestWorld {
-  const world = new TestWorld();
-  const { cluster, time } = world;
-  Object.assign(cluster, { realm: bytes(realm), id: bytes(id), claimed: true });
-  for (const link of [...users, ...pools]) {
-    time.jump(link.time - time.nowMs());
-    const added = cluster[users.includes(link) ? 'appendUser' : 'appendPool'](bytes(link.envelope));
-    if (!added.ok) throw new Error(added.code);
-  }
-  time.jump(nowMs - time.nowMs());
-  return world;
-}
-
-async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
-  const poolsSleep = Object.keys(kept.rows).some((key) => key.startsWith('asleep/'));
-  const device = Object.assign(world.device(), { kind: kept.kind, poolsSleep });
-  await device.store.write(Object.entries(kept.rows).map(([key, row]) => [key, bytes(row)]));
-  for (const [name, blob] of Object.entries(kept.blobs))
-    await device.blobs.write(name, 0, bytes(blob));
-  for (const name of kept.linked) await device.blobs.link(name, { content: rare.ORIGINAL });
-  for (const [name, jwk] of Object.entries(kept.keys)) {
-    const signs = name.endsWith(':sign');
-    const curve = { name: signs ? 'ECDSA' : 'ECDH', namedCurve: 'P-256' };
-    const { d: _, ...point } = jwk;
-    await device.keys.put(name, {
-      privateKey: await crypto.subtle.importKey('jwk', jwk, curve, false, [
-        signs ? 'sign' : 'deriveBits',
-      ]),
-      publicKey: await crypto.subtle.importKey('jwk', point, curve, true, []),
-    });
-  }
-  const client = await reopen(device);
-  await world.time.pass(60_000);
-  return Object.assign(client, { device });
-}
-
-function openAlone(kept: rare.KeptDevice) {
-  const world = worldOf(kept.cluster);
-  world.cluster.stopAll();
-  return open(kept, world);
-}
 
 for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday, extended } = forms.devices;
@@ -234,6 +192,9 @@ for (const [commit, forms] of rare.rareSamples()) {
   if (oldFiles !== undefined) {
     t.test(`${commit}: settled offers stay`, async (t) => {
       const owner = await openAlone(oldFiles);
+      owner.rockpool.setActivePool(owner.pool.id);
+      await owner.succeeds(owner.rockpool.readOlderFiles(owner.pool.id));
+      await owner.world.time.pass(1_000);
       t.equal(owner.pool.files.length, rare.OLD_FILES);
       t.has(owner.pool.files[0], { name: 'first.jpg', transfer: { state: 'complete' } });
       await owner.stop();
