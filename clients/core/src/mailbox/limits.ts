@@ -68,7 +68,7 @@ export const FILES_DELAY_MS = 100;
 /** How often the author looks whether a recipient who lacks a file has gone away. */
 export const RECIPIENTS_CHECK_MS = 5_000;
 /** A file waits this long for the first read of the backup, and then goes to the mailbox until that read has ended. */
-export const BACKUP_WAIT_MS = RECIPIENTS_CHECK_MS;
+export const BACKUP_WAIT_MS = 5_000;
 
 /** Tickets are renewed at this age, two minutes before they end. */
 export const TICKET_RENEWAL_MS = 8 * 60_000;
