@@ -1,37 +1,49 @@
 // [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
-import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Range } from '@rockpool/protocol/mailbox';
+import { logOf } from '../../base/log.ts';
+import { Turns } from '../../base/turns.ts';
+import { isImported } from '../../blocks/folders/imported.ts';
+import { entryId as entryAt, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
+import { covers } from '../file-routes.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
-import { cipherFor, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
-import { StoredBox } from '../stored-box.ts';
+import { cipherFor, isRecent, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
-import { AUTHORS_FILE_TURN_MS } from './limits.ts';
+import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
+import { StoredListing } from './stored-listing.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
+  /** The entries that were sent since the room opened. Their upload needs no listing. */
+  readonly sent = new Set<Id>();
   /** With the box and the index of the files. */
   readonly #host: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
-  readonly #stored: StoredBox;
+  readonly #stored: StoredListing;
+  readonly #looks = new Turns();
+  /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
+  #isSaved = false;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
   readonly #failed = new Map<Id, string>();
+
+  /** When the running call of `uploadSome` began. */
+  #uploadingSinceMs = Infinity;
 
   constructor(parts: Parts) {
     const { service, room, keys } = parts;
     const box = new Box(service, room, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
     this.#host = { ...parts, box, index };
-    this.#stored = new StoredBox(room, box, 'files');
+    this.#stored = new StoredListing(room, box, index);
     this.#offers = new Offers(room, { isForBackup: true });
     this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
@@ -45,10 +57,118 @@ export class BackupFiles {
     return this.#host.box.cursor !== undefined;
   }
 
-  async look(): Promise<void> {
-    await this.#host.box.look();
-    await this.#stored.noteListing()();
+  get isStalled(): boolean {
+    return this.#host.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
+  }
+
+  /** Whether it is listed without the rows of some settled offers. */
+  get isPartial(): boolean {
+    return this.isListed && this.#stored.isPartial;
+  }
+
+  /** Whether the pool has read settled offers whose rows only another look adds. */
+  get lacksRows(): boolean {
+    if (!this.isPartial) return false;
+    return (
+      !this.#host.room.history.hasUnreadFiles || this.#offers.all().some((it) => !this.knows(it))
+    );
+  }
+
+  look(): Promise<void> {
+    return this.#looks.run(async () => {
+      const { room, box, index, keys } = this.#host;
+      const isInFirstLog = (id: Id) => {
+        const [logKey] = recordPlace(id);
+        return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
+      };
+      await box.look();
+      await index.update();
+      if (keys.hasOpenKey) await this.#stored.showLosses();
+      // A stream of an offer that has not been read may have replaced one in a settled row.
+      await this.#stored.add(() => [
+        ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
+        ...index.fileEntries().filter((id) => !room.files.ofEntry(id) && isInFirstLog(id)),
+      ]);
+      if (!this.#isSaved && keys.hasOpenKey) await this.#save();
+    });
+  }
+
+  /** Offers become unsettled before the cursor passes the loss of their files, and settled only after their rows are stored. */
+  async #save(): Promise<void> {
+    const { room } = this.#host;
+    const { history, logs, host } = room;
+    await room.allEntries();
+    await host.swarm.offersProcessed();
+    const mayBeSettled = (it: OfferedFile) => !it.entry.whisperTo && !isRecent(room, it);
+    const old = this.#offers.all().filter((it) => mayBeSettled(it) && this.knows(it));
+    const done = new Set(old.flatMap((it) => (this.#isDone(it) ? it.entry.id : [])));
+    const settles =
+      history.hasSettled || (!!host.platform.poolsSleep && done.size >= SETTLED_FILES_MIN);
+    const marked = settles ? await logs.reader.positionsOf('file') : [];
+    const unsettled = new Set(marked.map((it) => entryAt(...it)));
+    const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
+    if (settles)
+      await logs.reader.settle(
+        undone.map(({ entry }) => recordPlace(entry.id)),
+        false,
+      );
+    // The pool may have been left and erased meanwhile.
+    const rows = !room.scope.isClosed && this.#stored.changes((id) => settles && done.has(id));
+    if (!rows) return;
+    this.#isSaved = true;
+    const settled = marked.filter((it) => done.has(entryAt(...it)));
+    const saving = host.writer.putAll(rows).then(async () => {
+      if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled);
+    });
+    logOf(host.platform, 'backup').spawn(saving, 'The list of files was not stored.');
+  }
+
+  /** [FILE-26] Whether nothing is left to do for an old offer, and no page looks for its entry. */
+  #isDone(offer: OfferedFile): boolean {
+    const { room } = this.#host;
+    const { entry, file } = offer;
+    if ('recipients' in entry || entry.isPinned || entry.folder || isImported(entry)) return false;
+    // "My devices" keeps all its files.
+    const isAwaited =
+      file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
+    return !isAwaited && this.#isComplete(offer);
+  }
+
+  /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */
+  async unlock(readKeys: () => Promise<unknown>): Promise<void> {
+    if (!this.#host.index.hasLocked) return;
+    await readKeys();
     await this.#host.index.update();
+  }
+
+  /** [BKP-21] Whether this device waits for a file that the backup may get, and does not list completely. */
+  get awaitsUpload(): boolean {
+    return this.#offers
+      .all()
+      .some((it) => this.#fits(it) && this.fetcher.awaits(it) && !this.#isComplete(it));
+  }
+
+  /** Whether `blocksOf` knows all that there is. */
+  knows(offer: OfferedFile): boolean {
+    const { id } = offer.entry;
+    if (!this.isListed) return this.sent.has(id);
+    return this.#stored.has(id) || isRecent(this.#host.room, offer);
+  }
+
+  /** For this person's files only the streams of their own account count, because any member can upload junk. */
+  blocksOf({ entry }: OfferedFile): readonly Range[] {
+    const { index, room } = this.#host;
+    return index
+      .ofFile(entry.id)
+      .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId)
+      .flatMap(({ stream }) => stream.ranges);
+  }
+
+  /** Whether this device will upload the file, or leaves it to its author, who is online. */
+  isComing(offer: OfferedFile): boolean {
+    return (
+      this.#isDue(offer) || (!this.isOwn(offer) && this.#isLeftToAuthor(offer) && this.#fits(offer))
+    );
   }
 
   /** The entries whose files are listed completely. */
@@ -57,9 +177,11 @@ export class BackupFiles {
   }
 
   #complete(): readonly OfferedFile[] {
-    return this.#offers
-      .all()
-      .filter((it) => rangesWithout([0, it.file.blocks], this.#listed(it)).length === 0);
+    return this.#offers.all().filter((it) => this.#isComplete(it));
+  }
+
+  #isComplete(offer: OfferedFile): boolean {
+    return covers(this.#listed(offer), [0, offer.file.blocks]);
   }
 
   /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
@@ -131,12 +253,14 @@ export class BackupFiles {
     if (allowed.length > 0) await box.drop(allowed);
   }
 
-  /** This device's own files come first, and the smallest, so that a photo does not wait behind a film. */
+  /** This device's own files come first, then the recent ones, and the smallest: a photo waits for no history and no film. */
   due(): readonly OfferedFile[] {
     const due = this.#offers.all().filter((it) => this.#isDue(it));
-    return due.sort(
-      (a, b) => Number(this.isOwn(b)) - Number(this.isOwn(a)) || a.file.size - b.file.size,
-    );
+    const rankOf = (it: OfferedFile) =>
+      4 * Number(this.isOwn(it)) +
+      2 * Number(this.#isNew(it)) +
+      Number(isRecent(this.#host.room, it));
+    return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
   isOwn({ entry }: OfferedFile): boolean {
@@ -146,25 +270,34 @@ export class BackupFiles {
   /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
-    if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.isListed) await this.look();
-    const missing = this.#missing(offer);
-    if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
-    return missing.length > 0;
+    this.#uploadingSinceMs = this.#host.room.scope.nowMs();
+    try {
+      if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.knows(offer)) await this.look();
+      const missing = this.#missing(offer);
+      if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
+      return missing.length > 0;
+    } finally {
+      this.#uploadingSinceMs = Infinity;
+    }
   }
 
   #isDue(offer: OfferedFile): boolean {
-    const { room, service } = this.#host;
-    const { entry, file } = offer;
+    const { room } = this.#host;
+    const { entry } = offer;
     const { network, onlySends } = room.host.platform;
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
-      typeof service.offer === 'object' &&
-      file.size <= service.offer.fileBytesMax &&
+      this.#fits(offer) &&
       // [FILE-5] The offer of a known root must not fetch a file out of another pool.
       room.files.hasCome(entry.id) &&
       lifeOf(room, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0
     );
+  }
+
+  #fits({ file }: OfferedFile): boolean {
+    const { offer } = this.#host.service;
+    return typeof offer === 'object' && file.size <= offer.fileBytesMax;
   }
 
   #isLeftToAuthor(offer: OfferedFile): boolean {

@@ -11,6 +11,7 @@ import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
+import type { BackupRoute, MailRoute } from '../file-routes.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
 import { ownRanges } from '../own-items.ts';
 import type { Visitor } from '../scheduler.ts';
@@ -43,12 +44,12 @@ export class BackupInPool implements PoolPart, Visitor {
   /** The follow-up of a removal waits for records that may be here. */
   #isAwaited = false;
 
-  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined) {
+  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined, mail: MailRoute) {
     this.parts = createParts(service, room, {
       maySeal: () => this.#visit.maySeal,
       onSwitched: () => this.#onSwitched(),
     });
-    this.#visit = new Visit(this.parts, () => {
+    this.#visit = new Visit(this.parts, mail, () => {
       room.keeping.resume();
       if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
       this.#isAwaited = false;
@@ -58,6 +59,10 @@ export class BackupInPool implements PoolPart, Visitor {
     const { own, upkeep, upload, read } = this.#visit.tasks;
     this.urgent = [own, upkeep, upload, read];
     service.scheduler.join(room.scope, this);
+  }
+
+  get route(): BackupRoute {
+    return this.#visit;
   }
 
   /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
@@ -74,6 +79,14 @@ export class BackupInPool implements PoolPart, Visitor {
   onOpened(): void {
     const { room, drops } = this.parts;
     logOf(room.host.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
+    this.#readFilesIfOff();
+  }
+
+  /** [FILE-26] Offers were settled because the backup had their files. */
+  #readFilesIfOff(): void {
+    const { room, setting, service } = this.parts;
+    const isAbsent = service.offer !== undefined && !this.#mayExist && room.isMember;
+    if (room.history.hasUnreadFiles && (!setting.isOn || isAbsent)) void room.allFiles();
   }
 
   onActive(): void {
@@ -88,6 +101,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   onServiceChanged(): void {
     const { stage, tasks } = this.#visit;
+    this.#readFilesIfOff();
     if (!this.#visit.isUsable) return;
     if (stage === 'unread' && tasks.read.isPending) tasks.read.hurry();
     else if (stage === 'unread') void tasks.read.run();
@@ -115,7 +129,8 @@ export class BackupInPool implements PoolPart, Visitor {
     if (room.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
   }
 
-  onSent(): void {
+  onSent(entryId: Id): void {
+    if (this.parts.room.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
     if (!this.parts.setting.isOn) return;
     this.#hasSent = true;
     for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
@@ -126,10 +141,14 @@ export class BackupInPool implements PoolPart, Visitor {
     const { own, upkeep, read } = this.#visit.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
+    // [BKP-22] The stored list is read with the offer, which may be the first of many.
+    if (!isNew && kind === 'file' && this.#visit.files.isPartial)
+      this.#visit.tasks.download.postpone(FILES_DELAY_MS);
     if (!isNew || !this.#isInUse) return;
     // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
     if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (!setting.isOn) return;
+    if (kind === 'file' || kind === 'whisper') this.#visit.expectFiles();
     if (needs.isOwn(record.logKey)) own.runAfter(GATHER_MS);
     else if (this.#visit.isFetching && kind !== 'ruling') return;
     if (kind === 'setting' || kind === 'ruling') read.runAfter(GATHER_MS);
@@ -138,7 +157,9 @@ export class BackupInPool implements PoolPart, Visitor {
 
   #onSwitched(): void {
     this.parts.room.changed();
-    if (this.#visit.stage !== 'unread') this.#visit.tasks.read.runAfter(0);
+    if (this.#visit.stage === 'unread') return;
+    this.#readFilesIfOff();
+    this.#visit.tasks.read.runAfter(0);
   }
 
   /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
@@ -166,7 +187,8 @@ export class BackupInPool implements PoolPart, Visitor {
   /** Whether a visit would tell which files it has, and none has yet. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.parts;
-    return setting.isOn && service.hasBackup && service.isUsable && !this.#visit.files.isListed;
+    const { isListed, lacksRows } = this.#visit.files;
+    return setting.isOn && service.hasBackup && service.isUsable && (!isListed || lacksRows);
   }
 
   /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
