@@ -96,7 +96,7 @@ export const ANSWER_CONTAINERS_MAX = 262_144;
 /** How long a removal waits for records that the removed has left elsewhere. */
 export const CATCH_UP_MS = 5_000;
 
-/** With this many open pools, a device that has just signed in puts other work off for their newest messages, at most this long. */
-export const MANY_ROOMS = 8;
+/** With this many pools, a device that has just signed in puts other work off for their newest messages, at most this long. */
+export const MANY_POOLS = 8;
 export const TURN_WAIT_MAX_MS = 30_000;
 export const TURN_CHECK_MS = 200;

@@ -4,7 +4,7 @@
 
 import type { Scope } from '../base/scope.ts';
 import type { Room } from '../pool/room.ts';
-import { MANY_ROOMS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
+import { MANY_POOLS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
 import type { Task } from './task.ts';
 
 export interface Visitor {
@@ -28,9 +28,11 @@ export class Scheduler {
   /** Whether further pools of an empty device are about to read their mail. */
   isFilling = () => false;
   readonly #rooms: ReadonlyMap<string, Room>;
+  readonly #pools: { readonly size: number };
 
-  constructor(rooms: ReadonlyMap<string, Room>) {
+  constructor(rooms: ReadonlyMap<string, Room>, pools: { readonly size: number }) {
     this.#rooms = rooms;
+    this.#pools = pools;
   }
 
   join(scope: Scope, visitor: Visitor): void {
@@ -67,7 +69,7 @@ export class Scheduler {
     const isHeld = () => !this.shown.includes(id) && isBusy();
     const { clock } = host.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
-    while (clock.nowMs() < untilMs && !scope.isClosed && this.#rooms.size >= MANY_ROOMS && isHeld())
+    while (clock.nowMs() < untilMs && !scope.isClosed && this.#pools.size >= MANY_POOLS && isHeld())
       await new Promise<void>((resolve) => clock.after(TURN_CHECK_MS, resolve));
   }
 }

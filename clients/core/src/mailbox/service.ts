@@ -54,6 +54,7 @@ import { type PoolCounts, UploadCounts } from './upload-counts.ts';
 
 interface Host extends Pick<AccountContext, 'platform' | 'session' | 'account' | 'chains'> {
   readonly rooms: ReadonlyMap<string, Room>;
+  readonly pools: { readonly size: number };
   readonly sleep: { outdate(pool: string): void };
   connectedPool(pool: Ref): object | undefined;
   changed(): void;
@@ -122,7 +123,7 @@ export class MailboxService {
   #hasReadPools = false;
 
   constructor(engine: Host, scope: Scope) {
-    this.scheduler = new Scheduler(engine.rooms);
+    this.scheduler = new Scheduler(engine.rooms, engine.pools);
     this.engine = engine;
     this.#scope = scope;
     this.#watching = new Task(scope, () => this.#watch());

@@ -129,6 +129,8 @@ for (const isAutomatic of [true, false]) {
 
   t.test(`[BOX-19] a status asks for the proof of a file that comes ${how}`, async (t) => {
     const { world, a, b, harbour, cove, forward } = await twoPools({ hasMailbox: true });
+    // The backup would give the proof, and no status would have to ask.
+    await visit(a, (it) => it.succeeds(it.rockpool.setBackup(cove, false)));
     if (!isAutomatic)
       await visit(b, (it) => it.succeeds(it.rockpool.setFileSettings({ askAboveBytes: 0 })));
     const copy = await visit(a, (it) => forward(it, cove));

@@ -125,6 +125,8 @@ t.test(
 
 t.test('a source that sends only invalid blocks is dropped, and none is stored', async (t) => {
   const { world, a, b } = await twoInAPool();
+  // The backup would be a second source.
+  await a.succeeds(a.rockpool.setBackup(a.pool.id, false));
   world.peers.tamper = (label, frame) => {
     const decoded = label === 'bulk' ? decodeBlockFrame(frame) : undefined;
     if (!decoded?.ok) return frame;

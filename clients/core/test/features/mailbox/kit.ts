@@ -34,7 +34,7 @@ export class LocalBox {
     const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
     const service = {
       ...{ engine, ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true },
-      ...{ scheduler: new Scheduler(engine.rooms), countsOf: () => counts },
+      ...{ scheduler: new Scheduler(engine.rooms, engine.pools), countsOf: () => counts },
     };
     const parts = createParts(
       service as unknown as MailboxService,
