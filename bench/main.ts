@@ -120,7 +120,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --profiles DIRECTORY
                heavy: write a CPU profile of one more opening of each person there
   --seed N     everyday: draws the data (1)
-  --parts LIST everyday: some of start, page, library, commands
+  --parts LIST everyday: some of start, page, library, commands, files
   --package FILE
                everyday: measure this file of \`npm pack\`, and do not pack the checkout`;
 

@@ -1,5 +1,5 @@
 // What opening a pool and sending one more photo cost with few and with very many old files. A browser's engine runs over fakes in
-// virtual time. Alone: `node bench/src/everyday/many-files.ts [FILES] [SEED]`.
+// virtual time.
 
 import { createHash } from 'node:crypto';
 import type { Platform } from '@rockpool/client-core';
@@ -12,9 +12,10 @@ import {
   TestWorld,
   useCheapCryptography,
 } from '@rockpool/client-core/testing';
+import type { Sample } from '../harness/bench.ts';
 
-const FEW_FILES = 100;
-const MANY_FILES = 100_000;
+/** By contestant. */
+export const FILES = { usual: 100, ours: 100_000 };
 const PHOTO_BYTES = 100_000;
 const ROUNDS = 5;
 /** In virtual time. All that an action sets off has ended by then. */
@@ -22,7 +23,7 @@ const AFTERMATH_MS = 30_000;
 /** A batch with more rows is sorted in as a whole. */
 const ROWS_INSERTED_MAX = 64;
 
-export interface Cost {
+interface Cost {
   /** Of the whole process, with the fake servers, but without the time in the fake store. */
   cpuMs: number;
   /** A read that finds none counts as one. */
@@ -32,21 +33,21 @@ export interface Cost {
   bytesUploaded: number;
 }
 
-export interface Costs {
-  readonly files: number;
-  readonly open: Cost;
-  readonly send: Cost;
-}
-
-/** Each figure is the median of five rounds. */
-export async function measureManyFiles(files = MANY_FILES, seed = 1) {
+/** Each figure is the median of five rounds. Only the CPU times have a dot in their names. */
+export async function timeFiles(files: number, seed: number): Promise<Sample> {
   useCheapCryptography();
-  // Otherwise the small pool would pay for compiling the engine.
-  await measure(FEW_FILES, seed);
-  return { few: await measure(FEW_FILES, seed), many: await measure(files, seed) };
+  // Otherwise the first pool would pay for compiling the engine.
+  await measure(FILES.usual, seed);
+  const figures = Object.entries(await measure(files, seed)).flatMap(([action, cost]) => [
+    [`files.${action}`, cost.cpuMs],
+    [`${action}RowsRead`, cost.rowsRead],
+    [`${action}BytesWritten`, cost.bytesWritten],
+    [`${action}BytesUploaded`, cost.bytesUploaded],
+  ]);
+  return Object.fromEntries(figures);
 }
 
-async function measure(files: number, seed: number): Promise<Costs> {
+async function measure(files: number, seed: number) {
   const world = new TestWorld();
   const device = new MeteredDevice(world, world.device().authenticator);
   await poolWithOldFiles(device, files, seed);
@@ -64,7 +65,7 @@ async function measure(files: number, seed: number): Promise<Costs> {
     rounds.push({ open, send });
   }
   const of = (action: 'open' | 'send') => medianOf(rounds.map((it) => it[action]));
-  return { files, open: of('open'), send: of('send') };
+  return { open: of('open'), send: of('send') };
 }
 
 async function openPool(device: TestDevice): Promise<TestClient> {
@@ -179,9 +180,4 @@ class SortedStore extends MemoryStore {
     }
     return low;
   }
-}
-
-if (import.meta.main) {
-  const [files, seed] = process.argv.slice(2).map(Number);
-  process.stdout.write(`${JSON.stringify(await measureManyFiles(files, seed), undefined, 2)}\n`);
 }
