@@ -6,6 +6,7 @@ import { logIdOf } from '../records/logs/device-log.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
 import type { MailboxFile } from '../view/mailbox.ts';
 import type { NewItem } from './box.ts';
+import { FileRecipients } from './file-recipients.ts';
 import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
 import { BACKUP_WAIT_MS, PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
 import { cipherFor, isRecent, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
@@ -75,7 +76,11 @@ export class FileUploader {
     const due = open.filter((it) => it.demand === 'away' && !this.#staysEvicted(it.offer));
     const mailed = due.filter(({ offer, route }) => route === 'blocks' && !this.#wasRefused(offer));
     this.uploading = new Set(mailed.map(({ offer }) => offer.entry.id));
-    if (due.some(({ route }) => route === 'backup')) backup().uploadSoon();
+    const saving = due.filter(({ route }) => route === 'backup');
+    if (saving.length > 0) backup().uploadSoon();
+    // A pointer from before the backup lost the file must be written again, or it would wake nobody.
+    for (const { offer } of saving)
+      if (covers(this.#listed(offer), pointerOf(offer))) this.#counts.distrust(offer.entry.id);
     const pointer = due.find(({ offer, route }) => route === 'pointer' && !this.#wasRefused(offer));
     // The smallest first, so that a photo does not wait behind a film.
     const next = pointer ?? mailed.sort((a, b) => a.offer.file.size - b.offer.file.size)[0];
@@ -104,8 +109,9 @@ export class FileUploader {
       if (demand === 'away') this.#waitingSinceMs = sinceMs;
       return backup.isTooSlowFor(offer) || nowMs >= sinceMs + BACKUP_WAIT_MS ? 'blocks' : 'backup';
     };
+    const recipients = new FileRecipients(this.#host);
     return offers.flatMap((offer) => {
-      const demand = this.#demandFor(offer);
+      const demand = this.#demandFor(offer, recipients);
       const isListed =
         offer.entry.mine && (offer.file.blocks === 0 || this.#listed(offer).length > 0);
       return demand !== 'none' || isListed ? { offer, demand, route: routeOf(offer, demand) } : [];
@@ -151,48 +157,36 @@ export class FileUploader {
     for (const { entry } of gone) left.evicted.add(entry.id);
   }
 
-  #demandFor(offer: OfferedFile): Demand {
-    const { room, statuses, needs } = this.#host;
-    const { entry, file, tagHex } = offer;
+  #demandFor(offer: OfferedFile, recipients: FileRecipients): Demand {
+    const { room, statuses } = this.#host;
+    const { entry, file } = offer;
     if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
     // Any member can ask for any file, which must not cost this person money.
-    const wanting = (room.host.platform.network.isMetered?.() ? [] : [...statuses.all]).filter(
-      ([device, { wants }]) => wants.has(tagHex) && room.device(device),
+    const helps = !room.host.platform.network.isMetered?.();
+    const wanting = (helps ? [...statuses.all] : []).filter(
+      ([device, { wants }]) => wants.size > 0 && wants.has(offer.tagHex) && room.device(device),
     );
     const isOffered =
-      isRecent(room, offer) && room.members.newestId(entry.deviceId) === room.deviceId;
+      isRecent(room, offer) &&
+      (room.members.newestId(entry.deviceId) === room.deviceId ||
+        (helps && this.#isStranded(offer)));
     const lacking = [
       ...wanting.map(([device]) => [device]),
-      ...(isOffered ? this.#recipientsWithout(offer) : []),
+      ...(isOffered ? recipients.without(offer) : []),
     ];
     // [FILE-5] The offer of a known root must not fetch a file out of another pool.
     if (lacking.length === 0 || !room.files.hasCome(entry.id)) return 'none';
     if (isOffered && room.isHidden) return 'away';
-    return lacking.some((devices) => devices.every((it) => needs.isAway(it))) ? 'away' : 'online';
+    return lacking.some((devices) => devices.every(recipients.isAway)) ? 'away' : 'online';
   }
 
-  /** The devices (hex) of each recipient of whom no device is known to have the file. Each device with a status is one too, and in "My devices" each device. */
-  #recipientsWithout({ entry, tagHex }: OfferedFile): readonly (readonly string[])[] {
-    const { room, statuses, needs } = this.#host;
-    const isInStatus = (device: string) => statuses.all.get(device)?.has.has(tagHex);
-    if ('recipients' in entry) {
-      const named = entry.recipients();
-      // A recipient without devices is always away.
-      return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
-    }
-    const isRecipient = (user: string) =>
-      entry.whisperTo ? user === entry.whisperTo.userId : room.isOwn || user !== room.userId;
-    const devices = [...needs.devices()].filter(([, user]) => isRecipient(user));
-    const hasIt = (device: string) =>
-      entry.transfer.holders?.includes(device) || isInStatus(device);
-    const recipients = Map.groupBy(devices, ([device, user]) => (room.isOwn ? device : user));
-    // A person's phone and laptop may never be on together.
-    const further = [...needs.devices()].filter(
-      ([device, user]) => statuses.all.has(device) && (isRecipient(user) || user === room.userId),
+  /** [BOX-24] The mailbox points to a backup that will not deliver the file, and its author may be away for long. */
+  #isStranded(offer: OfferedFile): boolean {
+    return (
+      !offer.entry.whisperTo &&
+      covers(this.#listed(offer), pointerOf(offer)) &&
+      this.#host.backup().stateOf(offer) === 'absent'
     );
-    return [...recipients.values(), ...further.map((it) => [it])]
-      .map((all) => all.map(([device]) => device))
-      .filter((all) => !all.some(hasIt));
   }
 
   #fits({ file }: OfferedFile): boolean {
@@ -241,7 +235,9 @@ export class FileUploader {
     if (demand !== 'away') return [];
     if (!this.#fits(offer)) return [[entry.id, { state: 'tooLarge' }]];
     const isStuck = this.#refusedMs.has(entry.id) || this.#staysEvicted(offer);
-    if (isStuck || this.#missing(plan).length === 0) return [[entry.id, { state: 'noRoom' }]];
+    // Without a pointer, the recipients find the file in the backup when they next open the pool.
+    if (route !== 'backup' && (isStuck || this.#missing(plan).length === 0))
+      return [[entry.id, { state: route === 'pointer' ? 'left' : 'noRoom' }]];
     const uploaded = route === 'blocks' ? listed : this.#host.backup().blocksOf(offer);
     const unlisted = rangesWithout([0, file.blocks], uploaded);
     const blocks = unlisted.reduce((rest, [from, to]) => rest - (to - from), file.blocks);

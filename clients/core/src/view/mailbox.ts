@@ -21,7 +21,7 @@ export interface MailboxOffer {
   readonly isDown?: true;
 }
 
-/** `uploading`: with the bytes so far. `left`: all of it is there, or in the backup with a pointer there. `tooLarge` and `noRoom`: it stays direct. */
+/** `uploading`: with the bytes so far. `left`: all of it is there, or in the backup. `tooLarge` and `noRoom`: it stays direct. */
 export type MailboxFile =
   | { readonly state: 'uploading'; readonly bytes: number }
   | { readonly state: 'left' | 'tooLarge' | 'noRoom' };

@@ -1,6 +1,7 @@
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import type { Id } from '../../../src/index.ts';
+import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { deliveryMark } from '../../../src/pool/delivery/delivery-mark.ts';
 import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
@@ -90,8 +91,9 @@ t.test('[BOX-24] a photo goes to the mailbox once its backup is turned off', asy
   const { mailbox, a, b, c } = await threeApart();
   const id = await visit(b, send);
   await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
-  await visit(b);
   t.equal(blocksIn(mailbox), BLOCKS);
+  await visit(b);
+  t.equal(blocksIn(mailbox), 2 * BLOCKS, 'its author trusts no copy of another account');
   t.equal(await stateAt(c, id), 'complete');
 });
 
@@ -140,4 +142,54 @@ t.test('[BKP-21] a recipient who waits gets a photo as soon as the backup has it
   await world.time.pass(1_000);
   t.equal(transferOf(reader, id)?.state, 'complete', 'the pointer ends the pause');
   await reader.stop();
+});
+
+t.test('[BOX-24] a full mailbox does not hold up a photo that the backup has', async (t) => {
+  const { world, mailbox, a, b } = await threeApart();
+  mailbox.state = 'full';
+  const id = await visit(a, async (it) => {
+    const id = await send(it);
+    await world.time.pass(3_000);
+    t.same(it.pool.mailbox?.files[id], { state: 'left' });
+    t.equal(markOf(it, id), 'here', 'the mailbox lacks the message itself');
+    return id;
+  });
+  t.equal(await stateAt(b, id), 'complete');
+  mailbox.state = 'up';
+  t.equal(await visit(a, () => itemsIn(mailbox).length), 1, 'the pointer follows');
+});
+
+t.test('[BOX-24] whoever turns the backup off mails the photos that others lack', async (t) => {
+  const { mailbox, a, b, c } = await threeApart();
+  const id = await visit(b, send);
+  await visit(a);
+  t.equal(blocksIn(mailbox), 0);
+  await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
+  t.equal(await stateAt(c, id), 'complete');
+  await visit(b);
+  t.equal(uploadsTo(mailbox), 1);
+});
+
+t.test('[BOX-24] a photo that the backup gets again wakes those who lack it', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  const id = await visit(a, send);
+  mailbox.backup.lose((it) => it.includes('file'));
+  t.equal(await stateAt(b, id), 'waiting');
+  const [before] = itemsIn(mailbox);
+  await visit(a);
+  t.equal(blocksIn(mailbox.backup), BLOCKS);
+  t.notSame(itemsIn(mailbox), [before], 'the pointer is new');
+  t.same([itemsIn(mailbox).length, await stateAt(b, id)], [1, 'complete']);
+});
+
+t.test('[BOX-17] a pass over the files lists the devices once', async (t) => {
+  const { world, a } = await threeApart();
+  await visit(a, async (it) => {
+    for (let at = 0; at < 5; at++) await offer(it, fileOf('a.jpg', Uint8Array.of(at)));
+    await world.time.pass(3_000);
+    const { needs, fileUploader } = boxesOf(it.room).mail.parts;
+    const calls = t.capture(needs, 'devices', needs.devices);
+    await fileUploader.uploadSome();
+    t.equal(calls().length, 1);
+  });
 });

@@ -1,0 +1,67 @@
+// [BOX-17] Who lacks an offered file. An instance serves one pass over the files, so that the devices are listed once for all of them.
+
+import type { Room } from '../pool/room.ts';
+import type { Needs } from './needs.ts';
+import type { OfferedFile } from './offers.ts';
+import type { Statuses } from './statuses.ts';
+
+/** Each recipient is a list of devices (hex). */
+type Recipients = readonly (readonly string[])[];
+
+interface Host {
+  readonly room: Room;
+  readonly statuses: Statuses;
+  readonly needs: Needs;
+}
+
+export class FileRecipients {
+  readonly #host: Host;
+  /** By the user to whom a file is whispered, or undefined. */
+  readonly #recipients = new Map<string | undefined, Recipients>();
+  readonly #isAway = new Map<string, boolean>();
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  readonly isAway = (device: string): boolean => {
+    const isAway = this.#isAway.get(device) ?? this.#host.needs.isAway(device);
+    this.#isAway.set(device, isAway);
+    return isAway;
+  };
+
+  /** The recipients of whom no device is known to have the file. */
+  without({ entry, tagHex }: OfferedFile): Recipients {
+    const isInStatus = (device: string) => this.#host.statuses.all.get(device)?.has.has(tagHex);
+    if ('recipients' in entry) {
+      const named = entry.recipients();
+      // A recipient without devices is always away.
+      return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
+    }
+    const to = entry.whisperTo?.userId;
+    const all = this.#recipients.get(to) ?? this.#list(to);
+    this.#recipients.set(to, all);
+    const hasIt = (device: string) =>
+      isInStatus(device) || entry.transfer.holders?.includes(device);
+    return all.filter((devices) => !devices.some(hasIt));
+  }
+
+  /** Each device with a status is a recipient too, and in "My devices" each device. */
+  #list(whisperTo: string | undefined): Recipients {
+    const { room, statuses, needs } = this.#host;
+    const isRecipient = (user: string) =>
+      whisperTo ? user === whisperTo : room.isOwn || user !== room.userId;
+    const devices = [...needs.devices()];
+    const recipients = Map.groupBy(
+      devices.filter(([, user]) => isRecipient(user)),
+      ([device, user]) => (room.isOwn ? device : user),
+    );
+    // A person's phone and laptop may never be on together.
+    const further = devices.filter(
+      ([device, user]) => statuses.all.has(device) && (isRecipient(user) || user === room.userId),
+    );
+    return [...recipients.values(), ...further.map((it) => [it])].map((all) =>
+      all.map(([device]) => device),
+    );
+  }
+}
