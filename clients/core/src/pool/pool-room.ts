@@ -166,7 +166,7 @@ export class PoolRoom {
       privateMessages: () => this.privateMessages,
       memberChanged: (user) => this.memberChanged(user),
       onPrivateMessage: (entry) => this.unread.add(entry),
-      onRequested: (id) => this.history.unsettle(recordPlace(id)),
+      onRequested: (id, root) => this.history.unsettle({ position: recordPlace(id), root }),
       onAwaited: () => host.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });

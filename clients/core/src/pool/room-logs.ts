@@ -8,6 +8,7 @@ import { PoolLogs, type PoolLogsHost } from '../records/logs/pool-logs.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';
+import type { StoredHistory } from './entries/stored-history.ts';
 import { logRules, type RoomWithChains } from './log-rules.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import type { Review } from './removal/review.ts';
@@ -27,7 +28,8 @@ interface Room extends RoomWithChains {
   readonly logs: PoolLogs;
   readonly review: Review;
   readonly peers: RoomPeers;
-  allFiles(): Promise<PoolEntries>;
+  readonly history: Pick<StoredHistory, 'readOffersOf'>;
+  allEntries(): Promise<PoolEntries>;
   onReadFailed(cause: unknown): void;
   changed(): void;
 }
@@ -94,7 +96,9 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     onRemoved: (record) => {
       removed.add(record.header);
       if (room.logs.isDeleted(record)) {
-        const deleting = entries.deleteFileOf(record, () => room.allFiles());
+        const deleting = entries.deleteFileOf(record, (root) =>
+          room.history.readOffersOf(root).then(() => room.allEntries()),
+        );
         log.spawn(deleting, 'The file of a deleted message could not be deleted.');
       }
       for (const reader of [...readers, entries]) reader.remove?.(record);

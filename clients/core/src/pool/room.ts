@@ -30,7 +30,7 @@ export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
   readonly topics: Pick<PoolRoom['topics'], 'add'>;
   readonly history: Pick<
     PoolRoom['history'],
-    'read' | 'settle' | 'hasSettled' | 'hasUnreadFiles' | 'isReadingSettled'
+    'read' | 'readOffersOf' | 'settle' | 'hasSettled' | 'hasUnreadFiles' | 'isReadingSettled'
   >;
   readonly review: Pick<PoolRoom['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
   readonly peers: Pick<PoolRoom['peers'], 'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'>;

@@ -95,7 +95,7 @@ export function writeOffer(
   const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
   return swarm.whileOffering(id, async () => {
     const isNew = await share();
-    const earlier = once ? await ownOffer(room, id, name) : undefined;
+    const earlier = once ? await ownOffer(room, { id, root }, name) : undefined;
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
     let result: ActionResult<FileOffer> | undefined;
     swarm.forgetHolders(id);
@@ -118,9 +118,13 @@ export function writeOffer(
 }
 
 /** The entry with which this device already offers the file to everybody under this name. */
-async function ownOffer(room: Room, fileId: string, name: string): Promise<Id | undefined> {
-  await room.allFiles();
-  return [...room.files.entriesOf(fileId)].find((id) => {
+async function ownOffer(
+  room: Room,
+  file: Pick<SharedFile, 'id' | 'root'>,
+  name: string,
+): Promise<Id | undefined> {
+  await room.history.readOffersOf(file.root);
+  return [...room.files.entriesOf(file.id)].find((id) => {
     const entry = room.entry(id);
     if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
     return entry.deviceId === room.deviceId && entry.name === name;

@@ -20,6 +20,11 @@ import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limi
 import type { Parts } from './parts.ts';
 import { StoredListing } from './stored-listing.ts';
 
+const placed = ({ entry, file }: OfferedFile) => ({
+  position: recordPlace(entry.id),
+  root: file.root,
+});
+
 export class BackupFiles {
   readonly fetcher: FileFetcher;
   /** The entries that were sent since the room opened. Their upload needs no listing. */
@@ -74,7 +79,8 @@ export class BackupFiles {
     );
   }
 
-  look(): Promise<void> {
+  /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
+  look(deleted: readonly Id[] = []): Promise<void> {
     return this.#looks.run(async () => {
       const { room, box, index, keys } = this.#host;
       const isInFirstLog = (id: Id) => {
@@ -86,6 +92,7 @@ export class BackupFiles {
       if (keys.hasOpenKey) await this.#stored.showLosses();
       // A stream of an offer that has not been read may have replaced one in a settled row.
       await this.#stored.add(() => [
+        ...deleted,
         ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
         ...index.fileEntries().filter((id) => !room.files.ofEntry(id) && isInFirstLog(id)),
       ]);
@@ -107,18 +114,14 @@ export class BackupFiles {
     const marked = settles ? await logs.reader.positionsOf('file') : [];
     const unsettled = new Set(marked.map((it) => entryAt(...it)));
     const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
-    if (settles)
-      await logs.reader.settle(
-        undone.map(({ entry }) => recordPlace(entry.id)),
-        false,
-      );
+    if (settles) await logs.reader.settle(undone.map(placed), false);
     // The pool may have been left and erased meanwhile.
     const rows = !room.scope.isClosed && this.#stored.changes((id) => settles && done.has(id));
     if (!rows) return;
     this.#isSaved = true;
-    const settled = marked.filter((it) => done.has(entryAt(...it)));
+    const settled = old.filter(({ entry }) => done.has(entry.id) && unsettled.has(entry.id));
     const saving = host.writer.putAll(rows).then(async () => {
-      if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled);
+      if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled.map(placed));
     });
     logOf(host.platform, 'backup').spawn(saving, 'The list of files was not stored.');
   }

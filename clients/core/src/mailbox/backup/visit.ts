@@ -5,6 +5,7 @@ import { backoffMs } from '../../base/backoff.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import { type BackupRoute, type BackupState, covers, type MailRoute } from '../file-routes.ts';
@@ -368,12 +369,14 @@ export class Visit implements BackupRoute {
   async #carryOutDrops(): Promise<void> {
     const { room, drops } = this.#parts;
     if (drops.due.length === 0) return;
-    // The streams of a settled offer are known only once all offers are.
+    // [BKP-22] The streams of settled offers are not listed until they are asked for.
+    const deleted: Id[] = [];
     for (const { what, of } of room.history.hasUnreadFiles ? drops.due : []) {
       const record = of && (await room.logs.reader.find(of));
-      if (what !== 'retracted' || record?.header.kind === 'file') await room.allFiles();
+      if (record?.header.kind === 'file') deleted.push(entryId(record.logKey, record.header.seq));
+      if (what !== 'retracted') await room.allFiles();
     }
-    await Promise.all([this.#list(), this.files.look()]);
+    await Promise.all([this.#list(), this.files.look(deleted)]);
     await this.files.dropRetracted();
     // That may have made room.
     this.#refusals.delete('upload');

@@ -93,7 +93,7 @@ export interface PoolEntriesHost {
   onPrivateMessage(entry: Entry): void;
   /** A private file is offered or requested, so this device must connect to its author. */
   onAwaited(): void;
-  onRequested(entryId: Id): void;
+  onRequested(entryId: Id, root: Bytes): void;
   /** Older records could not be read from the store. */
   failed(cause: unknown): void;
 }
@@ -372,12 +372,12 @@ export class PoolEntries {
   }
 
   /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
-  async deleteFileOf(record: HeldRecord, ready: () => Promise<unknown>): Promise<void> {
+  async deleteFileOf(record: HeldRecord, ready: (root: Bytes) => Promise<unknown>): Promise<void> {
     const from = this.#host.authors.authorOf(record);
     const content = await this.#host.privateMessages()?.contentOf(record);
     const offer = record.header.kind === 'file' ? bareEntry(this.#records, record) : content;
     if (offer?.file === undefined || from === undefined) return;
-    await ready();
+    await ready(offer.file.root);
     const whispered = content && { from, to: toHex(content.to) };
     await this.files.withdraw(fileId(offer.file.root, offer.file.size), whispered);
   }

@@ -54,7 +54,7 @@ export interface PoolFilesHost extends TransferPeople {
   /** Called when `awaitedAuthors` may have grown. */
   onAwaited(): void;
   /** The person has asked for the file of this entry. */
-  onRequested(entryId: string): void;
+  onRequested(entryId: string, root: Bytes): void;
 }
 
 export class PoolFiles {
@@ -124,7 +124,7 @@ export class PoolFiles {
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
-    this.#host.onRequested(entryId);
+    this.#host.onRequested(entryId, file.root);
     for (const audience of this.#audiencesOf(entryId)) {
       await this.#host.swarm.fetch(audience, file.root, file.size);
     }

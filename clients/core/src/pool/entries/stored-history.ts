@@ -1,8 +1,9 @@
 // Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
 
+import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
-import type { Position } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { markOfRoot, type PlacedOffer } from '../../records/logs/record-index.ts';
 import type { EntryWindow } from './entry-window.ts';
 
 export interface StoredHistoryHost {
@@ -57,18 +58,25 @@ export class StoredHistory {
     await this.#readSettledOnce();
   }
 
+  /** Resolves once all offers of the file with this root are known. */
+  async readOffersOf(root: Bytes): Promise<void> {
+    await this.read;
+    const { reader } = this.#host.logs;
+    if (this.hasUnreadFiles) await reader.showAt(await reader.positionsOf(markOfRoot(root)));
+  }
+
   /** A download must go on at the next start, however old its offer is. */
-  unsettle(position: Position): void {
+  unsettle(offer: PlacedOffer): void {
     const { logs, onFailed } = this.#host;
-    if (this.hasSettled && !logs.isSecond(position[0]))
-      logs.reader.settle([position], false).catch(onFailed);
+    if (this.hasSettled && !logs.isSecond(offer.position[0]))
+      logs.reader.settle([offer], false).catch(onFailed);
   }
 
   /** [FILE-26] These offers are in memory now, and are left out at the next start. */
-  settle(positions: readonly Position[]): Promise<void> {
+  settle(offers: readonly PlacedOffer[]): Promise<void> {
     if (!this.hasSettled) this.#settled = 'read';
     this.hasSettled = true;
-    return this.#host.logs.reader.settle(positions, true);
+    return this.#host.logs.reader.settle(offers, true);
   }
 
   #readSettledOnce(): Promise<void> {

@@ -7,7 +7,7 @@ import type { HeldRecord, Position } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
 import type { Summaries } from './log-summaries.ts';
 import type { PoolLog } from './pool-log.ts';
-import { type Mark, markOf } from './record-index.ts';
+import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface LogReaderHost {
@@ -111,8 +111,8 @@ export class LogReader {
   }
 
   /** Like `PoolLog.settle`. */
-  async settle(positions: readonly Position[], isSettled: boolean): Promise<void> {
-    await Promise.all(this.#host.logs.map((log) => log.settle(positions, isSettled)));
+  async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
+    await Promise.all(this.#host.logs.map((log) => log.settle(offers, isSettled)));
   }
 
   /**

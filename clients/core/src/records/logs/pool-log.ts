@@ -17,7 +17,7 @@ import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
 import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { ReceivedRecords } from './received-records.ts';
-import { type Mark, markOf } from './record-index.ts';
+import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
 import { VouchedRecords } from './vouched-records.ts';
 
 const APPENDS_PER_TURN = 16;
@@ -160,9 +160,9 @@ export class PoolLog {
   }
 
   /** [FILE-26] Says whether these offers are left out at the next start. */
-  settle(positions: readonly Position[], isSettled: boolean): Promise<void> {
-    const held = positions.filter(([logKey, seq]) => seq < (this.log(logKey)?.length ?? 0));
-    const rows = held.flatMap((position) => this.#held.index.settling(position, isSettled));
+  settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
+    const held = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
+    const rows = held.flatMap((offer) => this.#held.index.settling(offer, isSettled));
     return rows.length === 0 ? Promise.resolve() : this.#enqueue(() => this.#held.write(rows));
   }
 

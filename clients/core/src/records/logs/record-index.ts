@@ -6,8 +6,10 @@ import {
   array,
   type Bytes,
   decodeCbor,
+  decodeRecordBody,
   encodeCbor,
   map,
+  toHex,
   uint,
   vectorEntryShape,
 } from '@rockpool/protocol';
@@ -25,10 +27,31 @@ import { KINDS_VERSION } from './second-body.ts';
  * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
  * - `file`: it offers a file or a parcel, or is a whisper or a grant of keys to whispers.
  * - `settled`: [FILE-26] replaces `file` for an old offer for which nothing is left to do.
+ * - `root-HEX`: stands beside `settled`, so that the offers of one file are found without reading the others.
  * - `hasSettled`: stands at seq 0 of a log in which offers were settled, so that a start need not list them.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
-export type Mark = 'state' | 'file' | 'settled' | 'hasSettled' | 'open' | 'board' | 'poll';
+export type Mark =
+  | 'state'
+  | 'file'
+  | 'settled'
+  | 'hasSettled'
+  | 'open'
+  | 'board'
+  | 'poll'
+  | `root-${string}`;
+
+export interface PlacedOffer {
+  readonly position: Position;
+  readonly root: Bytes;
+}
+
+/** A collision only costs the read of a further offer. */
+const ROOT_BYTES_MARKED = 4;
+
+export function markOfRoot(root: Bytes): Mark {
+  return `root-${toHex(root.subarray(0, ROOT_BYTES_MARKED))}`;
+}
 
 /** A change of an existing kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
@@ -107,14 +130,19 @@ export class RecordIndex {
   }
 
   removalOfSettled(record: HeldRecord): readonly Row[] {
-    return record.header.kind === 'file' ? [this.removalOfMark('settled', positionOf(record))] : [];
+    const { header, wire } = record;
+    if (header.kind !== 'file') return [];
+    const body = wire.body && decodeRecordBody('file', wire.body);
+    const marks: Mark[] = body?.ok ? ['settled', markOfRoot(body.value.root)] : ['settled'];
+    return marks.map((mark) => this.removalOfMark(mark, positionOf(record)));
   }
 
   /** The rows that exchange an offer's mark `file` for `settled`, or the other way round. */
-  settling([logKey, seq]: Position, isSettled: boolean): readonly Row[] {
+  settling({ position: [logKey, seq], root }: PlacedOffer, isSettled: boolean): readonly Row[] {
     const rows: Row[] = [
       [this.#keys.mark('file', logKey, seq), isSettled ? undefined : MARK_ROW],
       [this.#keys.mark('settled', logKey, seq), isSettled ? MARK_ROW : undefined],
+      [this.#keys.mark(markOfRoot(root), logKey, seq), isSettled ? MARK_ROW : undefined],
     ];
     return isSettled ? [...rows, [this.#keys.mark('hasSettled', logKey, 0), MARK_ROW]] : rows;
   }

@@ -100,6 +100,7 @@ t.test(
       await it.succeeds(it.rockpool.retract(it.pool.id, id));
       await world.time.pass(3_000);
       t.equal(await contentHash(it, firstId), hashOf(first));
+      t.equal(it.pool.hasOlderFiles, true, 'only the offers of that content were read');
     });
   },
 );
@@ -154,7 +155,14 @@ t.test('[BKP-22] the list of 0.5.0 becomes rows, and the backup is not listed an
 });
 
 t.test('[FILE-26] deleting an old file deletes it here and in the backup', async (t) => {
-  await shown((it) => it.succeeds(it.rockpool.retract(it.pool.id, firstId)));
+  await shown(async (it) => {
+    await it.succeeds(it.rockpool.retract(it.pool.id, firstId));
+    await world.time.pass(3_000);
+    t.equal(it.pool.hasOlderFiles, true, 'and reads no other');
+  });
+  await shown();
+  t.equal(rowsIn(owner, '/stored/file/').length, COUNT);
+  t.equal(rowsIn(owner, '/root-').length, COUNT - 1);
   t.same([backedUp().length, (await owner.blobs.names()).length], [COUNT, 1]);
   t.equal(rowsIn(owner, '/settled/').filter((it) => it.startsWith('mark/')).length, COUNT - 1);
 });
