@@ -99,7 +99,7 @@ export class FileFetcher {
       .all()
       .filter(
         ({ entry }) =>
-          this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
+          !this.#room.files.hasCome(entry.id) && this.#index.ofFile(entry.id).length > 0,
       );
   }
 

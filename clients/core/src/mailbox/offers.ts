@@ -22,13 +22,16 @@ export interface OfferedFile {
   readonly whisperKey: Bytes | undefined;
 }
 
+type Tag = Pick<OfferedFile, 'tag' | 'tagHex'>;
+/** By entry. */
+type Tags = Map<string, Tag>;
+
 const HASH_BYTES = 32;
 
 export class Offers {
   readonly #room: Room;
   readonly #isForBackup: boolean;
-  /** By entry. */
-  readonly #tags = new Map<string, Pick<OfferedFile, 'tag' | 'tagHex'>>();
+  readonly #tags: Tags = new Map();
 
   /** Files without an entry are only on their way, so a backup has none. */
   constructor(room: Room, { isForBackup = false } = {}) {
@@ -41,21 +44,47 @@ export class Offers {
     const { entries, files, host, privateMessages } = this.#room;
     const unshown = this.#isForBackup ? [] : files.unshown();
     const all: OfferedFile['entry'][] = [...entries.fileEntries(), ...unshown];
-    if (this.#tags.size > 2 * all.length) this.#tags.clear();
-    return all.flatMap((entry) => {
+    const offers: OfferedFile[] = [];
+    for (const entry of all) {
       const file = host.swarm.file(files.ofEntry(entry.id)?.id ?? '');
       const whisperKey = entry.whisperTo && privateMessages?.keyOf(recordPlace(entry.id));
-      if (file === undefined || (entry.whisperTo && whisperKey === undefined)) return [];
-      return [{ entry, file, whisperKey, ...this.#tagOf(entry.id, whisperKey) }];
-    });
+      if (file === undefined || (entry.whisperTo && whisperKey === undefined)) continue;
+      offers.push(new Offer(entry, file, whisperKey, this.#tags));
+    }
+    if (this.#tags.size > 2 * all.length) this.#tags.clear();
+    return offers;
+  }
+}
+
+/** Its tag is worked out at the first use, because most old files never need one. */
+class Offer implements OfferedFile {
+  readonly entry: OfferedFile['entry'];
+  readonly file: SharedFile;
+  readonly whisperKey: Bytes | undefined;
+  readonly #tags: Tags;
+
+  constructor(entry: Offer['entry'], file: SharedFile, whisperKey: Bytes | undefined, tags: Tags) {
+    this.entry = entry;
+    this.file = file;
+    this.whisperKey = whisperKey;
+    this.#tags = tags;
   }
 
-  #tagOf(entryId: string, whisperKey: Bytes | undefined): Pick<OfferedFile, 'tag' | 'tagHex'> {
-    const known = this.#tags.get(entryId);
+  get tag(): Bytes {
+    return this.#known().tag;
+  }
+
+  get tagHex(): string {
+    return this.#known().tagHex;
+  }
+
+  #known(): Tag {
+    const known = this.#tags.get(this.entry.id);
     if (known !== undefined) return known;
-    const tag = tagOf(entryId, whisperKey);
-    this.#tags.set(entryId, { tag, tagHex: toHex(tag) });
-    return { tag, tagHex: toHex(tag) };
+    const tag = tagOf(this.entry.id, this.whisperKey);
+    const added = { tag, tagHex: toHex(tag) };
+    this.#tags.set(this.entry.id, added);
+    return added;
   }
 }
 

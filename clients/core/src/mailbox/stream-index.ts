@@ -122,9 +122,11 @@ export class StreamIndex {
   }
 
   #sources(byName: ByName, name: string): readonly Source[] {
-    return [...(byName.get(name) ?? [])].flatMap(([id, source]) => {
+    const sources: Source[] = [];
+    for (const [id, source] of byName.get(name) ?? []) {
       const stream = this.#box.streams.get(id);
-      return stream === undefined ? [] : [{ ...source, stream }];
-    });
+      if (stream !== undefined) sources.push({ ...source, stream });
+    }
+    return sources;
   }
 }

@@ -131,8 +131,9 @@ export class FileUploader {
     const { room, statuses } = this.#host;
     for (const [device, { has }] of statuses.all) {
       if (has.size === 0 || room.device(device) === undefined) continue;
-      for (const { entry, file, tagHex } of offers) {
-        if (entry.mine && has.has(tagHex)) room.host.swarm.exchange.addHolder(file.id, device);
+      for (const it of offers) {
+        if (it.entry.mine && has.has(it.tagHex))
+          room.host.swarm.exchange.addHolder(it.file.id, device);
       }
     }
   }

@@ -22,6 +22,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Room } from '../../pool/room.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
 
@@ -91,6 +92,9 @@ export class OwnTransfers {
     const entry = room.entry(entryId);
     if (entry?.kind === 'file' && entry.size === size) return false;
     if (offeredMs <= (leftAtMs(room) ?? -1)) return true;
+    const mayBeSettled =
+      !entry && room.history.hasUnreadFiles && offeredMs >= room.keeping.deletedBeforeMs;
+    if (mayBeSettled && (await room.logs.reader.isSettled(recordPlace(entryId)))) return false;
     const record = await room.record(entryId);
     if (this.#scope.isClosed) return false;
     // [REC-11] This device had the offer in that place, so it was moved. A deletion of its copy would not be noticed.

@@ -6,6 +6,7 @@ import {
   concatBytes,
   encodeCbor,
   findDevice,
+  type SharedValue,
   signInput,
   toHex,
   utf8,
@@ -193,11 +194,24 @@ function fitting(records: readonly WireRecord[], pools: number): readonly WireRe
  * a new value or the loss of the oldest changes only one part.
  */
 function partsOf({ values }: Section): readonly Section[] {
-  const parts = [new Section()];
+  const parts: SharedValue[][] = [[]];
   const sorted = [...values.values()].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1));
   for (const value of sorted) {
-    parts.at(-1)?.merge(value);
-    if (value[0].endsWith('0')) parts.push(new Section());
+    parts.at(-1)?.push(value);
+    if (value[0].endsWith('0')) parts.push([]);
   }
-  return parts.filter((it) => it.values.size > 0);
+  return parts.flatMap((part) => (part[0] === undefined ? [] : sectionOf(part[0], part)));
+}
+
+/** By its first value. An unchanged part keeps its section, and so its digest. */
+const SECTIONS = new WeakMap<SharedValue, Section>();
+
+function sectionOf(first: SharedValue, part: readonly SharedValue[]): Section {
+  const known = SECTIONS.get(first);
+  if (known?.values.size === part.length && part.every((it) => known.values.get(it[0]) === it))
+    return known;
+  const section = new Section();
+  for (const value of part) section.merge(value);
+  SECTIONS.set(first, section);
+  return section;
 }

@@ -110,6 +110,11 @@ export class LogReader {
     }
   }
 
+  /** [FILE-26] Deleting or moving an offer removes this mark. */
+  async isSettled(position: Position): Promise<boolean> {
+    return (await this.#logOf(position[0])?.isMarked('settled', position)) === true;
+  }
+
   /** Like `PoolLog.settle`. */
   async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     await Promise.all(this.#host.logs.map((log) => log.settle(offers, isSettled)));

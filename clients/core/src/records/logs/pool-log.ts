@@ -159,6 +159,10 @@ export class PoolLog {
     return this.#enqueue(() => this.#held.write(rows));
   }
 
+  isMarked(mark: Mark, position: Position): Promise<boolean> {
+    return this.#enqueue(() => this.#held.index.isMarked(mark, position));
+  }
+
   /** [FILE-26] Says whether these offers are left out at the next start. */
   settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     const held = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));

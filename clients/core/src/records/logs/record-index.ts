@@ -151,6 +151,10 @@ export class RecordIndex {
     return [this.#keys.mark(mark, ...position), undefined];
   }
 
+  async isMarked(mark: Mark, position: Position): Promise<boolean> {
+    return (await this.#store.get(this.#keys.mark(mark, ...position))) !== undefined;
+  }
+
   async marked(mark: Mark): Promise<readonly Position[]> {
     return (await this.#store.list(this.#keys.marks(mark))).map(([key]) => positionIn(key));
   }
