@@ -1,5 +1,6 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
+import { rowKeys } from '../../../src/base/store/row-keys.ts';
 import type { Id } from '../../../src/index.ts';
 import { SETTLED_FILES_MIN } from '../../../src/mailbox/backup/limits.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
@@ -79,6 +80,15 @@ t.test('[FILE-26] a reply quotes an old file, and reads no other', async (t) => 
     await it.succeeds(it.rockpool.retract(it.pool.id, it.pool.entries.at(-1)?.id ?? ''));
   });
   await shown((it) => t.equal(stateOf(it, firstId), undefined));
+});
+
+t.test('[FILE-26] an old file is forwarded, though its offer was not read', async (t) => {
+  await shown(async (it) => {
+    const { entryIds } = await it.succeeds(it.rockpool.forward(it.pool.id, [firstId], it.pool.id));
+    const [copy = ''] = entryIds;
+    t.equal(await contentHash(it, copy), hashOf(first));
+    await it.succeeds(it.rockpool.retract(it.pool.id, copy));
+  });
 });
 
 t.test('[FILE-27] an old file is served to a member, though its offer is not read', async (t) => {
@@ -170,4 +180,26 @@ t.test('[FILE-26] deleting an old file deletes it here and in the backup', async
 t.test('[FILE-26] without the backup, all offers are read', async (t) => {
   await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
   await shown((it) => t.same([it.pool.files.length, it.pool.hasOlderFiles], [COUNT, undefined]));
+});
+
+t.test('[FILE-26] a time limit deletes the files of offers that are not read', async (t) => {
+  await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, true)));
+  const [ofPool, rows] = [backedUp().length, rowsIn(owner, rowKeys.files).length];
+  await shown(async (it) => {
+    t.equal(it.pool.hasOlderFiles, true);
+    it.rockpool.transfers();
+    await world.time.pass(3_000);
+    t.equal(it.rockpool.transfers().length, ofPool, 'the history has them until then');
+    await it.succeeds(it.rockpool.setRules(it.pool.id, { keptDays: 7 }));
+    await world.time.pass(60_000);
+    t.same(
+      it.rockpool.transfers().map(({ name }) => name),
+      ['new.jpg'],
+    );
+  });
+  t.equal(rowsIn(owner, rowKeys.files).length, rows - (ofPool - 1));
+  t.same(
+    [rowsIn(owner, '/root-'), rowsIn(owner, 'mark/').filter((it) => it.includes('/settled/'))],
+    [[], []],
+  );
 });
