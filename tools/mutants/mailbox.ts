@@ -283,8 +283,8 @@ export const MAILBOX_MUTANTS = [
     ["a whispered file needs only the pool's key", 'cipher.withWhisper(whisperKey)', 'cipher'],
     [
       'anybody can work out the tag of a whispered file',
-      'tagOf(entryId, whisperKey)',
-      'tagOf(entryId)',
+      'tagOf(this.entry.id, this.whisperKey)',
+      'tagOf(this.entry.id)',
     ],
   ]),
   ...mutantsOf(source('cipher'), test('keys'), [
