@@ -1,5 +1,6 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
+import { rowKeys } from '../../../src/base/store/row-keys.ts';
 import type { Id } from '../../../src/index.ts';
 import { SETTLED_FILES_MIN } from '../../../src/mailbox/backup/limits.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
@@ -81,6 +82,15 @@ t.test('[FILE-26] a reply quotes an old file, and reads no other', async (t) => 
   await shown((it) => t.equal(stateOf(it, firstId), undefined));
 });
 
+t.test('[FILE-26] an old file is forwarded, though its offer was not read', async (t) => {
+  await shown(async (it) => {
+    const { entryIds } = await it.succeeds(it.rockpool.forward(it.pool.id, [firstId], it.pool.id));
+    const [copy = ''] = entryIds;
+    t.equal(await contentHash(it, copy), hashOf(first));
+    await it.succeeds(it.rockpool.retract(it.pool.id, copy));
+  });
+});
+
 t.test('[FILE-27] an old file is served to a member, though its offer is not read', async (t) => {
   await shown(async (it) => {
     const reader = member.open();
@@ -100,6 +110,7 @@ t.test(
       await it.succeeds(it.rockpool.retract(it.pool.id, id));
       await world.time.pass(3_000);
       t.equal(await contentHash(it, firstId), hashOf(first));
+      t.equal(it.pool.hasOlderFiles, true, 'only the offers of that content were read');
     });
   },
 );
@@ -154,7 +165,14 @@ t.test('[BKP-22] the list of 0.5.0 becomes rows, and the backup is not listed an
 });
 
 t.test('[FILE-26] deleting an old file deletes it here and in the backup', async (t) => {
-  await shown((it) => it.succeeds(it.rockpool.retract(it.pool.id, firstId)));
+  await shown(async (it) => {
+    await it.succeeds(it.rockpool.retract(it.pool.id, firstId));
+    await world.time.pass(3_000);
+    t.equal(it.pool.hasOlderFiles, true, 'and reads no other');
+  });
+  await shown();
+  t.equal(rowsIn(owner, '/stored/file/').length, COUNT);
+  t.equal(rowsIn(owner, '/root-').length, COUNT - 1);
   t.same([backedUp().length, (await owner.blobs.names()).length], [COUNT, 1]);
   t.equal(rowsIn(owner, '/settled/').filter((it) => it.startsWith('mark/')).length, COUNT - 1);
 });
@@ -162,4 +180,26 @@ t.test('[FILE-26] deleting an old file deletes it here and in the backup', async
 t.test('[FILE-26] without the backup, all offers are read', async (t) => {
   await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
   await shown((it) => t.same([it.pool.files.length, it.pool.hasOlderFiles], [COUNT, undefined]));
+});
+
+t.test('[FILE-26] a time limit deletes the files of offers that are not read', async (t) => {
+  await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, true)));
+  const [ofPool, rows] = [backedUp().length, rowsIn(owner, rowKeys.files).length];
+  await shown(async (it) => {
+    t.equal(it.pool.hasOlderFiles, true);
+    it.rockpool.transfers();
+    await world.time.pass(3_000);
+    t.equal(it.rockpool.transfers().length, ofPool, 'the history has them until then');
+    await it.succeeds(it.rockpool.setRules(it.pool.id, { keptDays: 7 }));
+    await world.time.pass(60_000);
+    t.same(
+      it.rockpool.transfers().map(({ name }) => name),
+      ['new.jpg'],
+    );
+  });
+  t.equal(rowsIn(owner, rowKeys.files).length, rows - (ofPool - 1));
+  t.same(
+    [rowsIn(owner, '/root-'), rowsIn(owner, 'mark/').filter((it) => it.includes('/settled/'))],
+    [[], []],
+  );
 });
