@@ -98,7 +98,7 @@ export const MAILBOX_MUTANTS = [
     ],
     ['an ended device gets a grant', 'this.#room.device(id) || awaited', 'true || awaited'],
   ]),
-  ...mutantsOf(source('keys'), test('keys'), [
+  ...mutantsOf(source('key-reader'), test('keys'), [
     [
       'a key counts under the name of another',
       'if (toHex(id) !== shortHex(stream.name)) return [];',
@@ -122,6 +122,8 @@ export const MAILBOX_MUTANTS = [
     ['a key counts for ever', 'nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS', 'true'],
     ['an account has any number of keys', 'it.slice(0, KEYS_PER_ACCOUNT_MAX)', 'it'],
     ['a grant is not bound to its device', ', keyId, device);', ', keyId);'],
+  ]),
+  ...mutantsOf(source('keys'), test('keys'), [
     [
       'a key is chosen before the device may seal',
       '      this.#checkAllowed();\n      if (!this.#host.isF',
@@ -134,7 +136,7 @@ export const MAILBOX_MUTANTS = [
     ["an ending in another's key is not looked up", '!this.#hasReadEndings)', 'false)'],
     [
       'a new key does not make its endings looked up',
-      'if (changed.length > 0) this.#hasReadEndings = false;',
+      'if (hasNew) this.#hasReadEndings = false;',
       '',
     ],
     ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],
@@ -144,12 +146,12 @@ export const MAILBOX_MUTANTS = [
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [
       "a key is made without reading the pool's chain",
-      '    await this.#chains.read([room.ref]);\n',
+      '    await this.chains.read([room.ref]);\n',
       '',
     ],
     [
       "a key is made without reading the members' chains",
-      'await this.#chains.read([...room.members.all().values()].map(({ entry }) => entry.user));',
+      'await this.chains.read([...room.members.all().values()].map(({ entry }) => entry.user));',
       '',
     ],
     [
@@ -160,7 +162,7 @@ export const MAILBOX_MUTANTS = [
     ['a key is for late members too', 'Math.min(before, head[0] + 1)', 'head[0] + 1'],
     [
       "a key is granted without reading the recipients' chains",
-      'await this.#chains.read(this.#withoutGrant(key).map(({ user }) => user));',
+      'await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));',
       '',
     ],
     [

@@ -147,8 +147,8 @@ t.test(
     const wrong = await old.succeeds(old.rockpool.sendText(deleted, 'wrong pool'));
     const typo = await old.succeeds(old.rockpool.sendText(edited, 'wrong time'));
     await world.time.pass(ASLEEP_MS);
-    await old.succeeds(old.rockpool.retract(deleted, wrong.entryId));
-    await old.succeeds(old.rockpool.editText(edited, typo.entryId, 'right time'));
+    await old.succeeds(old.rockpool.retract(deleted, wrong.entryId ?? ''));
+    await old.succeeds(old.rockpool.editText(edited, typo.entryId ?? '', 'right time'));
     await old.succeeds(old.rockpool.ignore(group, friend.userId, 'blocked'));
     const blocked = friend.place.open();
     await blocked.until('it is online', () => blocked.view.server.status === 'online');
