@@ -1,6 +1,6 @@
 // The harness: computed results, rounds, child processes and the command line.
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import t from 'tap';
@@ -8,10 +8,13 @@ import type { Contestant } from '../src/harness/bench.ts';
 import { Child } from '../src/harness/child.ts';
 import { nested } from '../src/harness/figures.ts';
 import { interleavedRounds } from '../src/harness/interleaved-rounds.ts';
+import { missingPeer } from '../src/harness/peer-version.ts';
 import { cpuSecondsOf, processCpuSeconds } from '../src/harness/process-cpu.ts';
 import { resultOf } from '../src/harness/result.ts';
 import { spreadOf } from '../src/harness/spread.ts';
 import { tableOf } from '../src/harness/table.ts';
+import { ETCD } from '../src/raft/requirements.ts';
+import { SYNCTHING } from '../src/share/with-syncthing.ts';
 
 const MAIN = join(import.meta.dirname, '..', 'main.ts');
 const MACHINE = {
@@ -269,4 +272,19 @@ t.test('the command lists the benches and refuses invalid arguments', async (t) 
   t.match(run('stun', '--what'), { status: 2, stderr: /usage/ });
   t.match(run('stun'), { status: 2, stdout: '', stderr: /Debian package coturn/ });
   t.match(run('raft'), { status: 2, stdout: '', stderr: /Debian package etcd-server/ });
+  t.match(run('share'), { status: 2, stdout: '', stderr: /conda-forge syncthing/ });
+});
+
+t.test('an old peer is refused, with its version and the way to a newer one', async (t) => {
+  const program = join(t.testdir(), 'peer');
+  const missing = (peer: typeof ETCD, printed: string) => {
+    writeFileSync(program, `#!/bin/sh\necho '${printed}'\n`, { mode: 0o700 });
+    return missingPeer({ ...peer, program });
+  };
+  t.match(await missing(ETCD, 'etcd Version: 3.4.23'), /3\.5 or newer.* 3\.4\.23; .*Debian 13/);
+  t.match(await missing(ETCD, 'unknown'), /has none/);
+  t.match(await missing(SYNCTHING, 'syncthing v1.19.2-ds1 (go1.19.8)'), /1\.19\.2; .*micromamba/);
+  t.equal(await missing(SYNCTHING, 'syncthing v2.0.15 (go1.26.0)'), undefined);
+  for (const version of ['3.5.0', '3.10.1', '4.0.0'])
+    t.equal(await missing(ETCD, `etcd Version: ${version}`), undefined);
 });

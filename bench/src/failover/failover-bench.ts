@@ -10,10 +10,11 @@ import {
   type FailoverOptions,
   type Sample,
 } from '../harness/bench.ts';
+import { peerVersion } from '../harness/peer-version.ts';
 import { withDirectory } from '../harness/with-directory.ts';
-import { EtcdCluster, etcdVersion } from '../raft/etcd-cluster.ts';
+import { EtcdCluster } from '../raft/etcd-cluster.ts';
 import { percentile } from '../raft/percentile.ts';
-import { missingForEtcd } from '../raft/requirements.ts';
+import { ETCD, missingForEtcd } from '../raft/requirements.ts';
 import { RockpoolCluster } from '../raft/rockpool-cluster.ts';
 import { runLoad } from '../raft/run-load.ts';
 import type { StoreCluster } from '../raft/store-cluster.ts';
@@ -30,7 +31,7 @@ export const failoverBench: Bench = {
   summary: 'after kill -9 of a leader: time to the next committed write, beside three etcd members',
   missingRequirement: missingForEtcd,
   async contestants() {
-    const etcd = `etcd ${await etcdVersion()}, TLS between members, 3 members`;
+    const etcd = `etcd ${await peerVersion(ETCD)}, TLS between members, 3 members`;
     return [
       {
         key: 'ours',

@@ -5,10 +5,11 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestNode } from '@rockpool/desktop/testing';
 import type { Bench } from '../harness/bench.ts';
+import { missingPeer, peerVersion } from '../harness/peer-version.ts';
 import { withDirectory } from '../harness/with-directory.ts';
 import { execute, type StartServer } from '../share/sharing.ts';
 import { startAgents } from '../share/with-rockpool.ts';
-import { startSyncthing } from '../share/with-syncthing.ts';
+import { SYNCTHING, startSyncthing } from '../share/with-syncthing.ts';
 import { type FolderPair, measureFolder, WATCHED } from './measure-folder.ts';
 
 /** Its default delay is 10 seconds. */
@@ -18,11 +19,7 @@ export const folderBench: Bench = {
   name: 'folder',
   summary: 'a shared folder compared to Syncthing: first sync, a small change, CPU time at rest',
   defaultRounds: 1,
-  missingRequirement: () =>
-    execute('syncthing', ['--version']).then(
-      () => undefined,
-      () => 'It needs Linux and: apt-get install syncthing',
-    ),
+  missingRequirement: () => missingPeer(SYNCTHING),
   contestants: async () => [
     {
       key: 'ours',
@@ -36,7 +33,7 @@ export const folderBench: Bench = {
     },
     {
       key: 'syncthing',
-      description: `${(await execute('syncthing', ['--version'])).stdout.trim()}, ${SYNCTHING_WATCHING}`,
+      description: `Syncthing ${await peerVersion(SYNCTHING)}, ${SYNCTHING_WATCHING}`,
       measure: (seconds) =>
         withDirectory((directory) => {
           return measureFolder((start) => openSyncthing(directory, start), directory, seconds);

@@ -1,8 +1,6 @@
 // Runs three etcd members with mutual TLS between them, and otherwise default settings.
-import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { freeTcpPorts } from '@rockpool/server';
 import { generate } from 'selfsigned';
 import { Child } from '../harness/child.ts';
@@ -138,14 +136,4 @@ async function writeCertificate(directory: string): Promise<void> {
   });
   await writeFile(join(directory, CERTIFICATE_FILE), cert);
   await writeFile(join(directory, KEY_FILE), key, { mode: 0o600 });
-}
-
-/** Resolves to undefined if etcd is not installed. */
-export async function etcdVersion(): Promise<string | undefined> {
-  try {
-    const { stdout } = await promisify(execFile)('etcd', ['--version'], { timeout: 5_000 });
-    return /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? 'of unknown version';
-  } catch {
-    return undefined;
-  }
 }

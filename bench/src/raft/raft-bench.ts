@@ -9,11 +9,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench, Contestant, RatioSpec, Sample } from '../harness/bench.ts';
-import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
+import { peerVersion } from '../harness/peer-version.ts';
+import { EtcdCluster } from './etcd-cluster.ts';
 import type { Phase, PhaseReport } from './load-plan.ts';
 import { openClient } from './open-client.ts';
 import { countMissing } from './read-back.ts';
-import { missingForEtcd } from './requirements.ts';
+import { ETCD, missingForEtcd } from './requirements.ts';
 import { RockpoolCluster } from './rockpool-cluster.ts';
 import { runLoad } from './run-load.ts';
 import type { StoreCluster, Target } from './store-cluster.ts';
@@ -33,7 +34,7 @@ export const raftBench: Bench = {
   missingRequirement: missingForEtcd,
   async contestants() {
     const ours = 'the cluster of rockpool node as shipped, key-value state machine, 3 nodes';
-    const etcd = `etcd ${await etcdVersion()} as shipped, TLS between members, 3 members`;
+    const etcd = `etcd ${await peerVersion(ETCD)} as shipped, TLS between members, 3 members`;
     return [
       contestant('ours', ours, (directory) => RockpoolCluster.create(directory)),
       contestant('etcd', etcd, (directory) => EtcdCluster.create(directory)),

@@ -6,18 +6,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestNode } from '@rockpool/desktop/testing';
 import type { Bench, Contestant, Sample } from '../harness/bench.ts';
+import { missingPeer } from '../harness/peer-version.ts';
 import { withDirectory } from '../harness/with-directory.ts';
 import { execute, measureSharing, type OpenSharing, writeContent } from './sharing.ts';
 import { withRockpool } from './with-rockpool.ts';
 import { SSHD, withSsh } from './with-ssh.ts';
-import { withSyncthing } from './with-syncthing.ts';
+import { SYNCTHING, withSyncthing } from './with-syncthing.ts';
 import { NEW_NAMESPACE, withWormhole } from './with-wormhole.ts';
 
 /** Convert --seconds to the size. The default of 4 gives 1 GiB and 2,000 files. */
 const MIB_PER_SECOND = 256;
 const FILES_PER_SECOND = 500;
 const PACKAGES =
-  'iproute2 openssh-client openssh-server rsync syncthing magic-wormhole magic-wormhole-transit-relay python3-magic-wormhole-mailbox-server';
+  'iproute2 openssh-client openssh-server rsync magic-wormhole magic-wormhole-transit-relay python3-magic-wormhole-mailbox-server';
 const PEERS = [
   { key: 'scp', version: ['ssh', '-V'], open: withSsh('scp') },
   { key: 'rsync', version: ['rsync', '--version'], open: withSsh('rsync') },
@@ -33,6 +34,8 @@ export const shareBench: Bench = {
   summary: '`rockpool send` and `receive`, compared to scp, rsync, Syncthing and magic-wormhole',
   defaultRounds: 3,
   async missingRequirement() {
+    const missing = await missingPeer(SYNCTHING);
+    if (missing !== undefined) return missing;
     const checks = [
       ...PEERS.map(({ version }) => version),
       ['test', '-x', SSHD],

@@ -6,7 +6,15 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { freeTcpPort } from '@rockpool/server';
+import type { Peer } from '../harness/peer-version.ts';
 import { execute, type OpenSharing, type StartServer, until, untilPrinted } from './sharing.ts';
+
+export const SYNCTHING: Peer = {
+  program: 'syncthing',
+  oldest: [2, 0],
+  howToGet:
+    'run "micromamba create -p DIR -c conda-forge syncthing", and put DIR/bin first on the PATH',
+};
 
 const OPTIONS = {
   globalAnnounceEnabled: false,
@@ -22,13 +30,6 @@ const OPTIONS = {
   // It would lose against other programs on a busy machine.
   setLowPriority: false,
 };
-
-/** The command line differs between the major versions. */
-const WORDS_1 = {
-  generate: ['generate', '--no-default-folder', '--skip-port-probing'],
-  deviceId: ['serve', '--device-id'],
-};
-const WORDS_2 = { generate: ['generate', '--no-port-probing'], deviceId: ['device-id'] };
 
 interface Device {
   readonly id: string;
@@ -86,9 +87,8 @@ async function newDevice(home: string): Promise<Device> {
   const folder = join(home, 'folder');
   await mkdir(join(folder, '.stfolder'), { recursive: true });
   const syncthing = async (...args: string[]) => (await execute('syncthing', args)).stdout.trim();
-  const words = (await syncthing('--version')).startsWith('syncthing v1.') ? WORDS_1 : WORDS_2;
-  await syncthing(...words.generate, '--home', home);
-  const id = await syncthing(...words.deviceId, '--home', home);
+  await syncthing('generate', '--no-port-probing', '--home', home);
+  const id = await syncthing('device-id', '--home', home);
   return { id, home, folder, port: await freeTcpPort(), apiPort: await freeTcpPort() };
 }
 
