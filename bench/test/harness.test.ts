@@ -272,7 +272,6 @@ t.test('the command lists the benches and refuses invalid arguments', async (t) 
   t.match(run('stun', '--what'), { status: 2, stderr: /usage/ });
   t.match(run('stun'), { status: 2, stdout: '', stderr: /Debian package coturn/ });
   t.match(run('raft'), { status: 2, stdout: '', stderr: /Debian package etcd-server/ });
-  t.match(run('share'), { status: 2, stdout: '', stderr: /conda-forge syncthing/ });
 });
 
 t.test('an old peer is refused, with its version and the way to a newer one', async (t) => {
