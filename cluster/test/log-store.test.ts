@@ -33,6 +33,24 @@ t.test('the store in memory', async (t) => {
   logStoreSuite(t, async () => memory().disk);
 });
 
+t.test('reads that begin together share one request to the database', async (t) => {
+  const { disk, content } = memory();
+  await createStore(disk);
+  const database = content.open();
+  const store = await openStore({ open: async () => database });
+  const keyOf = (name: string) => rowKey(1, 1, Buffer.from(name));
+  const rows = ['a', 'b', 'c'].map((name) => ({ key: keyOf(name), payload: Buffer.from(name) }));
+  await stageDurably(store, rows);
+  const requests = t.capture(database, 'getMany', database.getMany);
+  const read = async (...names: string[]) =>
+    (await store.getMany(names.map(keyOf))).map((row) => row && Buffer.from(row).toString());
+  const found = await Promise.all([read('c'), read('a', 'missing', 'b'), read('c')]);
+  t.strictSame(found, [['c'], ['a', undefined, 'b'], ['c']]);
+  t.equal(requests().length, 1);
+  t.strictSame(await read('b'), ['b'], 'a later read gets a request of its own');
+  await store.close();
+});
+
 t.test('the store over LevelDB', async (t) => {
   const root = await mkdtemp(join(tmpdir(), 'rockpool-store-'));
   t.teardown(() => rm(root, { recursive: true, force: true }));

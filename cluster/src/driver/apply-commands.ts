@@ -12,6 +12,7 @@ import type { MetaState } from '../meta/meta-state.ts';
 import { encodeNodeOutcome } from '../meta/node-list.ts';
 import { META, type StateMachine } from '../ports.ts';
 import type { ClientTable } from '../sessions/client-table.ts';
+import { latin1Of } from '../store/staged-rows.ts';
 
 export type Outcome =
   | { readonly kind: 'applied'; readonly reply: Uint8Array }
@@ -163,11 +164,12 @@ function storedSlotOf(
   key: Uint8Array,
 ): number {
   const isOfGroup =
-    groupKeys.some((known) => Buffer.compare(known, key) === 0) ||
-    groupPrefixes.some((prefix) => Buffer.compare(prefix, key.subarray(0, prefix.length)) === 0);
+    groupKeys.some((known) => known.length === key.length && startsWith(key, known)) ||
+    groupPrefixes.some((prefix) => startsWith(key, prefix));
   return isOfGroup ? META : slot;
 }
 
-function latin1Of(stored: Uint8Array): string {
-  return Buffer.from(stored).toString('latin1');
+function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
+  for (let at = 0; at < prefix.length; at += 1) if (key[at] !== prefix[at]) return false;
+  return true;
 }

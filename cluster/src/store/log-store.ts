@@ -30,12 +30,13 @@ import {
 } from '../format/store-key.ts';
 import { type NodeError, storeFailure } from '../node-error.ts';
 import type { GroupScanOptions } from '../ports.ts';
+import { GroupedReads, type RowSource } from './grouped-reads.ts';
 import { KeyIndex } from './key-index.ts';
 import { PendingPeerStates, peerOperation } from './pending-peer-states.ts';
 import { fromSide, onSide, otherSide, RowSides } from './row-sides.ts';
 import { scanSlots } from './scan-slots.ts';
 import { SnapshotRows } from './snapshot-rows.ts';
-import { firstOf, mergeRows, StagedRows } from './staged-rows.ts';
+import { firstOf, mergeRows, type NamedRow, StagedRows } from './staged-rows.ts';
 import {
   type GroupState,
   kindRange,
@@ -80,6 +81,7 @@ export class LogStore {
   readonly #store: KeyValueStore;
   readonly #writer: BatchWriter<NodeError>;
   readonly #peerStates: PendingPeerStates;
+  readonly #reads: GroupedReads;
   readonly #staged = new StagedRows();
   readonly #index: KeyIndex;
   /** The active side of each group: the one that reads use, and the one that is recorded on the disk. */
@@ -97,6 +99,7 @@ export class LogStore {
     sides: ReadonlyMap<number, Side>,
   ) {
     this.#store = store;
+    this.#reads = new GroupedReads(store);
     this.#writer = writer;
     this.#peerStates = peerStates;
     this.#index = new KeyIndex(indexedPrefixes, (group, prefix) => this.#keysOf(group, prefix));
@@ -192,14 +195,13 @@ export class LogStore {
   }
 
   stage(operations: readonly Operation[], urgency: Urgency, durable?: () => void): void {
-    const rows: Operation[] = [];
+    const rows: NamedRow[] = [];
     const placed = operations.map((operation) => {
       if ((operation.key[0] ?? 0) < KEY_KIND.row) return operation;
       const key = this.#sides.toActiveSide(operation.key);
       const row = key === operation.key ? operation : { ...operation, key };
-      this.#staged.set(row);
+      rows.push(this.#staged.set(row));
       this.#index.note(operation.key, operation.payload !== null);
-      rows.push(row);
       return row;
     });
     this.#writer.stage(placed, urgency, () => {
@@ -208,12 +210,19 @@ export class LogStore {
     });
   }
 
-  /** Rows by their store keys; every checksum is verified. */
-  async getMany(asked: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+  /** Rows by their store keys, each as of now or a moment later; every checksum is verified. */
+  getMany(asked: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    return this.#getFrom(this.#reads, asked);
+  }
+
+  async #getFrom(
+    source: RowSource,
+    asked: readonly Uint8Array[],
+  ): Promise<(Uint8Array | undefined)[]> {
     const keys = asked.map((key) => this.#sides.toActiveSide(key));
     const found = keys.map((key) => this.#staged.get(key));
     const missing = keys.filter((_, at) => found[at] === undefined);
-    const values = missing.length === 0 ? [] : await this.#store.getMany(missing);
+    const values = missing.length === 0 ? [] : await source.getMany(missing);
     let next = 0;
     return keys.map((key, at) => {
       const staged = found[at];
@@ -252,7 +261,8 @@ export class LogStore {
     }
     if (list === undefined) return this.#seekSlots(group, options);
     const keys = list.first(limit, after && rowKey(group, after.slot, after.key));
-    const payloads = keys.length === 0 ? [] : await this.getMany(keys);
+    // The rows are read at once, so that they belong to the same state as the index.
+    const payloads = await this.#getFrom(this.#store, keys);
     return keys.map((key, at) => {
       const payload = payloads[at];
       if (payload === undefined) throw new Error('the key index has a key without a row');

@@ -9,6 +9,12 @@ export interface Staged {
   readonly payload: Uint8Array | null;
 }
 
+/** A staged row with the names under which it is kept, which are costly to compute again. */
+export interface NamedRow extends Staged {
+  readonly slot: string;
+  readonly name: string;
+}
+
 /** Staged rows, grouped by slot, so that a read of one slot need not search all of them. */
 export class StagedRows {
   readonly #slots = new Map<string, Map<string, Staged>>();
@@ -18,18 +24,19 @@ export class StagedRows {
     return this.#slots.get(slotName(name))?.get(name);
   }
 
-  set(row: Staged): void {
-    const name = latin1Of(row.key);
+  set({ key, payload }: Staged): NamedRow {
+    const name = latin1Of(key);
     const slot = slotName(name);
+    const row = { key, payload, slot, name };
     const rows = this.#slots.get(slot);
     if (rows === undefined) this.#slots.set(slot, new Map([[name, row]]));
     else rows.set(name, row);
+    return row;
   }
 
   /** The row is durable. A newer staged row with the same key stays. */
-  release(row: Staged): void {
-    const name = latin1Of(row.key);
-    const slot = slotName(name);
+  release(row: NamedRow): void {
+    const { slot, name } = row;
     const rows = this.#slots.get(slot);
     if (rows?.get(name) !== row) return;
     rows.delete(name);
