@@ -93,7 +93,7 @@ export function decodePeerFrame(bytes: Uint8Array): DecodedFrame {
     return { ok: false, reason: 'checksum' };
   }
   const reader = new ByteReader(bytes.subarray(1, end));
-  const header = {
+  const frame = {
     clusterId: ID_CACHE.idOf(reader.bytes(16)),
     sender: ID_CACHE.idOf(reader.bytes(16)),
     incarnation: ID_CACHE.idOf(reader.bytes(16)),
@@ -103,44 +103,44 @@ export function decodePeerFrame(bytes: Uint8Array): DecodedFrame {
     batch: reader.u64(),
     receiver: ID_CACHE.idOf(reader.bytes(16)),
     clockMs: reader.u64(),
+    kind: reader.u8(),
+    payload: reader.rest(),
   };
-  const kind = reader.u8();
-  const payload = reader.rest();
   if (reader.bad) return { ok: false, reason: 'truncated' };
-  return { ok: true, frame: { ...header, kind, payload } };
+  return { ok: true, frame };
 }
 
 /** Splits a byte stream into frames. A length over the limit is refused before anything is buffered. */
 export class FrameSplitter {
   #chunks: Uint8Array[] = [];
   #buffered = 0;
-  #wanted: number | undefined;
+  /** The bytes that must be buffered before another length or frame is complete. */
+  #wanted = LENGTH_BYTES;
 
   /** The frames (without length) that are complete now, or undefined if a length is invalid. */
   push(chunk: Uint8Array): Uint8Array[] | undefined {
     this.#chunks.push(chunk);
     this.#buffered += chunk.length;
+    if (this.#buffered < this.#wanted) return [];
+    const joined = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
+    // Decoders take many views, and those of a Buffer cost more than those of a plain array.
+    const bytes = new Uint8Array(joined.buffer, joined.byteOffset, joined.length);
+    const reader = new ByteReader(bytes);
     const bodies: Uint8Array[] = [];
-    for (;;) {
-      if (this.#wanted === undefined) {
-        if (this.#buffered < LENGTH_BYTES) return bodies;
-        const length = new ByteReader(this.#take(LENGTH_BYTES)).u32();
-        if (length > FRAME_BYTES_MAX || length < HEADER_BYTES + CHECKSUM_BYTES) return undefined;
-        this.#wanted = length;
+    let at = 0;
+    this.#wanted = LENGTH_BYTES;
+    while (reader.left >= LENGTH_BYTES) {
+      const length = reader.u32();
+      if (length > FRAME_BYTES_MAX || length < HEADER_BYTES + CHECKSUM_BYTES) return undefined;
+      if (reader.left < length) {
+        this.#wanted += length;
+        break;
       }
-      if (this.#buffered < this.#wanted) return bodies;
-      bodies.push(this.#take(this.#wanted));
-      this.#wanted = undefined;
+      bodies.push(reader.bytes(length));
+      at += LENGTH_BYTES + length;
     }
-  }
-
-  #take(length: number): Uint8Array {
-    const first = this.#chunks[0];
-    const whole =
-      first !== undefined && first.length >= length ? first : Buffer.concat(this.#chunks);
-    const rest = whole.subarray(length);
-    this.#chunks = whole === first ? [rest, ...this.#chunks.slice(1)] : [rest];
-    this.#buffered -= length;
-    return whole.subarray(0, length);
+    this.#buffered = bytes.length - at;
+    this.#chunks = this.#buffered === 0 ? [] : [bytes.subarray(at)];
+    return bodies;
   }
 }
