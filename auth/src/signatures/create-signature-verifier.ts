@@ -1,7 +1,7 @@
-// Verifies signatures with node:crypto (0.2 ms each). A node verifies a link before it submits it, and again in apply; a cache avoids the
-// second check. Only valid signatures are cached, so forged ones cannot fill the cache.
+// Verifies signatures with node:crypto (0.2 ms each). A passkey's assertion comes with the sign-in and again in its link; a cache avoids
+// the second check. Only valid signatures are cached, so forged ones cannot fill the cache.
 
-import { createHash, verify } from 'node:crypto';
+import { hash, verify } from 'node:crypto';
 import { type Bytes, parseCoseKey, type SignatureCheck, toBase64url } from '@rockpool/protocol';
 import type { VerifyChecks } from '../relying-party.ts';
 
@@ -35,10 +35,10 @@ export function createSignatureVerifier(options: SignatureVerifierOptions = {}):
 }
 
 function cacheKey(check: SignatureCheck): string {
-  const hash = createHash('sha256');
   const key = check.kind === 'p256' ? check.point : check.key;
-  hash.update(`${check.kind} ${key.length} ${check.message.length} ${check.signature.length}\n`);
-  return hash.update(key).update(check.message).update(check.signature).digest('base64');
+  const lengths = `${check.kind} ${key.length} ${check.message.length} ${check.signature.length}\n`;
+  const parts = [Buffer.from(lengths), key, check.message, check.signature];
+  return hash('sha256', Buffer.concat(parts), 'base64');
 }
 
 function verifyCheck(check: SignatureCheck): boolean {

@@ -1,7 +1,7 @@
 // Checks a P-256 point (SEC 1 section 2.3.4, uncompressed form). Platforms refuse invalid points at different times,
 // and every reader must accept the same chains, so the check is done here.
 
-import { type Bytes, toHex } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 
 const P = 0xffffffff00000001000000000000000000000000ffffffffffffffffffffffffn;
 const B = 0x5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604bn;
@@ -9,8 +9,21 @@ const B = 0x5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604bn;
 /** 65 bytes, 0x04, both coordinates below the prime, on the curve y^2 = x^3 - 3x + b. */
 export function isP256Point(point: Bytes): boolean {
   if (point.length !== 65 || point[0] !== 4) return false;
-  const x = BigInt(`0x${toHex(point.subarray(1, 33))}`);
-  const y = BigInt(`0x${toHex(point.subarray(33))}`);
+  const x = coordinateAt(point, 1);
+  const y = coordinateAt(point, 33);
   if (x >= P || y >= P) return false;
   return (y * y - (x * x * x - 3n * x + B)) % P === 0n;
+}
+
+/** Reads six bytes at a time, which fit into a number: parsing a hex string takes several times as long. */
+function coordinateAt(point: Bytes, from: number): bigint {
+  let value = 0n;
+  let part = 0;
+  for (let left = 31; left >= 0; left--) {
+    part = part * 256 + (point[from + 31 - left] ?? 0);
+    if (left % 6 !== 0) continue;
+    value = (value << 48n) | BigInt(part);
+    part = 0;
+  }
+  return value;
 }

@@ -25,6 +25,7 @@ const FLAG_BS = 0x10;
 const FLAG_AT = 0x40;
 const FLAG_ED = 0x80;
 const AUTH_DATA_BYTES = 37;
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 /** Challenge of navigator.credentials.get(): the hash of the certificate that the client built. */
 export function enrolmentChallenge(certificate: Bytes): Bytes {
@@ -79,9 +80,7 @@ export function assertionOrigin({ clientData }: Assertion): string {
 /** Browsers may add members to clientDataJSON, so it is parsed and not compared as text. */
 function parseClientData(clientData: Bytes): ReadonlyMap<string, unknown> | undefined {
   try {
-    const parsed: unknown = JSON.parse(
-      new TextDecoder('utf-8', { fatal: true }).decode(clientData),
-    );
+    const parsed: unknown = JSON.parse(UTF8.decode(clientData));
     const isObject = typeof parsed === 'object' && parsed !== null;
     return isObject ? new Map<string, unknown>(Object.entries(parsed)) : undefined;
   } catch {

@@ -159,15 +159,14 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
 ): Shape<MapType<R, O>> {
   const others: Fields = optional ?? {};
   const names = Object.keys(required);
+  const shapes = new Map(Object.entries({ ...others, ...required }));
   const check: Shape<MapType<R, O>> = (value) => {
     if (!isMap(value)) return 'must be a map';
     const fields = value;
     for (const name of names) if (!Object.hasOwn(fields, name)) return `lacks ${name}`;
     for (const name of Object.keys(fields)) {
-      const shape = required[name] ?? (Object.hasOwn(others, name) ? others[name] : undefined);
-      if (shape === undefined || !(Object.hasOwn(required, name) || Object.hasOwn(others, name))) {
-        return 'has an unknown field';
-      }
+      const shape = shapes.get(name);
+      if (shape === undefined) return 'has an unknown field';
       const problem = shape(fields[name]);
       if (problem !== undefined) return `${name} ${problem}`;
     }
@@ -175,7 +174,7 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
   };
   const known = (value: unknown) => {
     if (!isMap(value)) return value;
-    const fields = Object.entries({ ...others, ...required }).filter(([name]) => {
+    const fields = [...shapes].filter(([name]) => {
       return Object.hasOwn(value, name);
     });
     return Object.fromEntries(
@@ -187,13 +186,11 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
     // Only a later version of the whole map may lack a field.
     if (required['v']?.isNewer?.(value['v'])) return true;
     if (!names.every((name) => Object.hasOwn(value, name))) return false;
-    const shapes = { ...others, ...required };
     return Object.entries(value).some(([name, field]) => {
-      return !Object.hasOwn(shapes, name) || shapes[name]?.isNewer?.(field);
+      return !shapes.has(name) || shapes.get(name)?.isNewer?.(field);
     });
   };
-  const all = Object.entries({ ...others, ...required });
-  const fields = new Map(all.map(([name, { outline = ANYTHING }]) => [name, outline]));
+  const fields = new Map([...shapes].map(([name, { outline = ANYTHING }]) => [name, outline]));
   return Object.assign(check, { known, isNewer, outline: outlineOf('map', { fields }) });
 }
 

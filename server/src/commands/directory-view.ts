@@ -45,8 +45,8 @@ import {
   pendingAccount,
   poolState,
   poolsOf,
-  userByHandle,
   userByPaperKey,
+  userRefByHandle,
   userState,
 } from '../directory/queries.ts';
 import { revokedByBranches, withoutRevoked } from '../directory/revoked-by-branches.ts';
@@ -87,8 +87,8 @@ export class DirectoryView {
   }
 
   async userByHandle(handle: Bytes): Promise<UserState | undefined> {
-    const state = await userByHandle(this.#cluster, handle);
-    return state && withoutRevoked(state, await this.branches(state.ref));
+    const ref = await userRefByHandle(this.#cluster, handle);
+    return ref && this.connectingUser(ref);
   }
 
   /** The user who comes back with this paper key, unless a link that is only collected so far has replaced it. */

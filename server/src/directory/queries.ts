@@ -74,13 +74,10 @@ export async function poolState(reader: RowReader, pool: Ref): Promise<PoolState
 }
 
 /** The user with this passkey handle. */
-export async function userByHandle(
-  reader: RowReader,
-  handle: Bytes,
-): Promise<UserState | undefined> {
+export async function userRefByHandle(reader: RowReader, handle: Bytes): Promise<Ref | undefined> {
   const slot = slotOf(handle);
   const row = await reader.get(slot, userHandleKey(handle));
-  return row && userState(reader, [slot, handleRow.decode(row).id]);
+  return row && [slot, handleRow.decode(row).id];
 }
 
 /** The user whose paper key has this hash. */

@@ -28,7 +28,7 @@ import {
   memberEvidence,
   poolState,
   poolsOf,
-  userByHandle,
+  userRefByHandle,
   userState,
 } from '../../src/directory/queries.ts';
 import type { Reply } from '../../src/directory/replies.ts';
@@ -86,10 +86,10 @@ t.test('a user genesis begins a chain that a passkey finds by its handle', async
   const cluster = new MemoryCluster(NOW);
   const person = registered(cluster);
   t.equal(person.ref[0], slotOf(person.handle));
-  t.same(await userByHandle(cluster, person.handle), person.state);
+  t.same(await userRefByHandle(cluster, person.handle), person.ref);
   t.same(await chainPage(cluster, 'user', person.ref, 0), { links: person.links, more: false });
   t.match(cluster.events, [{ event: 'userChanged', user: person.ref, head: person.head }]);
-  t.equal(await userByHandle(cluster, new Uint8Array(32)), undefined);
+  t.equal(await userRefByHandle(cluster, new Uint8Array(32)), undefined);
   t.equal(await chainPage(cluster, 'user', FOREIGN, 0), undefined);
 });
 

@@ -155,9 +155,14 @@ export async function handleEnrol(
 
 /** The client proved a passkey or the paper key of the account, and may now add its device. */
 async function enrolledAnswer(view: DirectoryView, session: Session, user: Ref): Handled {
-  if (await isStillSuspended(view, user)) return suspended(view, user);
+  // Reads that start together reach the cluster's thread in one message.
+  const [isSuspended, page] = await Promise.all([
+    isStillSuspended(view, user),
+    view.page('user', user, 0),
+  ]);
+  if (isSuspended) return suspended(view, user);
   session.state = { ...session.state, enrolled: user };
-  return chainAnswer('user', user, 0, await view.page('user', user, 0));
+  return chainAnswer('user', user, 0, page);
 }
 
 export async function handleRegister(
