@@ -80,6 +80,8 @@ export class Driver implements MemberHooks {
   readonly #members = new Map<number, GroupMember>();
   /** Groups whose cores may have more output in this turn. */
   readonly #due = new Set<number>();
+  /** Answers to forwarded proposals wait for the end of the turn, to share a packet with the append. */
+  readonly #replies: [nodeId: string, payload: Uint8Array][] = [];
   readonly #quiescence: Quiescence;
   readonly #sendQueue: PeerSendQueue;
   readonly #wheel: TickWheel;
@@ -155,7 +157,10 @@ export class Driver implements MemberHooks {
       quiescence: this.#quiescence,
       delay: this.delay,
       log: this.#log,
-      send: (nodeId, kind, payload) => ports.send(nodeId, kind, payload),
+      reply: (nodeId, payload) => {
+        this.#replies.push([nodeId, payload]);
+        this.#schedule();
+      },
       propose: (proposal, from) => this.#propose(proposal, from),
       wake: (group) => this.wake(group),
       drain: (group) => this.#drain(group),
@@ -375,6 +380,8 @@ export class Driver implements MemberHooks {
   #turn(): void {
     if (this.#stopped) return;
     try {
+      for (const [nodeId, payload] of this.#replies.splice(0))
+        this.#ports.send(nodeId, FRAME_KIND.proposalReply, payload);
       const due = [...this.#due];
       this.#due.clear();
       for (const group of due) {

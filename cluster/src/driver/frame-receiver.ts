@@ -1,7 +1,7 @@
 // Decodes the payloads that peers send to the driver, and passes each to the component that handles it.
 
 import type { PeerMessage } from '../core/messages.ts';
-import { FRAME_KIND, type FrameKind, type PeerFrame } from '../format/peer-frame.ts';
+import { FRAME_KIND, type PeerFrame } from '../format/peer-frame.ts';
 import {
   decodeProposal,
   decodeProposalReply,
@@ -26,8 +26,7 @@ export interface FrameReceiverParts {
   readonly quiescence: Quiescence;
   readonly delay: CommandDelay;
   readonly log: PacedLog;
-  /** False when the peer is not connected or its queue is full. */
-  send(nodeId: string, kind: FrameKind, payload: Uint8Array): boolean;
+  reply(nodeId: string, payload: Uint8Array): void;
   propose(proposal: ForwardedProposal, from: string): ProposalAnswer;
   /**
    * Must be called before the core gets an input that ends quiescence. Otherwise the time before the input
@@ -102,11 +101,11 @@ export class FrameReceiver {
   }
 
   #propose({ payload, sender }: PeerFrame): boolean {
-    const { propose, send } = this.#parts;
+    const { propose, reply } = this.#parts;
     const proposal = decodeProposal(payload);
     if (proposal === undefined) return false;
-    const reply = { request: proposal.request, answer: propose(proposal, sender) };
-    send(sender, FRAME_KIND.proposalReply, encodeProposalReply(reply));
+    const answer = propose(proposal, sender);
+    reply(sender, encodeProposalReply({ request: proposal.request, answer }));
     return true;
   }
 
