@@ -72,6 +72,18 @@ t.test('an export has edits, answers, reactions and whispers as text', async (t)
   await stopAll(a, b);
 });
 
+t.test('an export does not look up the recent messages that replies quote', async (t) => {
+  const { a, b, placeA } = await twoInAPool();
+  let replyTo = await say(a, 'reply 0');
+  for (let at = 1; at <= 5; at++) replyTo = await say(a, `reply ${at}`, { replyTo });
+  const lists = t.capture(placeA.store, 'list', placeA.store.list);
+  const html = textAt(await exported(a), 'Harbour/messages.html');
+  t.same(html.match(/(?<=reply )\d(?=<.bdi><.blockquote>)/g), ['0', '1', '2', '3', '4']);
+  const lookups = lists.args().filter(([prefix]) => !prefix.startsWith('record'));
+  t.same(lookups, []);
+  await stopAll(a, b);
+});
+
 t.test(
   'an export tells equal names apart, plays audio, and marks what was not permitted',
   async (t) => {

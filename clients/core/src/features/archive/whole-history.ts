@@ -1,5 +1,6 @@
 // All records and entries of a pool in the order of time, read from the store page by page.
 
+import { toHex } from '@rockpool/protocol';
 import { countBefore } from '../../base/sorted-index.ts';
 import { isDroppable } from '../../pool/entries/entry-window.ts';
 import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
@@ -11,6 +12,8 @@ import type { Entry, PersonView } from '../../view/entries.ts';
 
 /** With up to this many logs, each is read in long pages. With more, the pages are short, to save memory. */
 const FEW_LOGS = 100;
+/** Most replies quote one of this many messages before them. */
+const RECENT_MESSAGES = 1_000;
 
 interface OpenLog {
   readonly record: HeldRecord;
@@ -25,6 +28,7 @@ export class WholeHistory {
   readonly #lengths: ReadonlyMap<string, number>;
   /** The entries that are always in memory. */
   readonly #others;
+  #hasNotes = false;
 
   constructor(logs: PoolLogs, entries: PoolEntries) {
     this.#logs = logs;
@@ -86,19 +90,28 @@ export class WholeHistory {
       if (entry.kind !== 'text' || !(entry.isChatInvite || entry.addsTo)) yield entry;
   }
 
-  async *#allEntries(): AsyncIterable<Entry> {
-    // Showing the second logs adds the edits and reactions of all messages.
+  /** Showing the second logs adds the edits and reactions of all messages. They stay in memory. */
+  async #readNotes(): Promise<void> {
     for (const [key, length] of this.#lengths) {
       for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {
         await this.#logs.reader.readAndShow(key, from, from + RECORDS_PER_READ);
       }
     }
+    this.#hasNotes = true;
+  }
+
+  async *#allEntries(): AsyncIterable<Entry> {
+    if (!this.#hasNotes) await this.#readNotes();
+    const recent = new Map<string, Entry>();
+    const oldest = recent.keys();
     const others = this.#others.values();
     const current = (entry: Entry) => this.#entries.find(entry.id) ?? entry;
     let other = others.next().value;
     for await (const record of this.records()) {
-      const message = await this.#entries.stored.of(record);
+      const message = await this.#entries.stored.of(record, recent);
       if (message === undefined) continue;
+      recent.set(toHex(record.id), message);
+      if (recent.size > RECENT_MESSAGES) recent.delete(oldest.next().value ?? '');
       for (; other && compareKeys(other.key, keyOf(record)) < 0; other = others.next().value) {
         yield current(other.entry);
       }

@@ -90,10 +90,15 @@ export class StoredMessages {
     return this.#shown(record) ?? this.#host.entryOf(record, () => ({}));
   }
 
-  /** Undefined for a file or whisper, which have entries only in memory. */
-  async of(record: HeldRecord): Promise<Entry | undefined> {
+  /**
+   * Undefined for a file or whisper, which have entries only in memory. `known` has messages by their record ids (hex), which
+   * need not be read to be quoted.
+   */
+  async of(record: HeldRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
     let answers: string | undefined;
     const entry = this.#host.entryOf(record, (id) => {
+      const quoted = known?.get(id);
+      if (quoted !== undefined) return quoteOf(quoted);
       answers = id;
       return {};
     });
