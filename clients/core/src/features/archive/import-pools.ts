@@ -2,6 +2,7 @@
 // and a file counts if its content is what somebody offered in the pool.
 
 import {
+  type AnyHeader,
   decodeAnyRecord,
   type Ref,
   type StoredLink,
@@ -108,22 +109,21 @@ async function importParts(
     if (!hasReadLinks) await readChains(engine, room.ref, links);
     hasReadLinks = true;
     if (part.kind === 'end') return true;
-    counts.present += part.records.filter((wire) => isText(wire) && isHeld(room, wire)).length;
+    counts.present += part.records.filter((wire) => isHeldText(room, wire)).length;
     const { stored, refused } = await room.peers.sync.import(part.records);
-    counts.messages += stored.filter(({ wire }) => isText(wire)).length;
+    counts.messages += stored.filter(({ header, wire }) => isText(header, wire)).length;
     counts.refusedMessages += refused.length;
   }
 }
 
 /** Names and retracted messages are records too, but a person does not count them. */
-function isText({ record, body }: WireRecord): boolean {
-  const signed = decodeAnyRecord(record);
-  return signed.ok && signed.value.header.kind === 'text' && body !== undefined;
+function isText({ kind }: AnyHeader, { body }: WireRecord): boolean {
+  return kind === 'text' && body !== undefined;
 }
 
-function isHeld({ logs }: Room, { record }: WireRecord): boolean {
-  const signed = decodeAnyRecord(record);
-  if (!signed.ok) return false;
+function isHeldText({ logs }: Room, wire: WireRecord): boolean {
+  const signed = decodeAnyRecord(wire.record);
+  if (!signed.ok || !isText(signed.value.header, wire)) return false;
   const { device, incarnation, seq } = signed.value.header;
   return (logs.log(logKeyOf(device, incarnation))?.length ?? 0) > seq;
 }

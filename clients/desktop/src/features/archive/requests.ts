@@ -92,16 +92,21 @@ function exportOf(caller: Caller): OpenExport {
   return open;
 }
 
+/** Asks the command for whole slices, because a history is read in thousands of short parts. */
 function readerOf({ offset, size }: NamedFile, caller: Caller): ArchiveReader {
   let at = 0;
+  let rest: Bytes = NOTHING;
   return {
     async read(length) {
       const bytes = new Uint8Array(Math.min(length, size - at));
       for (let from = 0; from < bytes.length; ) {
-        const slice = Math.min(SLICE_BYTES_MAX, bytes.length - from);
-        bytes.set(await caller.read(offset + at, slice), from);
-        from += slice;
-        at += slice;
+        if (rest.length === 0)
+          rest = await caller.read(offset + at, Math.min(SLICE_BYTES_MAX, size - at));
+        const piece = rest.subarray(0, bytes.length - from);
+        bytes.set(piece, from);
+        rest = rest.subarray(piece.length);
+        from += piece.length;
+        at += piece.length;
       }
       return bytes;
     },
