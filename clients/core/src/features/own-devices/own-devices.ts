@@ -90,6 +90,8 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   pool(room: Room): PoolPartOf<typeof ownDevices> {
     const drafts = new Drafts(room);
     const clipboard = room.isOwn ? new SharedClipboard(this.#engine, room) : undefined;
+    /** Each change of any pool publishes all pools, mostly with the same entries. */
+    let marked: PoolView['entries'] | undefined;
     return {
       ...(clipboard && { marker: CLIPBOARD_MARKER }),
       actions: {
@@ -107,7 +109,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
           this.#log.spawn(saveDraft(this.#engine, room, draft), 'A replaced draft was not saved.');
       },
       onPublished: ({ draft, entries }) => {
-        this.#markWriters(entries);
+        if (entries !== marked && this.#markWriters(entries)) marked = entries;
         clipboard?.deleteOutdated();
         if (draft === undefined)
           this.#log.spawn(
@@ -180,8 +182,8 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     this.#log.spawn(marking, 'It was not noted that a device is online.');
   }
 
-  /** Devices that are never online together still hear of each other through their messages. */
-  #markWriters(entries: PoolView['entries']): void {
+  /** Devices that are never online together still hear of each other through their messages. False if one is dated in the future. */
+  #markWriters(entries: PoolView['entries']): boolean {
     const nowMs = this.#engine.session.nowMs();
     for (const { kind, mine, deviceId, timeMs } of entries) {
       if (!mine || (kind !== 'text' && kind !== 'file') || timeMs > nowMs) continue;
@@ -189,6 +191,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       const marking = this.#values.raise('seen', deviceId, timeMs, timeMs);
       this.#log.spawn(marking, 'It was not noted that a device has written.');
     }
+    return entries.every(({ mine, timeMs }) => !mine || timeMs <= nowMs);
   }
 
   /** A node may lag, or leave a pool out of its list. The chain decides whether the person is a member. */
