@@ -301,7 +301,7 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'rockpool status and doctor on a device',
-    files: /doctor\/(status-command|doctor-command|web-client-report)/,
+    files: /doctor\/(status-command|network-report|web-client-report)/,
     events: {
       agent: 'The result of `status --agent`.',
       network: 'The result of `doctor --network`.',
