@@ -58,9 +58,15 @@ t.test('a command that only asks the agent does not load the engine', async (t) 
     registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });`;
   const node = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
   const main = join(import.meta.dirname, '..', 'main.ts');
+  const loadedBy = (...args: readonly string[]) =>
+    spawnSync(process.execPath, [...node, main, ...args], { encoding: 'utf8' }).stdout;
   for (const name of ['pools', 'say', 'messages', 'polls', 'devices']) {
-    const args = [...node, main, name, '--help'];
-    const files = spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout.match(/^file:/gm);
+    const files = loadedBy(name, '--help').match(/^file:/gm);
     t.ok(files !== null && files.length < 160, `${name} loads ${files?.length} files`);
+  }
+  for (const name of ['send', 'files', 'folders', 'export', 'import-chat', 'doctor']) {
+    // With two addresses, `doctor` ends before it asks a server. Its help would load the commands of servers.
+    const loaded = loadedBy(name, ...(name === 'doctor' ? ['a', 'b'] : ['--help']));
+    t.same([/desktop\/src\/cli\//.test(loaded), /core\/src\/engine\//.test(loaded)], [true, false], name);
   }
 });

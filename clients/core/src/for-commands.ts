@@ -2,9 +2,12 @@
 
 export { ENGINE_ERRORS } from './base/errors.ts';
 export { bytesInWords, countInWords, secondsInWords } from './base/text/words.ts';
+export { FOLDER_ENTRIES_MAX } from './blocks/limits.ts';
+export { importInWords } from './features/archive/import-in-words.ts';
 export { mayLackOwnMessages, unsentIn } from './features/messages/unsent.ts';
 export { deliveryMark } from './pool/delivery/delivery-mark.ts';
 export { settingInWords } from './view/change-in-words.ts';
+export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';
 export { deviceInWords, findMemberDevice } from './view/device-in-words.ts';
 export { isMentioned } from './view/mentions.ts';

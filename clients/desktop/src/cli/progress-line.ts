@@ -1,6 +1,6 @@
 // One line with the progress of a file: name, bar, bytes, rate, time left.
 
-import { bytesInWords, secondsInWords } from '@rockpool/client-core';
+import { bytesInWords, secondsInWords } from '@rockpool/client-core/for-commands';
 import { columnsOf, plainLine, truncate } from '../platform/plain-text.ts';
 
 const NAME_COLUMNS_MAX = 32;

@@ -2,7 +2,7 @@
 // each byte. A parameter of the media type says so, and an agent on Linux saves the file under the original bytes.
 
 import { isUtf8 } from 'node:buffer';
-import { safeFileName } from '@rockpool/client-core';
+import { safeFileName } from '@rockpool/client-core/for-file-commands';
 
 export const NAME_BYTES_PARAMETER = '; rockpool-name=bytes';
 

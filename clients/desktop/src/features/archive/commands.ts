@@ -4,7 +4,7 @@
 import { mkdir, readdir, rmdir } from 'node:fs/promises';
 import type { CommandInput } from '@rockpool/cli';
 import { command, UsageError } from '@rockpool/cli';
-import { bytesInWords, importInWords } from '@rockpool/client-core';
+import { bytesInWords, importInWords } from '@rockpool/client-core/for-commands';
 import { keepOthersOut } from '@rockpool/system/directories';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';

@@ -1,6 +1,6 @@
 // Saves files for `rockpool receive` and `rockpool files save`, and says what it does.
 
-import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { fileInWords } from '../../cli/event-words.ts';
 import type { LiveLine } from '../../cli/live-line.ts';

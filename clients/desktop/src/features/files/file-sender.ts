@@ -2,7 +2,8 @@
 
 import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
-import { bytesInWords, isAutoDownloaded } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
+import { isAutoDownloaded } from '@rockpool/client-core/for-file-commands';
 import { AgentConnection } from '../../agent/control-client.ts';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Recipient } from '../../agent/pool-facts.ts';

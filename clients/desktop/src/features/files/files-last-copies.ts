@@ -1,6 +1,6 @@
 // The part of `rockpool files cache` for files that could be gone for everybody if the agent deleted them.
 
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';

@@ -2,7 +2,7 @@
 
 import { lstat } from 'node:fs/promises';
 import { UsageError } from '@rockpool/cli';
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import { localTime } from '../../cli/local-time.ts';

@@ -1,7 +1,8 @@
 // `rockpool files list`, `history` and `cache`: what this device has, and how much space that takes.
 
 import { parseSize, UsageError } from '@rockpool/cli';
-import { bytesInWords, countInWords, pathInWords } from '@rockpool/client-core';
+import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
+import { pathInWords } from '@rockpool/client-core/for-file-commands';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';
 import { jsonLine } from '../../platform/plain-text.ts';

@@ -10,7 +10,7 @@ import type {
   PoolView,
   Rockpool,
 } from '@rockpool/client-core';
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Present } from '../../agent/find-messages.ts';

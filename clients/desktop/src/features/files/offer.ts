@@ -1,6 +1,7 @@
 // Hands a file, a folder or a pipe to the agent. The agent reads files itself if it can; otherwise it asks for their slices.
 
-import { type FileSource, pathInWords } from '@rockpool/client-core';
+import type { FileSource } from '@rockpool/client-core';
+import { pathInWords } from '@rockpool/client-core/for-file-commands';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Addressing } from '../../agent/find-messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';

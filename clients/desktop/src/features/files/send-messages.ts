@@ -1,6 +1,6 @@
 // The messages of `rockpool send` about the delivery of files.
 
-import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import type { Recipient } from '../../agent/pool-facts.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 

@@ -1,6 +1,7 @@
 // Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
 
-import { deliveryMark, type FileEntry, type Id, type PoolView } from '@rockpool/client-core';
+import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
+import { deliveryMark } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
 import type { RequestContext } from '../../agent/request.ts';

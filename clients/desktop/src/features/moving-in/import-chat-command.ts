@@ -4,7 +4,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { type CommandInput, command, UsageError } from '@rockpool/cli';
-import { bytesInWords } from '@rockpool/client-core';
+import { bytesInWords } from '@rockpool/client-core/for-commands';
 import {
   type ChatExport,
   checkPool,

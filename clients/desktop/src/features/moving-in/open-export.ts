@@ -1,7 +1,8 @@
 // Reads an export from the disk, without unpacking it there.
 
 import type { FileHandle } from 'node:fs/promises';
-import { type ArchivedFile, type ArchiveReader, unwrappedEntries } from '@rockpool/client-core';
+import type { ArchivedFile, ArchiveReader } from '@rockpool/client-core';
+import { unwrappedEntries } from '@rockpool/client-core/for-file-commands';
 import { type ChatExport, readExport } from '@rockpool/client-core/moving-in';
 import { configure, Reader, ZipReader } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { slicesOf } from '../../platform/sending/read-pipe.ts';

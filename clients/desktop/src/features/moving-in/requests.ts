@@ -1,6 +1,6 @@
 // Answers `rockpool import-chat`. The command reads the export, so the permissions of its user apply.
 
-import { DEFAULT_RULES } from '@rockpool/client-core';
+import { DEFAULT_RULES } from '@rockpool/client-core/for-commands';
 import {
   FILE_BYTES_MAX,
   FILE_NAME_BYTES_MAX,

@@ -1,6 +1,6 @@
 // The sentences about a shared folder that both the agent's warnings and `rockpool folders` use.
 
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import type { FolderState, UnsentChanges } from './folder-rows.ts';
 
 const command = (words: string) => `\`rockpool folders ${words}\``;

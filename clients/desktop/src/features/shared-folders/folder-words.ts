@@ -1,6 +1,6 @@
 // Shows the rows of `rockpool folders` to a person.
 
-import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import { shortId } from '../../agent/choose.ts';
 import { localTime } from '../../cli/local-time.ts';
 import { textTable } from '../../cli/text-table.ts';

@@ -4,7 +4,7 @@ import { realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { OptionValues } from '@rockpool/cli';
 import { type CommandContext, command, parseSize, UsageError } from '@rockpool/cli';
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';

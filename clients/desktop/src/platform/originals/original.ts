@@ -1,7 +1,8 @@
 // Describes a file or folder of the person exactly enough to read it in place later, and to notice that it has changed.
 
 import type { BigIntStats } from 'node:fs';
-import { FOLDER_ENTRIES_MAX, type FolderEntry } from '@rockpool/client-core';
+import type { FolderEntry } from '@rockpool/client-core';
+import { FOLDER_ENTRIES_MAX } from '@rockpool/client-core/for-commands';
 import { CHANGES_CTIME_BY_ITSELF } from '@rockpool/system/abilities';
 
 /** Smaller files and folders are always copied: the copy costs little, and stays when the original changes. */

@@ -3,7 +3,8 @@
 
 import { closeSync, constants, fstatSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { type FileSource, packFolder } from '@rockpool/client-core';
+import type { FileSource } from '@rockpool/client-core';
+import { packFolder } from '@rockpool/client-core/for-file-commands';
 import type { Bytes } from '@rockpool/protocol';
 import { ReportedError } from '../failure.ts';
 import { type FileCalls, fileCalls } from './file-calls.ts';

@@ -3,7 +3,7 @@
 
 import { constants, type FileHandle, link, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { numberedFileName, safeFileName } from '@rockpool/client-core';
+import { numberedFileName, safeFileName } from '@rockpool/client-core/for-file-commands';
 import type { Bytes } from '@rockpool/protocol';
 import { HAS_BINARY_NAMES } from '@rockpool/system/abilities';
 import { markAsDownloaded } from '@rockpool/system/download-mark';

@@ -12,13 +12,8 @@ import {
 } from 'node:fs';
 import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  type ArchivedMember,
-  type NameRules,
-  pathInWords,
-  safeFileName,
-  safePaths,
-} from '@rockpool/client-core';
+import type { ArchivedMember, NameRules } from '@rockpool/client-core';
+import { pathInWords, safeFileName, safePaths } from '@rockpool/client-core/for-file-commands';
 import type { Bytes } from '@rockpool/protocol';
 import { markAsDownloaded } from '@rockpool/system/download-mark';
 import { remove, rename, syncDirectory, syncTree } from '@rockpool/system/files';

@@ -1,6 +1,7 @@
 // Reads and saves one file or folder out of a folder. The agent downloads only the blocks that this needs.
 
-import { type ArchivedMember, pathInWords } from '@rockpool/client-core';
+import type { ArchivedMember } from '@rockpool/client-core';
+import { pathInWords } from '@rockpool/client-core/for-file-commands';
 import { withSlashes } from '@rockpool/system/paths';
 import { AgentError } from '../agent-errors.ts';
 import { ReportedError } from '../failure.ts';

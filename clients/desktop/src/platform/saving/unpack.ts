@@ -1,6 +1,6 @@
 // Saves a folder from its archive.
 
-import { openFolder } from '@rockpool/client-core';
+import { openFolder } from '@rockpool/client-core/for-file-commands';
 import type { ReceivedFile } from './received-file.ts';
 import type { SaveOptions } from './save-file.ts';
 import { codeOf, saveFile } from './save-file.ts';

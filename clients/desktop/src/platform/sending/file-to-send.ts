@@ -2,7 +2,7 @@
 
 import type { BigIntStats } from 'node:fs';
 import { access, constants, type FileHandle, open, realpath, stat } from 'node:fs/promises';
-import { countInWords } from '@rockpool/client-core';
+import { countInWords } from '@rockpool/client-core/for-commands';
 import type { Bytes } from '@rockpool/protocol';
 import { FILE_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../agent-errors.ts';

@@ -2,7 +2,8 @@
 
 import { accessSync, constants, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { FOLDER_ENTRIES_MAX, pathInWords } from '@rockpool/client-core';
+import { FOLDER_ENTRIES_MAX } from '@rockpool/client-core/for-commands';
+import { pathInWords } from '@rockpool/client-core/for-file-commands';
 import { isInside, withSlashes } from '@rockpool/system/paths';
 import { AgentError } from '../agent-errors.ts';
 import {
