@@ -67,6 +67,10 @@ t.test('a command that only asks the agent does not load the engine', async (t) 
   for (const name of ['send', 'files', 'folders', 'export', 'import-chat', 'doctor']) {
     // With two addresses, `doctor` ends before it asks a server. Its help would load the commands of servers.
     const loaded = loadedBy(name, ...(name === 'doctor' ? ['a', 'b'] : ['--help']));
-    t.same([/desktop\/src\/cli\//.test(loaded), /core\/src\/engine\//.test(loaded)], [true, false], name);
+    t.same(
+      [/desktop\/src\/cli\//.test(loaded), /core\/src\/engine\//.test(loaded)],
+      [true, false],
+      name,
+    );
   }
 });
