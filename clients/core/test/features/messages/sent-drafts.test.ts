@@ -59,9 +59,9 @@ t.test('other messages leave the draft in the field', async (t) => {
 
 t.test('a sent draft does not come back when its message is edited or deleted', async (t) => {
   const { world, a, b, phone, place } = await withPhone();
-  await type(a, 'the code is 4711');
+  await type(a, 'the code is open-sesame');
   await phone.stop();
-  const id = await say(a, 'the code is 4711');
+  const id = await say(a, 'the code is open-sesame');
   await type(a, '');
   await act(a, (rockpool, pool) => rockpool.editText(pool, id, 'ask me'));
   t.equal(a.pool.draft, undefined);
@@ -71,6 +71,6 @@ t.test('a sent draft does not come back when its message is edited or deleted', 
   t.same([again.texts, again.pool.draft], [['ask me'], undefined]);
   await act(again, (rockpool, pool) => rockpool.retract(pool, id));
   t.equal(again.pool.draft, undefined);
-  t.notMatch(await storedText(place.store), '4711');
+  t.notMatch(await storedText(place.store), 'open-sesame');
   await stopAll(again, b);
 });
