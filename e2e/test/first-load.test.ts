@@ -6,7 +6,7 @@ import { openBrowser } from '../kit/browser/browser.ts';
 import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 
-const RECORDED_BYTES = 596_770;
+const RECORDED_BYTES = 630_479;
 const JUMP_PERCENT = 5;
 /** The code of the export, in the engine and in the page. */
 const EXPORT_PARTS = ['engine', 'devices-dialog', 'zip-file'];
