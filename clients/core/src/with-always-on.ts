@@ -54,7 +54,12 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
     report,
     engine: () => engine,
   });
-  const engine: Engine = new Engine({ ...platform, blobs: disk.blobs, fetchesOnRequest: true });
+  const engine: Engine = new Engine({
+    ...platform,
+    blobs: disk.blobs,
+    fetchesOnRequest: true,
+    readsAllFiles: true,
+  });
   const log = logOf(engine.platform, 'always-on');
   const inBackground = (work: Promise<unknown>) =>
     log.spawn(work, 'Upkeep has failed, and is tried again at the next check.');

@@ -379,6 +379,8 @@ export interface Platform {
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
   /** No file is downloaded without a request, because something else decides which ones fit. */
   readonly fetchesOnRequest?: true;
+  /** All offers and stored files are read at the start, because a disk limit ranks them all. */
+  readonly readsAllFiles?: true;
   /**
    * The engine runs only to hand over to the servers what is unsent. Nobody would be told of what it receives, so it is online in no
    * pool, confirms nothing, downloads no file, and extends no sign-in.

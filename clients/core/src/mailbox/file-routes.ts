@@ -14,6 +14,8 @@ import type { OfferedFile } from './offers.ts';
 export type BackupState = 'stored' | 'due' | 'unknown' | 'absent';
 
 export interface BackupRoute {
+  /** The pool has no backup, or the servers keep none. */
+  readonly isOff: boolean;
   stateOf(offer: OfferedFile): BackupState;
   /** The blocks of the file that the backup lists. */
   blocksOf(offer: OfferedFile): readonly Range[];

@@ -240,7 +240,8 @@ export class PoolRoom {
   #createHistory(): StoredHistory {
     return new StoredHistory({
       // [CHAT-7] Only its offers tell which files of an opened chat are private.
-      needsAllFiles: () => !this.host.platform.poolsSleep || !!this.authors.openedChat,
+      needsAllFiles: () => !!(this.host.platform.readsAllFiles || this.authors.openedChat),
+      swarm: this.host.swarm,
       scope: this.scope,
       logs: this.logs,
       window: this.entries.window,

@@ -197,7 +197,7 @@ export interface PoolView extends Worded<'name'> {
   readonly isReading?: boolean;
   /** All file entries that have been read so far, however old. */
   readonly files: readonly FileEntry[];
-  /** Only with `Platform.poolsSleep`: `files` may lack old files that the backup has. `readOlderFiles` adds them. */
+  /** `files` may lack old files for which nothing is left to do. `readOlderFiles` adds them. */
   readonly hasOlderFiles?: true;
   /**
    * Devices that may have newer messages: they are offline, and this one has not met them since it came online. Omitted if

@@ -7,6 +7,7 @@ import type {
   MemberView,
   OpenInviteView,
   PoolView,
+  Rockpool,
 } from '@rockpool/client-core';
 import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core/for-commands';
 import { AgentError } from '../platform/agent-errors.ts';
@@ -121,6 +122,13 @@ export function recipients(
 
 export function fileEntries(pool: PoolView | undefined): readonly FileEntry[] {
   return pool?.files ?? [];
+}
+
+/** Whether `files` is complete. If the pool has left old files in the store, this has them read. */
+export function hasAllFiles(rockpool: Rockpool, pool: PoolView): boolean {
+  // The agent stops if its store fails.
+  if (pool.hasOlderFiles && !pool.isReading) void rockpool.readOlderFiles(pool.id);
+  return !pool.hasOlderFiles && !pool.isReading;
 }
 
 export function poolWithId({ pools }: ClientView, id: string): PoolView {

@@ -96,7 +96,7 @@ export class EntryReport {
       const isNew =
         before === undefined ? !isHistory && (this.#hasOwn || !isOwn) : before.kind !== entry.kind;
       if (isNew) news.push({ kind: 'entry', pool, entry });
-      if (entry.kind === 'file' && !isOwn && isComplete(entry) && !isComplete(before))
+      if (entry.kind === 'file' && !isOwn && isComplete(entry) && !mayHaveBeenComplete(before))
         news.push({ kind: 'received', pool, entry });
       if (before === undefined) continue;
       const isOldEdit =
@@ -118,6 +118,13 @@ function memberSinceMs({ chat, joinedMs = 0, addedMs = joinedMs }: PoolView, ent
 
 function isComplete(entry: Entry | undefined): boolean {
   return entry?.kind === 'file' && entry.transfer.state === 'complete';
+}
+
+/** The state of a stored file is unknown while its row is read. */
+function mayHaveBeenComplete(entry: Entry | undefined): boolean {
+  return (
+    isComplete(entry) || (entry?.kind === 'file' && !!entry.wasStored && !!entry.transfer.isLoading)
+  );
 }
 
 function changesOf(

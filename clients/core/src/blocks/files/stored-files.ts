@@ -15,7 +15,7 @@ const KEY_PAGES = [...'0123456789abcdef'];
 const FILES_IN_ONE_PAGE_MAX = 1000;
 
 /**
- * [FILE-27] A browser with many files reads only the rows of the roots that it needs. Nothing may add a file to the registry before
+ * [FILE-27] A device with many files reads only the rows of the roots that it needs. Nothing may add a file to the registry before
  * its root is loaded, or it would replace the stored one. So a row that is not loaded never changes, and may be read twice.
  */
 export class StoredFiles {
@@ -37,8 +37,9 @@ export class StoredFiles {
   }
 
   /** Must have ended before the other methods are used. */
-  async start(): Promise<void> {
-    this.hasUnread = (await this.#stores.totals?.load(this.#stores.store)) === true;
+  async start(readsAll: boolean): Promise<void> {
+    const areMany = await this.#stores.totals?.load(this.#stores.store);
+    this.hasUnread = areMany === true && !readsAll;
     if (!this.hasUnread) await this.loadAll();
   }
 

@@ -47,8 +47,8 @@ export class Swarm {
     const { store, blobs } = platform;
     const registry = new FileRegistry(platform.clock);
     this.#host = host;
-    const totals = platform.poolsSleep && { totals: new FileTotals(writer) };
-    this.#stores = { store, writer, blobs, pages: new HashPages(store), ...totals };
+    const totals = new FileTotals(writer);
+    this.#stores = { store, writer, blobs, pages: new HashPages(store), totals };
     this.#registry = registry;
     this.settings = new StoredFileSettings(host);
     this.#copies = new KnownCopies(this.#stores, platform.clock);
@@ -87,7 +87,8 @@ export class Swarm {
 
   /** Loads the files that this device stores, or prepares for loading them one by one. All other methods need that. */
   load(): Promise<void> {
-    this.#loading ??= this.settings.load().then(() => this.stored.start());
+    const { readsAllFiles = false } = this.#host.platform;
+    this.#loading ??= this.settings.load().then(() => this.stored.start(readsAllFiles));
     return this.#loading;
   }
 

@@ -2,10 +2,8 @@
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
-import { isImported } from '../../blocks/folders/imported.ts';
-import { entryId as entryAt, recordPlace } from '../../records/logs/entry-id.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
@@ -18,12 +16,8 @@ import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
 import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
+import { settleOffers } from './settle-offers.ts';
 import { StoredListing } from './stored-listing.ts';
-
-const placed = ({ entry, file }: OfferedFile) => ({
-  position: recordPlace(entry.id),
-  root: file.root,
-});
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
@@ -36,7 +30,7 @@ export class BackupFiles {
   readonly #stored: StoredListing;
   readonly #looks = new Turns();
   /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
-  #isSaved = false;
+  #settledBy: 'backup' | 'device' | undefined;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
   readonly #failed = new Map<Id, string>();
 
@@ -82,7 +76,7 @@ export class BackupFiles {
   /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
   look(deleted: readonly Id[] = []): Promise<void> {
     return this.#looks.run(async () => {
-      const { room, box, index, keys } = this.#host;
+      const { room, box, index, keys, setting } = this.#host;
       const isInFirstLog = (id: Id) => {
         const [logKey] = recordPlace(id);
         return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
@@ -96,45 +90,43 @@ export class BackupFiles {
         ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
         ...index.fileEntries().filter((id) => !room.files.ofEntry(id) && isInFirstLog(id)),
       ]);
-      if (!this.#isSaved && keys.hasOpenKey) await this.#save();
+      if (this.#settledBy !== 'backup' && setting.isOn && keys.hasOpenKey) await this.#save();
     });
   }
 
-  /** Offers become unsettled before the cursor passes the loss of their files, and settled only after their rows are stored. */
   async #save(): Promise<void> {
     const { room } = this.#host;
-    const { history, logs, host } = room;
-    await room.allEntries();
-    await host.swarm.offersProcessed();
-    const mayBeSettled = (it: OfferedFile) => !it.entry.whisperTo && !isRecent(room, it);
-    const old = this.#offers.all().filter((it) => mayBeSettled(it) && this.knows(it));
-    const done = new Set(old.flatMap((it) => (this.#isDone(it) ? it.entry.id : [])));
-    const settles =
-      history.hasSettled || (!!host.platform.poolsSleep && done.size >= SETTLED_FILES_MIN);
-    const marked = settles ? await logs.reader.positionsOf('file') : [];
-    const unsettled = new Set(marked.map((it) => entryAt(...it)));
-    const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
-    if (settles) await logs.reader.settle(undone.map(placed), false);
-    // The pool may have been left and erased meanwhile.
-    const rows = !room.scope.isClosed && this.#stored.changes((id) => settles && done.has(id));
-    if (!rows) return;
-    this.#isSaved = true;
-    const settled = old.filter(({ entry }) => done.has(entry.id) && unsettled.has(entry.id));
-    const saving = host.writer.putAll(rows).then(async () => {
-      if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled.map(placed));
+    // "My devices" keeps all its files.
+    const isAwaited = ({ entry, file }: OfferedFile) =>
+      file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
+    await settleOffers(room, this.#offers, {
+      knows: (offer) => this.knows(offer),
+      isDone: (offer) => !isAwaited(offer) && this.#isComplete(offer),
+      rows: (isSettled) => {
+        const rows = this.#stored.changes(isSettled);
+        if (rows) this.#settledBy = 'backup';
+        return rows;
+      },
     });
-    logOf(host.platform, 'backup').spawn(saving, 'The list of files was not stored.');
   }
 
-  /** [FILE-26] Whether nothing is left to do for an old offer, and no page looks for its entry. */
-  #isDone(offer: OfferedFile): boolean {
+  /** [FILE-26] For a pool whose backup is off or absent. The offers that were settled by the backup are judged again. */
+  settleWithoutBackup(): Promise<void> {
     const { room } = this.#host;
-    const { entry, file } = offer;
-    if ('recipients' in entry || entry.isPinned || entry.folder || isImported(entry)) return false;
-    // "My devices" keeps all its files.
-    const isAwaited =
-      file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
-    return !isAwaited && this.#isComplete(offer);
+    return this.#looks.run(async () => {
+      if (this.#settledBy === 'device') return;
+      this.#settledBy = 'device';
+      if (room.history.hasUnreadFiles && (await this.#stored.hasCursor())) await room.allFiles();
+      if (!room.history.hasSettled && room.entries.fileEntries().length < SETTLED_FILES_MIN) return;
+      await settleOffers(room, this.#offers, {
+        knows: () => true,
+        isDone: ({ entry, file }) =>
+          file.complete
+            ? room.files.hasCome(entry.id) && ![...file.use.offers.values()].includes('unsent')
+            : file.use.isDeclined && !file.wanted,
+        rows: () => this.#stored.withoutCursor(),
+      });
+    });
   }
 
   /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */

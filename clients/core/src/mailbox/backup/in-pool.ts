@@ -79,14 +79,16 @@ export class BackupInPool implements PoolPart, Visitor {
   onOpened(): void {
     const { room, drops } = this.parts;
     logOf(room.host.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
-    this.#readFilesIfOff();
+    this.#settleIfOff();
   }
 
-  /** [FILE-26] Offers were settled because the backup had their files. */
-  #readFilesIfOff(): void {
-    const { room, setting, service } = this.parts;
-    const isAbsent = service.offer !== undefined && !this.#mayExist && room.isMember;
-    if (room.history.hasUnreadFiles && (!setting.isOn || isAbsent)) void room.allFiles();
+  #settleIfOff(): void {
+    const { room } = this.parts;
+    const settle = async () => {
+      await room.allEntries();
+      if (this.#visit.isOff) await this.#visit.files.settleWithoutBackup();
+    };
+    logOf(room.host.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
   }
 
   onActive(): void {
@@ -101,7 +103,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   onServiceChanged(): void {
     const { stage, tasks } = this.#visit;
-    this.#readFilesIfOff();
+    this.#settleIfOff();
     if (!this.#visit.isUsable) return;
     if (stage === 'unread' && tasks.read.isPending) tasks.read.hurry();
     else if (stage === 'unread') void tasks.read.run();
@@ -158,7 +160,7 @@ export class BackupInPool implements PoolPart, Visitor {
   #onSwitched(): void {
     this.parts.room.changed();
     if (this.#visit.stage === 'unread') return;
-    this.#readFilesIfOff();
+    this.#settleIfOff();
     this.#visit.tasks.read.runAfter(0);
   }
 

@@ -61,10 +61,25 @@ export class StoredListing {
     return this.#entries?.has(entryId) ?? true;
   }
 
+  get #cursorKey(): string {
+    return `${this.#prefix}fileCursor`;
+  }
+
+  /** A stored cursor means that offers were settled because the backup had their files. */
+  async hasCursor(): Promise<boolean> {
+    return (await this.#room.host.platform.store.get(this.#cursorKey)) !== undefined;
+  }
+
+  /** Returns the rows after which the backup is listed anew, and so compared with all offers. */
+  withoutCursor(): readonly Row[] {
+    this.#cursor = undefined;
+    return [[this.#cursorKey, undefined]];
+  }
+
   async #load() {
     const { host, self, history } = this.#room;
     const { store } = host.platform;
-    const row = decoded(await store.get(`${this.#prefix}fileCursor`), cursorShape);
+    const row = decoded(await store.get(this.#cursorKey), cursorShape);
     const isPartial = history.hasUnreadFiles && row !== undefined;
     const streams = await this.#read(isPartial ? '/open/' : '/');
     if (!isPartial) this.#entries = undefined;
@@ -151,6 +166,6 @@ export class StoredListing {
     const isSame = this.#cursor ? equalBytes(cursor, this.#cursor) : streams.size === 0;
     if (isSame && rows.length === 0) return rows;
     const user = this.#room.self.user[1];
-    return [...rows, [`${this.#prefix}fileCursor`, encodeCbor({ v: 1, user, cursor })]];
+    return [...rows, [this.#cursorKey, encodeCbor({ v: 1, user, cursor })]];
   }
 }

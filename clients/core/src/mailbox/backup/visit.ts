@@ -113,6 +113,13 @@ export class Visit implements BackupRoute {
     return service.hasBackup && service.isUsable && room.isMember && !room.isPassive;
   }
 
+  get isOff(): boolean {
+    const { service, setting } = this.#parts;
+    const isAbsent =
+      service.offer === 'none' || (!!service.offer && !service.isDown && !service.hasBackup);
+    return !setting.isOn || isAbsent;
+  }
+
   get maySeal(): boolean {
     return this.isUsable && this.stage !== 'unread' && this.#parts.service.hasReadChains;
   }
@@ -326,7 +333,8 @@ export class Visit implements BackupRoute {
     this.#lookLater();
     this.#waits += 1;
     await room.allEntries();
-    if (room.history.hasSettled || room.entries.fileEntries().length > 0) await this.files.look();
+    const hasFiles = room.history.hasSettled || room.entries.fileEntries().length > 0;
+    if (hasFiles && (setting.isOn || box.switch?.on !== 0)) await this.files.look();
     for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
     await removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');

@@ -68,6 +68,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
         // While the task waits, the devices that are online still have time to confirm a new record.
         if (isFirst || !own.isWaiting) void own.run();
       },
+      onWanted: () => this.#writer.tasks.files.runAfter(0),
       onFetched: (hasNews) => {
         room.keeping.resume();
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);

@@ -7,12 +7,15 @@ import type { DeviceStatus } from '../statuses.ts';
 import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
 import type { Parts } from './parts.ts';
+import { WantedOffers } from './wanted-offers.ts';
 
 export interface ReaderEvents {
   /** This device knows what is in the box, and who lacks what. */
   onListed(isFirst: boolean): void;
   /** It has fetched what it can. `hasNews`: the others should hear of that at once. */
   onFetched(hasNews: boolean): void;
+  /** It has read old offers whose files somebody wants. */
+  onWanted(): void;
 }
 
 export class Reader {
@@ -27,10 +30,11 @@ export class Reader {
   isFaulty = false;
   waitsForKey = false;
   /** Files have a task of their own, so that no message waits behind one. */
-  readonly tasks: Readonly<Record<'records' | 'files' | 'look', Task>>;
+  readonly tasks: Readonly<Record<'records' | 'files' | 'look' | 'wanted', Task>>;
   readonly #parts: Parts;
   readonly #events: ReaderEvents;
   readonly #stored: StoredBox;
+  readonly #wanted: WantedOffers;
   #hadFaults = false;
 
   constructor(parts: Parts, events: ReaderEvents) {
@@ -38,7 +42,9 @@ export class Reader {
     this.#parts = parts;
     this.#events = events;
     this.#stored = new StoredBox(parts.room, parts.box, 'mail');
+    this.#wanted = new WantedOffers(parts.room, parts.offers);
     this.tasks = {
+      wanted: new Task(scope, () => this.#readWanted()),
       records: new Task(scope, () => this.#read()),
       files: new Task(scope, () => this.#download()),
       look: new Task(scope, () => parts.box.look()),
@@ -110,11 +116,19 @@ export class Reader {
     const { room, statuses, recordUploader, fileUploader } = this.#parts;
     recordUploader.reconsider();
     fileUploader.onStatus(status);
-    // [FILE-26] Only the offers tell which files its tags mean.
-    if (status.lacksBackup) void room.allFiles();
+    if (status.wants.size > 0 && room.history.hasUnreadFiles) void this.tasks.wanted.run();
     for (const { key } of status.failed.size > 0 ? room.logs.logs() : []) {
       if (status.failed.has(statuses.logTag(key))) recordUploader.distrust(key);
     }
+  }
+
+  /** [BOX-25] While the backup is on, only a device that cannot read it wants a settled file. */
+  async #readWanted(): Promise<void> {
+    const { statuses, fileUploader, backup } = this.#parts;
+    const asking = [...statuses.all.values()].filter((it) => it.lacksBackup || backup().isOff);
+    if (!(await this.#wanted.read(asking.flatMap(({ wants }) => [...wants])))) return;
+    for (const status of asking) fileUploader.onStatus(status);
+    this.#events.onWanted();
   }
 
   async #fetchRecords(isBehind: boolean): Promise<boolean> {

@@ -2,6 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
+import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { markOfRoot, type PlacedOffer } from '../../records/logs/record-index.ts';
 import type { EntryWindow } from './entry-window.ts';
@@ -10,6 +11,7 @@ export interface StoredHistoryHost {
   readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly window: EntryWindow;
+  readonly swarm: Swarm;
   /** Records from before this time need not be read. */
   startMs(): number;
   /** Whether the messages of some period are hidden from this device. That period may lie after `startMs`. */
@@ -126,9 +128,11 @@ export class StoredHistory {
   }
 
   async #readPages(pages: AsyncIterable<void>): Promise<void> {
-    const { scope } = this.#host;
+    const { scope, swarm } = this.#host;
     try {
       for await (const _ of pages) if (scope.isClosed) break;
+      // [FILE-27] Until their rows are read, the files look as if they were not here.
+      if (swarm.stored.hasUnread) await swarm.offersProcessed();
     } catch (cause) {
       if (!scope.isClosed) this.#host.onFailed(cause);
     }

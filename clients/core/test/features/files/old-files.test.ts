@@ -177,13 +177,25 @@ t.test('[FILE-26] deleting an old file deletes it here and in the backup', async
   t.equal(rowsIn(owner, '/settled/').filter((it) => it.startsWith('mark/')).length, COUNT - 1);
 });
 
-t.test('[FILE-26] without the backup, all offers are read', async (t) => {
+t.test('[FILE-26] [FILE-27] an agent leaves old files in the store too', async (t) => {
+  owner.poolsSleep = false;
+  t.teardown(() => void Object.assign(owner, { poolsSleep: true }));
+  await visit(owner, async (it) => {
+    await world.time.pass(30_000);
+    t.match(it.pool, { hasOlderFiles: true, files: { length: 1 } });
+    t.equal(it.engine.swarm.files().length, 1);
+  });
+});
+
+t.test('[FILE-26] without the backup, old files stay in the store', async (t) => {
   await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
-  await shown((it) => t.same([it.pool.files.length, it.pool.hasOlderFiles], [COUNT, undefined]));
+  await shown();
+  await shown((it) => t.same([it.pool.files.length, it.pool.hasOlderFiles], [1, true]));
 });
 
 t.test('[FILE-26] a time limit deletes the files of offers that are not read', async (t) => {
   await shown((it) => it.succeeds(it.rockpool.setBackup(it.pool.id, true)));
+  await shown();
   const [ofPool, rows] = [backedUp().length, rowsIn(owner, rowKeys.files).length];
   await shown(async (it) => {
     t.equal(it.pool.hasOlderFiles, true);

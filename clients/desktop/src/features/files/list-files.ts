@@ -3,7 +3,7 @@
 import type { ClientView, FileEntry, Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { withSlashes } from '@rockpool/system/paths';
 import { isBlocked, shortMessageId } from '../../agent/find-messages.ts';
-import { allPools } from '../../agent/pool-facts.ts';
+import { allPools, hasAllFiles } from '../../agent/pool-facts.ts';
 import { unwrap } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -65,7 +65,7 @@ export async function findFile(
 function poolsRead(rockpool: Rockpool, gone: AbortSignal, only: Id | undefined) {
   return waitForView(rockpool, gone, (view) => {
     const pools = allPools(view).filter(({ id }) => id === (only ?? id));
-    return pools.some(({ isReading }) => isReading) ? undefined : pools;
+    return pools.every((pool) => hasAllFiles(rockpool, pool)) ? pools : undefined;
   });
 }
 

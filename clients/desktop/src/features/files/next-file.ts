@@ -14,7 +14,7 @@ import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Present } from '../../agent/find-messages.ts';
-import { allPools, countOnlineDevices, fileEntries } from '../../agent/pool-facts.ts';
+import { allPools, countOnlineDevices, fileEntries, hasAllFiles } from '../../agent/pool-facts.ts';
 import { unlessRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { RESERVE_BYTES } from '../../platform/adapters/disk-reserve.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -51,8 +51,11 @@ export async function nextFile(options: NextFileOptions): Promise<CompleteFile |
   const patience = new Patience(options.clock, options.startedMs);
   const signal = AbortSignal.any([caller.gone, refused.signal, patience.over]);
   const select = (view: ClientView) => {
-    const unsaved = filesFromOthers(view, options.pool).filter(({ pool, entry }) => {
-      return saved.isAvailable(pool.id, entry.id) && !entry.transfer.isPaused;
+    const pools = allPools(view).filter(({ id }) => id === (options.pool ?? id));
+    const areRead = pools.every((pool) => hasAllFiles(rockpool, pool));
+    const unsaved = filesFromOthers(pools, view.me?.deviceId).filter(({ pool, entry }) => {
+      const { isPaused, isLoading } = entry.transfer;
+      return saved.isAvailable(pool.id, entry.id) && !isPaused && !isLoading;
     });
     const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
     if (complete !== undefined) {
@@ -68,7 +71,7 @@ export async function nextFile(options: NextFileOptions): Promise<CompleteFile |
     if (oldest !== undefined && unsaved.every(({ entry }) => !entry.transfer.peopleOnline)) {
       options.onProgress({ ...receivingProgress(oldest.pool, oldest.entry), isUnavailable: true });
     }
-    if (allPools(view).some((pool) => pool.isReading)) return undefined;
+    if (!areRead) return undefined;
     if (options.isOnce) patience.update(unsaved.map(({ entry }) => entry));
     return unsaved.length > 0 || options.wait || options.isOnce ? undefined : null;
   };
@@ -104,7 +107,7 @@ export async function wholeFile(
   const select = (view: ClientView) => {
     const pool = allPools(view).find(({ id }) => id === message.pool.id);
     const entry = fileEntries(pool).find(({ id }) => id === message.entry.id);
-    if (pool?.isReading && entry === undefined) return undefined;
+    if (pool && entry === undefined && !hasAllFiles(rockpool, pool)) return undefined;
     if (pool === undefined || entry === undefined) throw new AgentError('ENTRY_UNKNOWN');
     if (entry.transfer.state === 'complete') return { pool, entry };
     downloads.update([{ pool, entry }]);
@@ -154,11 +157,10 @@ async function completeFile(
  * Files that other devices offer, including other devices of the same person; the oldest first. Without those of
  * members who were not allowed to write.
  */
-function filesFromOthers(view: ClientView, only: Id | undefined): readonly OfferedFile[] {
-  return allPools(view)
-    .filter((pool) => only === undefined || pool.id === only)
+function filesFromOthers(pools: readonly PoolView[], self: Id | undefined): readonly OfferedFile[] {
+  return pools
     .flatMap((pool) => fileEntries(pool).map((entry) => ({ pool, entry })))
-    .filter(({ entry }) => entry.deviceId !== view.me?.deviceId && !entry.isUnpermitted)
+    .filter(({ entry }) => entry.deviceId !== self && !entry.isUnpermitted)
     .sort((a, b) => a.entry.timeMs - b.entry.timeMs);
 }
 

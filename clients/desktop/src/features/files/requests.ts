@@ -216,7 +216,7 @@ async function setAskAbove(rockpool: Rockpool, bytes: number | null, pool: strin
   if (pool === undefined) {
     return unwrap(await rockpool.setFileSettings(bytes === null ? {} : { askAboveBytes: bytes }));
   }
-  const { [pool]: _, ...others } = unwrap(await rockpool.storage()).settings.askAboveBytesByPool;
+  const { [pool]: _, ...others } = unwrap(await rockpool.fileSettings()).askAboveBytesByPool;
   const askAboveBytesByPool = bytes === null ? others : { ...others, [pool]: bytes };
   return unwrap(await rockpool.setFileSettings({ askAboveBytesByPool }));
 }

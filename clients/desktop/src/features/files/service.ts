@@ -100,8 +100,8 @@ class FileLimits {
 
   /** Must be called after the sign-in, and after each change. */
   async load(): Promise<void> {
-    const storage = await this.#rockpool.storage();
-    if (storage.ok) this.#settings = storage.value.settings;
+    const settings = await this.#rockpool.fileSettings();
+    if (settings.ok) this.#settings = settings.value;
   }
 
   /** Marks a new file that is not downloaded automatically because of these settings. */
