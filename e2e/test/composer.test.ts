@@ -84,6 +84,19 @@ t.test('a file that changed after it was attached can be chosen again', async (t
   await visit.close();
 });
 
+t.test('a button whose icon is replaced during a click is pressed all the same', async (t) => {
+  const visit = await openConversation();
+  const { page } = visit;
+  const send = page.getByRole('button', { name: 'Send', exact: true });
+  await field(page).fill('on time');
+  await send.hover();
+  await page.mouse.down();
+  await send.locator('svg').evaluate((icon) => icon.replaceWith(icon.cloneNode(true)));
+  await page.mouse.up();
+  t.equal(await field(page).inputValue(), '');
+  await visit.close();
+});
+
 t.test('a text keeps its indentation, and white space alone is not sent', async (t) => {
   const visit = await openConversation();
   const { page } = visit;
