@@ -1,8 +1,9 @@
 // [BOX-17] Who lacks an offered file. An instance serves one pass over the files, so that the devices are listed once for all of them.
 
 import type { Room } from '../pool/room.ts';
+import { STATUS_FILES_MAX } from './limits.ts';
 import type { Needs } from './needs.ts';
-import type { OfferedFile } from './offers.ts';
+import { isRecent, type OfferedFile } from './offers.ts';
 import type { Statuses } from './statuses.ts';
 
 /** Each recipient is a list of devices (hex). */
@@ -20,8 +21,16 @@ export class FileRecipients {
   readonly #recipients = new Map<string | undefined, Recipients>();
   readonly #isAway = new Map<string, boolean>();
 
-  constructor(host: Host) {
+  /** By device: the time of the oldest offer that its status names, if that has had no room for older ones. */
+  readonly #cutMs = new Map<string, number>();
+
+  constructor(host: Host, offers: readonly OfferedFile[]) {
     this.#host = host;
+    for (const [device, { has }] of host.statuses.all) {
+      if (has.size < STATUS_FILES_MAX) continue;
+      const named = offers.find((it) => isRecent(host.room, it) && has.has(it.tagHex));
+      if (named) this.#cutMs.set(device, named.entry.timeMs);
+    }
   }
 
   readonly isAway = (device: string): boolean => {
@@ -41,8 +50,10 @@ export class FileRecipients {
     const to = entry.whisperTo?.userId;
     const all = this.#recipients.get(to) ?? this.#list(to);
     this.#recipients.set(to, all);
+    // A device whose status is full says that it wants the older files that it lacks.
+    const isCut = (device: string) => entry.timeMs <= (this.#cutMs.get(device) ?? -Infinity);
     const hasIt = (device: string) =>
-      isInStatus(device) || entry.transfer.holders?.includes(device);
+      isInStatus(device) || isCut(device) || entry.transfer.holders?.includes(device);
     return all.filter((devices) => !devices.some(hasIt));
   }
 

@@ -41,6 +41,10 @@ export function pointerOf({ file }: OfferedFile): Range {
   return [file.blocks, file.blocks + 1];
 }
 
+export function blocksIn(ranges: readonly Range[]): number {
+  return ranges.reduce((sum, [from, to]) => sum + to - from, 0);
+}
+
 export function covers(listed: readonly Range[], range: Range): boolean {
   return rangesWithout(range, listed).length === 0;
 }

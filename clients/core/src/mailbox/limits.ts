@@ -62,11 +62,16 @@ export const DUE_DROPS_MAX = 1_024;
 /** Blocks in one `put` and in one `read`. Requests begin with one block, and grow while they are quick. */
 export const PUT_BLOCKS_MAX = 7;
 export const READ_BLOCKS_MAX = 15;
+export const POINTERS_AT_ONCE = 64;
+/** Finding the due pointers takes a pass over all offers. While the backup gets many files, only this many passes are made. */
+export const MAIL_PASSES_MAX = 16;
 export const QUICK_REQUEST_MS = 2_000;
 /** Files change many times a second while they move. */
 export const FILES_DELAY_MS = 100;
 /** How often the author looks whether a recipient who lacks a file has gone away. */
 export const RECIPIENTS_CHECK_MS = 5_000;
+/** [BOX-26] A device that may upload a file waits this long for each one that goes first. A request with blocks takes 2 seconds. */
+export const HELPER_TURN_MS = 5_000;
 /** A file waits this long for the first read of the backup, and then goes to the mailbox until that read has ended. */
 export const BACKUP_WAIT_MS = 5_000;
 

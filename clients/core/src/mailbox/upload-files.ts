@@ -1,20 +1,25 @@
 // [BOX-17] Uploads the files that somebody lacks who is away. The box's list says where an upload goes on.
 
-import { BLOCK_BYTES, fromHex, toHex } from '@rockpool/protocol';
+import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import { logIdOf } from '../records/logs/device-log.ts';
-import { recordPlace } from '../records/logs/entry-id.ts';
 import type { MailboxFile } from '../view/mailbox.ts';
-import type { NewItem } from './box.ts';
 import { FileRecipients } from './file-recipients.ts';
-import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
-import { BACKUP_WAIT_MS, PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
-import { cipherFor, isRecent, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
+import { type BackupRoute, blocksIn, covers, pointerOf } from './file-routes.ts';
+import { HelperTurns } from './helper-turns.ts';
+import {
+  BACKUP_WAIT_MS,
+  MAIL_PASSES_MAX,
+  POINTERS_AT_ONCE,
+  PUT_BLOCKS_MAX,
+  TROUBLE_SHOWN_MS,
+} from './limits.ts';
+import { isRecent, type OfferedFile, type Offers, Pace } from './offers.ts';
 import type { OwnItems } from './own-items.ts';
 import type { DeviceStatus, Statuses } from './statuses.ts';
 import { NotNow } from './task.ts';
+import { uploadBlocks } from './upload-blocks.ts';
 import type { UploadCounts } from './upload-counts.ts';
-import { lifeOf, type UploadHost, writtenMsOf } from './upload-records.ts';
+import { lifeOf, type UploadHost } from './upload-records.ts';
 
 export interface FileUploadHost extends UploadHost {
   readonly statuses: Statuses;
@@ -42,6 +47,7 @@ export class FileUploader {
   readonly #host: FileUploadHost;
   readonly #counts: UploadCounts;
   readonly #pace: Pace;
+  readonly #turns: HelperTurns;
   /** By entry: when the mailbox refused the file for lack of room. */
   readonly #refusedMs = new Map<string, number>();
   /** Since when a file has been waiting for the first read of the backup. */
@@ -51,6 +57,7 @@ export class FileUploader {
     const { clock } = host.room.host.platform;
     this.#host = host;
     this.#counts = host.counts.files;
+    this.#turns = new HelperTurns(host.room);
     this.#pace = new Pace(clock, PUT_BLOCKS_MAX);
   }
 
@@ -74,22 +81,34 @@ export class FileUploader {
     const undecided = open.filter(({ demand }) => demand === 'online');
     this.hasUndecided = undecided.some(({ offer }) => offer.entry.deviceId === room.deviceId);
     const due = open.filter((it) => it.demand === 'away' && !this.#staysEvicted(it.offer));
-    const mailed = due.filter(({ offer, route }) => route === 'blocks' && !this.#wasRefused(offer));
+    const forMail = due.filter(
+      ({ offer, route }) => route !== 'backup' && !this.#wasRefused(offer),
+    );
+    const begun = this.#turns.choose(
+      new Map(forMail.map((it) => [it.offer, blocksIn(this.#missing(it))])),
+    );
+    const { blocks: mailed = [], pointer: pointers = [] } = Object.groupBy(
+      forMail.filter(({ offer }) => begun.has(offer.entry.id)),
+      ({ route }) => route,
+    );
     this.uploading = new Set(mailed.map(({ offer }) => offer.entry.id));
     const saving = due.filter(({ route }) => route === 'backup');
     if (saving.length > 0) backup().uploadSoon();
     // A pointer from before the backup lost the file must be written again, or it would wake nobody.
     for (const { offer } of saving)
       if (covers(this.#listed(offer), pointerOf(offer))) this.#counts.distrust(offer.entry.id);
-    const pointer = due.find(({ offer, route }) => route === 'pointer' && !this.#wasRefused(offer));
     // The smallest first, so that a photo does not wait behind a film.
-    const next = pointer ?? mailed.sort((a, b) => a.offer.file.size - b.offer.file.size)[0];
-    if (next === undefined) return due.length + undecided.length > 0 ? 'waiting' : 'done';
+    const smallest = mailed.sort((a, b) => a.offer.file.size - b.offer.file.size).slice(0, 1);
+    const next = pointers.length > 0 ? pointers.slice(0, POINTERS_AT_ONCE) : smallest;
+    if (next.length === 0) return due.length + undecided.length > 0 ? 'waiting' : 'done';
     await this.#upload(next).catch((cause: unknown) => {
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
-      this.#refusedMs.set(next.offer.entry.id, room.host.platform.clock.nowMs());
+      const nowMs = room.host.platform.clock.nowMs();
+      for (const { offer } of next) this.#refusedMs.set(offer.entry.id, nowMs);
     });
-    return 'uploaded';
+    // Another pass would find one more pointer, and so go over all offers for each file that the backup gets.
+    const isBehindBackup = saving.length > MAIL_PASSES_MAX && next.length === forMail.length;
+    return isBehindBackup && mailed.length === 0 ? 'waiting' : 'uploaded';
   }
 
   /** Leaves out the files of others that nobody lacks. */
@@ -109,7 +128,7 @@ export class FileUploader {
       if (demand === 'away') this.#waitingSinceMs = sinceMs;
       return backup.isTooSlowFor(offer) || nowMs >= sinceMs + BACKUP_WAIT_MS ? 'blocks' : 'backup';
     };
-    const recipients = new FileRecipients(this.#host);
+    const recipients = new FileRecipients(this.#host, offers);
     return offers.flatMap((offer) => {
       const demand = this.#demandFor(offer, recipients);
       const isListed =
@@ -241,62 +260,13 @@ export class FileUploader {
       return [[entry.id, { state: route === 'pointer' ? 'left' : 'noRoom' }]];
     const uploaded = route === 'blocks' ? listed : this.#host.backup().blocksOf(offer);
     const unlisted = rangesWithout([0, file.blocks], uploaded);
-    const blocks = unlisted.reduce((rest, [from, to]) => rest - (to - from), file.blocks);
+    const blocks = file.blocks - blocksIn(unlisted);
     return [[entry.id, { state: 'uploading', bytes: Math.min(file.size, blocks * BLOCK_BYTES) }]];
   }
 
-  async #upload(plan: Plan): Promise<void> {
-    await uploadBlocks(this.#host, plan.offer, this.#missing(plan), this.#pace);
-    this.#refusedMs.delete(plan.offer.entry.id);
+  async #upload(plans: readonly Plan[]): Promise<void> {
+    const parts = plans.map((plan) => ({ offer: plan.offer, missing: this.#missing(plan) }));
+    await uploadBlocks(this.#host, parts, this.#pace);
+    for (const { offer } of plans) this.#refusedMs.delete(offer.entry.id);
   }
-}
-
-/** Makes one request with the first of the missing blocks, or with the pointer. */
-export async function uploadBlocks(
-  { room, box, keys, index, counts }: Omit<UploadHost, 'needs'>,
-  offer: OfferedFile,
-  [[from, end] = [0, 0]]: readonly Range[],
-  pace: Pace,
-): Promise<void> {
-  const { entry, file } = offer;
-  const to = Math.min(end, from + pace.blocks);
-  const record = await room.record(entry.id);
-  const before = record && keys.rules.beforeFor(record.header);
-  // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
-  if (before === undefined || !keys.rules.admits(room.userId, before))
-    return counts.files.add(entry.id, [0, file.blocks + 1]);
-  const isPointer = from === file.blocks;
-  if (!isPointer) await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
-  const key = await keys.forSealing(before);
-  const [logKey, seq] = recordPlace(entry.id);
-  const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
-  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
-  const writtenMs = await writtenMsOf(room, record ? [record] : []);
-  const reader =
-    entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
-  const itemOf = async (block: number): Promise<NewItem> => {
-    const [data, proof] = isPointer
-      ? [new Uint8Array(0), []]
-      : await Promise.all([file.readBlock(block), file.proof(block)]);
-    if (data === undefined || proof === undefined) {
-      await room.host.swarm.checkOriginal(file.id);
-      throw new NotNow('later');
-    }
-    const place = { kind: 'file', name, from: block, to: block + 1 } as const;
-    return {
-      ...place,
-      lifeMs,
-      writtenMs,
-      data: await sealBlock(cipher, place, data, proof),
-      ...(reader && { reader }),
-    };
-  };
-  const items = await Promise.all(Array.from({ length: to - from }, (_, at) => itemOf(from + at)));
-  keys.checkSealing([key]);
-  await (isPointer ? box.put(items) : pace.time(() => box.put(items)));
-  await index.update();
-  counts.files.add(entry.id, [from, to]);
-  // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
-  const stream = room.files.ofEntry(entry.id) === undefined && box.own('file', name);
-  if (stream) await box.drop([{ stream, range: [0, file.blocks + 1] }]);
 }

@@ -148,7 +148,7 @@ function filterOf(query: SearchQuery): Filter {
 
 /** Returns more hits than the limit if there are more, so that the caller can tell. */
 async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<readonly Message[]> {
-  const entries = await room.allFiles();
+  const entries = await (filter.entryIds ? room.allEntries() : room.allFiles());
   const { ignored } = room.view();
   const isHit = (entry: Message) =>
     matches(entry, filter) &&

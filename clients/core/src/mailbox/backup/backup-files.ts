@@ -7,12 +7,13 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
-import { covers } from '../file-routes.ts';
+import { blocksIn, covers } from '../file-routes.ts';
+import { HelperTurns } from '../helper-turns.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
 import { cipherFor, isRecent, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
-import { uploadBlocks } from '../upload-files.ts';
+import { uploadBlocks } from '../upload-blocks.ts';
 import { lifeOf } from '../upload-records.ts';
 import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
@@ -21,6 +22,7 @@ import { StoredListing } from './stored-listing.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
+  readonly turns: HelperTurns;
   /** The entries that were sent since the room opened. Their upload needs no listing. */
   readonly sent = new Set<Id>();
   /** With the box and the index of the files. */
@@ -34,6 +36,8 @@ export class BackupFiles {
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
   readonly #failed = new Map<Id, string>();
 
+  /** An upload ran beside the first look, which therefore got no cursor. The next upload waits for a look, or none would get one. */
+  #wasOvertaken = false;
   /** When the running call of `uploadSome` began. */
   #uploadingSinceMs = Infinity;
 
@@ -45,6 +49,7 @@ export class BackupFiles {
     this.#stored = new StoredListing(room, box, index);
     this.#offers = new Offers(room, { isForBackup: true });
     this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
+    this.turns = new HelperTurns(room);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
   }
 
@@ -82,6 +87,7 @@ export class BackupFiles {
         return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
       };
       await box.look();
+      this.#wasOvertaken = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
       // A stream of an offer that has not been read may have replaced one in a settled row.
@@ -258,6 +264,13 @@ export class BackupFiles {
     return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
+  /** [BOX-26] Those of them that no other device is expected to upload first. */
+  dueHere(): readonly OfferedFile[] {
+    const due = this.due();
+    const begun = this.turns.choose(new Map(due.map((it) => [it, blocksIn(this.#missing(it))])));
+    return due.filter(({ entry }) => begun.has(entry.id));
+  }
+
   isOwn({ entry }: OfferedFile): boolean {
     return this.#host.needs.isOwn(recordPlace(entry.id)[0]);
   }
@@ -267,9 +280,10 @@ export class BackupFiles {
     if (!this.#isDue(offer)) return false;
     this.#uploadingSinceMs = this.#host.room.scope.nowMs();
     try {
-      if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.knows(offer)) await this.look();
+      const isOnlyUploader = this.isOwn(offer) && this.#isNew(offer);
+      if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.look();
       const missing = this.#missing(offer);
-      if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
+      if (missing.length > 0) await uploadBlocks(this.#host, [{ offer, missing }], this.#pace);
       return missing.length > 0;
     } finally {
       this.#uploadingSinceMs = Infinity;

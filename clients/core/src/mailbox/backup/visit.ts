@@ -12,6 +12,8 @@ import { type BackupRoute, type BackupState, covers, type MailRoute } from '../f
 import {
   CONFIRMATION_WAIT_MS,
   FEW_MEMBERS,
+  HELPER_TURN_MS,
+  MAIL_PASSES_MAX,
   PUT_BLOCKS_MAX,
   TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
@@ -461,10 +463,13 @@ export class Visit implements BackupRoute {
   async #uploadFiles(): Promise<void> {
     const { room } = this.#parts;
     await room.allEntries();
-    if (this.files.lacksRows) await this.files.look();
+    if (this.files.lacksRows || this.files.turns.isWaiting) await this.files.look();
     try {
       const count = room.entries.fileEntries().length;
-      for (const next of this.files.due()) {
+      const due = this.files.dueHere();
+      if (this.files.turns.isWaiting && this.#mayUpload) this.tasks.upload.runAfter(HELPER_TURN_MS);
+      const toldEvery = Math.ceil(due.length / MAIL_PASSES_MAX);
+      for (const [at, next] of due.entries()) {
         if (!this.#mayUpload || (this.#isPatient && !this.files.isOwn(next))) return;
         // People wait for the mailbox, and a phone has one line for both.
         const isMailed = this.#mail.isUploading(next.entry.id) && !this.#failures.has('upload');
@@ -473,7 +478,7 @@ export class Visit implements BackupRoute {
         this.#onSaving('upload');
         while (this.#mayUpload && (await this.files.uploadSome(next))) {
           this.#failures.delete('upload');
-          this.#mail.onBackupChanged(true);
+          if (at % toldEvery === 0) this.#mail.onBackupChanged(true);
           // A new file must not wait behind the earlier ones.
           if (room.entries.fileEntries().length !== count) return void this.tasks.upload.run();
         }

@@ -38,7 +38,10 @@ export class StoredMessages {
       ...records.flatMap((record) => [toHex(record.id), logs().formerId(record) ?? []].flat()),
     ]);
     const shown = before.map((entry) => find(entry.id) ?? entry);
-    const read = await Promise.all(records.map((record) => this.of(record)));
+    for (const record of records) await this.#showOffer(record);
+    const read = await Promise.all(
+      records.map((it) => (it.header.kind === 'file' ? this.#shown(it) : this.of(it))),
+    );
     return [...shown, ...read.flatMap((entry) => entry ?? [])];
   }
 

@@ -70,6 +70,15 @@ t.test('[FILE-26] the list of files, the search and the storage have the old fil
   t.equal(backedUp().length, COUNT + 1, 'nothing was uploaded again');
 });
 
+t.test('[FILE-26] a search for one id reads no other old file', async (t) => {
+  await shown(async (it) => {
+    const { hits } = await it.succeeds(it.rockpool.search({ entryIds: [firstId] }));
+    t.match(hits, [{ entry: { id: firstId, name: 'first.jpg' } }]);
+    await world.time.pass(3_000);
+    t.equal(it.pool.hasOlderFiles, true);
+  });
+});
+
 t.test('[FILE-26] a reply quotes an old file, and reads no other', async (t) => {
   await shown((it) => it.succeeds(it.rockpool.sendText(it.pool.id, 'this', { replyTo: firstId })));
   await shown((it) => {

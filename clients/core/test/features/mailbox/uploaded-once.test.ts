@@ -1,6 +1,7 @@
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import type { Id } from '../../../src/index.ts';
+import { STATUS_FILES_MAX } from '../../../src/mailbox/limits.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { deliveryMark } from '../../../src/pool/delivery/delivery-mark.ts';
 import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
@@ -192,4 +193,64 @@ t.test('[BOX-17] a pass over the files lists the devices once', async (t) => {
     await fileUploader.uploadSome();
     t.equal(calls().length, 1);
   });
+});
+
+async function sixOnline() {
+  const { world, mailbox, a, b, c } = await threeApart();
+  const helpers = [b];
+  while (helpers.length < 5)
+    helpers.push((await joinApart(world, await visit(a, (it) => it.inviteFragment()))).place);
+  for (const place of [a, c]) await visit(place);
+  mailbox.roundTripMs = 150;
+  const online = [a, ...helpers].map((place) => place.open());
+  await world.time.pass(10_000);
+  return { world, mailbox, online, absent: c };
+}
+
+t.test('[BOX-26] one member uploads a photo whose sender has gone', async (t) => {
+  const { world, mailbox, online, absent } = await sixOnline();
+  const [sender, ...others] = online as [TestClient, ...TestClient[]];
+  for (const box of [mailbox, mailbox.backup]) box.state = 'silent';
+  const id = await send(sender);
+  await world.time.pass(1_000);
+  await sender.stop();
+  for (const box of [mailbox, mailbox.backup]) box.state = 'up';
+  const before = uploadsTo(mailbox.backup);
+  await world.time.pass(180_000);
+  t.same([blocksIn(mailbox.backup), uploadsTo(mailbox.backup) - before], [BLOCKS, 1]);
+  for (const it of others) await it.stop();
+  t.equal(await stateAt(absent, id), 'complete');
+});
+
+t.test('[BOX-26] one member mails a photo when the backup is turned off', async (t) => {
+  const { world, mailbox, online, absent } = await sixOnline();
+  const [owner, sender, ...others] = online as [TestClient, TestClient, ...TestClient[]];
+  const id = await send(sender);
+  await world.time.pass(20_000);
+  await sender.stop();
+  await owner.succeeds(owner.rockpool.setBackup(owner.pool.id, false));
+  await world.time.pass(60_000);
+  t.same([blocksIn(mailbox), uploadsTo(mailbox)], [BLOCKS, 1]);
+  for (const it of [owner, ...others]) await it.stop();
+  t.equal(await stateAt(absent, id), 'complete');
+});
+
+t.test('[BOX-17] [BOX-24] many files need few requests, and none goes twice', async (t) => {
+  const count = STATUS_FILES_MAX + 20;
+  const { world, mailbox, a, b, c } = await threeApart();
+  const sum = (box: FakeMailbox, name: string) =>
+    box.requests.filter((it) => it.name === name).length;
+  await visit(a, async ({ rockpool, pool }) => {
+    const offers = Array.from({ length: count }, (_, at) =>
+      rockpool.offerFile(pool.id, fileOf(`${at}.jpg`, Uint8Array.of(at, at >> 8), 'image/jpeg')),
+    );
+    await world.time.settled(Promise.all(offers));
+    await world.time.pass(30_000);
+  });
+  t.equal(itemsIn(mailbox).length, count);
+  t.ok(sum(mailbox, 'put') < 60, 'pointers share requests');
+  t.ok(sum(mailbox.backup, 'look') < 60, 'the backup is not listed for each file');
+  for (const place of [b, c]) await visit(place, () => world.time.pass(30_000));
+  await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
+  t.equal(itemsIn(mailbox).filter(({ from }) => from === 0).length, 0, 'all have all');
 });

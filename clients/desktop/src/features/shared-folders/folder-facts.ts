@@ -14,7 +14,7 @@ import type {
   SharedFolder,
   SomePaths,
 } from './folder-rows.ts';
-import { isOnDemand } from './folder-settings.ts';
+import { isOnDemand, isWanted } from './folder-settings.ts';
 import { NAMED_FILES_MAX } from './limits.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 import { unsentOf } from './unsent.ts';
@@ -231,7 +231,10 @@ export function countsOf(folder: Folder): FolderCounts {
     binUsedBytes: bin.bytes,
     ...(binLoss && { binLoss }),
   };
+  const { isBusy } = puller;
   for (const path of ledger.lackedPaths()) {
+    // Planning reads the index, and a computer may leave out most of a large folder.
+    if (!(isBusy || isWanted(settings, path) || ledger.held(path))) continue;
     const plan = puller.plan(path);
     if (!('target' in plan) || plan.action === 'adopt' || plan.target.kind !== 'file') continue;
     counts.neededFiles++;

@@ -69,18 +69,21 @@ export async function followRenames(parts: FolderParts, renames: ReadonlyMap<str
     await parts.change({ wanted: wanted.map(moved), freed: freed.map(moved) });
   }
   const writer = drawWriter();
-  const changes = [...(ledger.lacked.files > 0 ? ledger.index.paths() : [])].flatMap((path) => {
-    const [target, to] = [ledger.index.target(path), moved(path)];
-    const isTaken = (ledger.index.target(to)?.kind ?? 'deleted') !== 'deleted';
-    if (!target || target.kind === 'deleted' || isTaken || ledger.held(path)) return [];
-    // Only files that are not fetched move. A file being fetched may be replaced before it arrives, and then no device would have
-    // it for the new path.
-    const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
-    if (!isLeftOut || !isFolderPath(to)) return [];
-    return [
-      overruling(ledger.index, path, DELETED, writer),
-      overruling(ledger.index, to, target, writer),
-    ];
-  });
+  const tops = ledger.lacked.files > 0 ? [...renames.keys()] : [];
+  const changes = [...new Set(tops.flatMap((top) => [...ledger.index.paths(top)]))].flatMap(
+    (path) => {
+      const [target, to] = [ledger.index.target(path), moved(path)];
+      const isTaken = (ledger.index.target(to)?.kind ?? 'deleted') !== 'deleted';
+      if (!target || target.kind === 'deleted' || isTaken || ledger.held(path)) return [];
+      // Only files that are not fetched move. A file being fetched may be replaced before it arrives, and then no device would have
+      // it for the new path.
+      const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
+      if (!isLeftOut || !isFolderPath(to)) return [];
+      return [
+        overruling(ledger.index, path, DELETED, writer),
+        overruling(ledger.index, to, target, writer),
+      ];
+    },
+  );
   if (changes.length > 0) await parts.publish(changes);
 }

@@ -1,0 +1,51 @@
+// [BOX-26] Several devices may upload another device's file. They go one after another, or each would store a copy.
+
+import type { Room } from '../pool/room.ts';
+import type { Id } from '../view/entries.ts';
+import { HELPER_TURN_MS } from './limits.ts';
+import type { OfferedFile } from './offers.ts';
+
+export class HelperTurns {
+  /** The last call of `choose` has left files to other devices. */
+  isWaiting = false;
+  readonly #room: Room;
+  /** By entry: the blocks that were missing at the last call, and since when the file has been due. */
+  #waiting = new Map<Id, { readonly blocks: number; readonly sinceMs: number }>();
+  /** The entries whose turn has come. */
+  #begun = new Set<Id>();
+  /** When another device was last seen to upload one of the waiting files. */
+  #progressMs = -Infinity;
+
+  constructor(room: Room) {
+    this.#room = room;
+  }
+
+  /** Returns the entries that this device uploads now. `due` has the number of blocks that the box lacks of each file. */
+  choose(due: ReadonlyMap<OfferedFile, number>): ReadonlySet<Id> {
+    const nowMs = this.#room.scope.nowMs();
+    const missing = new Map([...due].map(([{ entry }, blocks]) => [entry.id, blocks]));
+    if ([...this.#waiting].some(([id, { blocks }]) => (missing.get(id) ?? 0) < blocks))
+      this.#progressMs = nowMs;
+    const [waited, begun] = [this.#waiting, this.#begun];
+    [this.#waiting, this.#begun] = [new Map(), new Set()];
+    for (const [{ entry }, blocks] of due) {
+      const sinceMs = waited.get(entry.id)?.sinceMs ?? nowMs;
+      const turnMs = Math.max(sinceMs, this.#progressMs) + this.#rank(entry) * HELPER_TURN_MS;
+      if (begun.has(entry.id) || nowMs >= turnMs) this.#begun.add(entry.id);
+      else this.#waiting.set(entry.id, { blocks, sinceMs });
+    }
+    this.isWaiting = this.#waiting.size > 0;
+    return this.#begun;
+  }
+
+  /** The number of online devices that are known to have the file, and go first: its author's, and those with lower ids. */
+  #rank(entry: OfferedFile['entry']): number {
+    const { id, deviceId, host, members, away } = this.#room;
+    const author = members.newestId(entry.deviceId);
+    if (author === deviceId || !('transfer' in entry)) return 0;
+    const isOnline = (device: string) =>
+      host.mesh.path(id, device).path !== 'offline' && !away.has(device);
+    const before = (entry.transfer.holders ?? []).filter((it) => it < deviceId);
+    return [...new Set([author, ...before])].filter(isOnline).length;
+  }
+}

@@ -1,0 +1,78 @@
+// [BOX-16] Seals blocks of files, or their pointers, and puts them into a box.
+
+import { BLOCK_BYTES, fromHex } from '@rockpool/protocol';
+import type { Range } from '@rockpool/protocol/mailbox';
+import { logIdOf } from '../records/logs/device-log.ts';
+import { recordPlace } from '../records/logs/entry-id.ts';
+import type { NewItem } from './box.ts';
+import { cipherFor, type OfferedFile, type Pace, sealBlock } from './offers.ts';
+import { NotNow } from './task.ts';
+import { lifeOf, type UploadHost, writtenMsOf } from './upload-records.ts';
+
+type Host = Omit<UploadHost, 'needs'>;
+
+interface DueFile {
+  readonly offer: OfferedFile;
+  readonly missing: readonly Range[];
+}
+
+/** Makes one request with the first of the missing blocks of each file, or with its pointer. */
+export async function uploadBlocks(host: Host, due: readonly DueFile[], pace: Pace): Promise<void> {
+  const { room, box, keys, index, counts } = host;
+  const parts = [];
+  // In turn, because the first may make the key for all.
+  for (const { offer, missing } of due) {
+    const [from, end] = missing[0] ?? [0, 0];
+    const part = await sealed(host, offer, [from, Math.min(end, from + pace.blocks)]);
+    if (part !== undefined) parts.push(part);
+  }
+  if (parts.length === 0) return;
+  keys.checkSealing(parts.map(({ key }) => key));
+  const items = parts.flatMap((it) => it.items);
+  await (parts.every((it) => it.isPointer) ? box.put(items) : pace.time(() => box.put(items)));
+  await index.update();
+  for (const { offer, range } of parts) counts.files.add(offer.entry.id, range);
+  for (const { offer, name } of parts) {
+    // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
+    const stream = room.files.ofEntry(offer.entry.id) === undefined && box.own('file', name);
+    if (stream) await box.drop([{ stream, range: [0, offer.file.blocks + 1] }]);
+  }
+}
+
+/** Undefined if this device may not upload the file. */
+async function sealed({ room, keys, counts }: Host, offer: OfferedFile, range: Range) {
+  const [{ entry, file }, [from, to]] = [offer, range];
+  const record = await room.record(entry.id);
+  const before = record && keys.rules.beforeFor(record.header);
+  // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
+  if (before === undefined || !keys.rules.admits(room.userId, before))
+    return void counts.files.add(entry.id, [0, file.blocks + 1]);
+  const isPointer = from === file.blocks;
+  if (!isPointer) await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+  const key = await keys.forSealing(before);
+  const [logKey, seq] = recordPlace(entry.id);
+  const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
+  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
+  const writtenMs = await writtenMsOf(room, record ? [record] : []);
+  const reader =
+    entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
+  const itemOf = async (block: number): Promise<NewItem> => {
+    const [data, proof] = isPointer
+      ? [new Uint8Array(0), []]
+      : await Promise.all([file.readBlock(block), file.proof(block)]);
+    if (data === undefined || proof === undefined) {
+      await room.host.swarm.checkOriginal(file.id);
+      throw new NotNow('later');
+    }
+    const place = { kind: 'file', name, from: block, to: block + 1 } as const;
+    return {
+      ...place,
+      lifeMs,
+      writtenMs,
+      data: await sealBlock(cipher, place, data, proof),
+      ...(reader && { reader }),
+    };
+  };
+  const items = await Promise.all(Array.from({ length: to - from }, (_, at) => itemOf(from + at)));
+  return { offer, range, isPointer, key, name, items };
+}
