@@ -7,6 +7,7 @@ import { readFolderFrame } from '@rockpool/protocol/live';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import {
+  countsOf,
   devicesOf,
   hasSecondCopy,
   needsWriter,
@@ -181,6 +182,8 @@ t.test('files that are not fetched move with their directory', async (t) => {
     'the names arrive',
     () => pathsOf(b.folder, '').length === 4 && b.state === 'upToDate',
   );
+  const plans = t.capture(b.folder.puller, 'plan', b.folder.puller.plan);
+  t.same([countsOf(b.folder).neededFiles, plans().length], [0, 0], 'counting plans none of them');
   renameSync(b.at('in'), b.at('out'));
   await holds(a, { out: '/', 'out/one': 'in/one', 'out/deep': '/', 'out/deep/two': 'in/deep/two' });
   t.strictSame(b.folder.settings.wanted, ['out/one']);
