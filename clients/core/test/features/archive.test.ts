@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { encodePart, type HistoryPart, readPart } from '../../src/features/archive/history-file.ts';
 import { importInWords } from '../../src/features/archive/import-in-words.ts';
+import { WholeHistory } from '../../src/features/archive/whole-history.ts';
 import type { ArchivedFile, ArchiveReader, BoardUpdate } from '../../src/index.ts';
 import { act, say, userOf } from '../../testing/conversation.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
@@ -82,6 +83,55 @@ t.test('an export does not look up the recent messages that replies quote', asyn
   const lookups = lists.args().filter(([prefix]) => !prefix.startsWith('record'));
   t.same(lookups, []);
   await stopAll(a, b);
+});
+
+t.test('an export reads a history once, and again only if it is too long to keep', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  await b.stop();
+  const texts = Array.from({ length: 250 }, (_, at) => `message ${at}`);
+  await world.time.settled(Promise.all(texts.map((text) => a.rockpool.sendText(a.pool.id, text))));
+  const { files } = await a.succeeds(a.rockpool.exportPools());
+  const lists = t.capture(placeA.store, 'list', placeA.store.list);
+  const read = async () => {
+    const reads: boolean[] = [];
+    let all = '';
+    for (const { path, content } of files.filter(({ path }) => path.startsWith('Harbour/'))) {
+      for await (const piece of content()) all += Buffer.from(piece).toString('latin1');
+      reads.push(lists().length > 0 === path.endsWith('.html'));
+    }
+    t.same(reads, [true, true, true], 'only the first file reads the store');
+    return all.match(/message 249/g)?.length ?? 0;
+  };
+  t.equal(await read(), 3);
+  await act(a, (it, pool) => it.retract(pool, a.pool.entries.at(-1)?.id ?? ''));
+  t.equal(await read(), 0, 'saving it again leaves out what was deleted');
+
+  const history = new WholeHistory(a.room.logs, a.room.entries);
+  const withLimit = async (bytes?: number) => {
+    await Array.fromAsync(history.readEntries(bytes));
+    lists();
+    const all = [await Array.fromAsync(history.entries()), await Array.fromAsync(history.wires())];
+    return { all, hasRead: lists().length > 0 };
+  };
+  t.same(await withLimit(50_000), { all: (await withLimit()).all, hasRead: true });
+  await a.stop();
+});
+
+t.test('an import stores the records of many parts together', async (t) => {
+  withoutDefaults(t);
+  const { world, a, b, placeB } = await twoInAPool();
+  await b.stop();
+  const texts = Array.from({ length: 250 }, (_, at) => `message ${at}`);
+  await world.time.settled(Promise.all(texts.map((text) => a.rockpool.sendText(a.pool.id, text))));
+  const contents = await exported(a);
+  await a.stop();
+  const to = placeB.open();
+  await to.until('opened', () => to.view.pools.length === 1);
+  const writes = t.capture(placeB.store, 'write', placeB.store.write);
+  t.match(await to.succeeds(to.rockpool.importPools(archiveOf(contents))), { messages: 250 });
+  const withRecords = writes.args().filter(([rows]) => rows.some(([key]) => /^record\//.test(key)));
+  t.equal(withRecords.length, 1);
+  await to.stop();
 });
 
 t.test(

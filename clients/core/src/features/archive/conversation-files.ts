@@ -7,8 +7,6 @@ import type { Entry, FileEntry, PersonView, TextEntry } from '../../view/entries
 
 export interface Conversation {
   readonly pool: { readonly id: string; readonly name: string };
-  /** Oldest first. */
-  entries(): AsyncIterable<Entry>;
   /** The path of an offered file beside the conversation; undefined if this device does not have it. */
   pathOf(entry: FileEntry): string | undefined;
   /** A name that tells the person apart from all others. */
@@ -31,8 +29,13 @@ const IMAGES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avi
 /** No playlists, which would make the browser fetch the addresses in them. */
 const AUDIO = /^audio\/(ogg|webm|mp4|mpeg|wav|flac)(;|$)/;
 
-export async function* htmlPieces(conversation: Conversation): AsyncIterable<string> {
-  const { pool, entries, pathOf, nameOf } = conversation;
+/** Oldest first. */
+type Entries = Iterable<Entry> | AsyncIterable<Entry>;
+
+export async function* htmlPieces(
+  { pool, pathOf, nameOf }: Conversation,
+  entries: Entries,
+): AsyncIterable<string> {
   const who = (person: PersonView) => `<bdi>${escaped(nameOf(person))}</bdi>`;
   const time = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
   const name = escaped(pool.name);
@@ -45,7 +48,7 @@ export async function* htmlPieces(conversation: Conversation): AsyncIterable<str
 <style>${STYLE}</style>
 <h1>${name}</h1>
 `;
-  for await (const entry of entries()) {
+  for await (const entry of entries) {
     const at = new Date(entry.timeMs);
     const when = `<time datetime="${at.toISOString()}">${escaped(time.format(at))}</time>`;
     if (entry.kind !== 'text' && entry.kind !== 'file') {
@@ -108,10 +111,13 @@ function escaped(text: string): string {
   return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
-export async function* jsonPieces({ pool, entries, pathOf }: Conversation): AsyncIterable<string> {
+export async function* jsonPieces(
+  { pool, pathOf }: Conversation,
+  entries: Entries,
+): AsyncIterable<string> {
   yield `{"version":1,"pool":${JSON.stringify(pool)},"messages":[`;
   let separator = '\n';
-  for await (const entry of entries()) {
+  for await (const entry of entries) {
     const { kind, author, timeMs } = entry;
     const time = new Date(timeMs).toISOString();
     const from = named(author);

@@ -41,13 +41,15 @@ async function exportPool(engine: FeatureContext, room: Room, folder: string): P
   const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
   const conversation: Conversation = {
     pool: { id: room.id, name: room.view().name },
-    entries: () => history.entries(),
     pathOf,
     nameOf: (person) => (isNameShared(person) ? nameWithId(person) : person.name),
   };
   const all: readonly ExportedFile[] = [
-    { path: 'messages.html', content: () => textOf(htmlPieces(conversation)) },
-    { path: 'messages.json', content: () => textOf(jsonPieces(conversation)) },
+    {
+      path: 'messages.html',
+      content: () => textOf(htmlPieces(conversation, history.readEntries())),
+    },
+    { path: 'messages.json', content: () => textOf(jsonPieces(conversation, history.entries())) },
     ...files,
     // The last file, so that an export that was interrupted is not taken for a complete one.
     { path: 'history.rockpool', content: () => historyOf(engine, room, history) },
@@ -117,7 +119,7 @@ async function* historyOf(
   // Expired notes may still wait for their deletion.
   const part = async () =>
     encodePart({ kind: 'records', records: await logs.expired.withoutOrphans(records.splice(0)) });
-  for await (const { wire } of history.records()) {
+  for await (const wire of history.wires()) {
     if (records.push(wire) >= PART_ITEMS_MAX) yield await part();
   }
   if (records.length > 0) yield await part();

@@ -16,7 +16,7 @@ import type { Room } from '../../pool/room.ts';
 import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
 import { readPart } from './history-file.ts';
-import { IMPORTED_LINK_BYTES_MAX } from './limits.ts';
+import { IMPORT_BATCH_BYTES, IMPORTED_LINK_BYTES_MAX } from './limits.ts';
 import { usersOf } from './users-of.ts';
 
 const HISTORY = 'history.rockpool';
@@ -98,22 +98,24 @@ async function importParts(
   counts: Counts,
 ): Promise<boolean> {
   const links = new ArchivedLinks();
-  let hasReadLinks = false;
-  for (;;) {
-    const part = await readKnownPart(file, counts);
-    if (part === undefined || part.kind === 'pool') return false;
-    if (part.kind === 'links') {
-      if (hasReadLinks || !links.add(part.ref, part.links)) return false;
-      continue;
+  let part = await readKnownPart(file, counts);
+  for (; part?.kind === 'links'; part = await readKnownPart(file, counts))
+    if (!links.add(part.ref, part.links)) return false;
+  if (part === undefined || part.kind === 'pool') return false;
+  await readChains(engine, room.ref, links);
+  while (part?.kind === 'records') {
+    const batch: WireRecord[] = [];
+    for (let bytes = 0; part?.kind === 'records' && bytes < IMPORT_BATCH_BYTES; ) {
+      batch.push(...part.records);
+      for (const { record, body } of part.records) bytes += record.length + (body?.length ?? 0);
+      part = await readKnownPart(file, counts);
     }
-    if (!hasReadLinks) await readChains(engine, room.ref, links);
-    hasReadLinks = true;
-    if (part.kind === 'end') return true;
-    counts.present += part.records.filter((wire) => isHeldText(room, wire)).length;
-    const { stored, refused } = await room.peers.sync.import(part.records);
+    counts.present += batch.filter((wire) => isHeldText(room, wire)).length;
+    const { stored, refused } = await room.peers.sync.import(batch);
     counts.messages += stored.filter(({ header, wire }) => isText(header, wire)).length;
     counts.refusedMessages += refused.length;
   }
+  return part?.kind === 'end';
 }
 
 /** Names and retracted messages are records too, but a person does not count them. */

@@ -1,19 +1,22 @@
 // All records and entries of a pool in the order of time, read from the store page by page.
 
-import { toHex } from '@rockpool/protocol';
+import { toHex, type WireRecord } from '@rockpool/protocol';
 import { countBefore } from '../../base/sorted-index.ts';
 import { isDroppable } from '../../pool/entries/entry-window.ts';
 import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import type { Entry, PersonView } from '../../view/entries.ts';
+import { EXPORT_KEPT_BYTES_MAX } from './limits.ts';
 
 /** With up to this many logs, each is read in long pages. With more, the pages are short, to save memory. */
 const FEW_LOGS = 100;
 /** Most replies quote one of this many messages before them. */
 const RECENT_MESSAGES = 1_000;
+/** About what the objects of a record and its entry take beside their contents. */
+const OBJECT_BYTES = 800;
 
 interface OpenLog {
   readonly record: HeldRecord;
@@ -29,6 +32,8 @@ export class WholeHistory {
   /** The entries that are always in memory. */
   readonly #others;
   #hasNotes = false;
+  /** What the last `readEntries` has read. Each is handed out once, so that no later export gets what was deleted since. */
+  #kept: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
 
   constructor(logs: PoolLogs, entries: PoolEntries) {
     this.#logs = logs;
@@ -60,7 +65,7 @@ export class WholeHistory {
   }
 
   /** All records, oldest first. The records of one log stay in order, whatever times its author claims. */
-  async *records(): AsyncIterable<HeldRecord> {
+  async *#records(): AsyncIterable<HeldRecord> {
     /** The log with the oldest next record is last. */
     const open: OpenLog[] = [];
     const advance = async (rest: OpenLog['rest']) => {
@@ -84,10 +89,37 @@ export class WholeHistory {
     }
   }
 
-  /** [CHAT-8] No pool shows the invites that travel through it. */
-  async *entries(): AsyncIterable<Entry> {
-    for await (const entry of this.#allEntries())
-      if (entry.kind !== 'text' || !(entry.isChatInvite || entry.addsTo)) yield entry;
+  /** Reads the entries from the store, and keeps them and their records for `entries` and `wires` if they are few enough. */
+  async *readEntries(keptBytesMax = EXPORT_KEPT_BYTES_MAX): AsyncIterable<Entry> {
+    this.#kept = {};
+    let kept: { entries: Entry[]; wires: WireRecord[] } | undefined = { entries: [], wires: [] };
+    let bytes = 0;
+    const keep = (record: HeldRecord) => {
+      // A text is in the record and in its entry.
+      bytes += 2 * sizeOf(record) + OBJECT_BYTES;
+      if (bytes > keptBytesMax) kept = undefined;
+      kept?.wires.push(record.wire);
+    };
+    for await (const entry of this.#allEntries(keep)) {
+      // [CHAT-8] No pool shows the invites that travel through it.
+      if (entry.kind === 'text' && (entry.isChatInvite || entry.addsTo)) continue;
+      kept?.entries.push(entry);
+      yield entry;
+    }
+    this.#kept = kept ?? {};
+  }
+
+  entries(): Iterable<Entry> | AsyncIterable<Entry> {
+    const { entries } = this.#kept;
+    this.#kept.entries = undefined;
+    return entries ?? this.readEntries(0);
+  }
+
+  async *wires(): AsyncIterable<WireRecord> {
+    const { wires } = this.#kept;
+    this.#kept = {};
+    if (wires !== undefined) yield* wires;
+    else for await (const { wire } of this.#records()) yield wire;
   }
 
   /** Showing the second logs adds the edits and reactions of all messages. They stay in memory. */
@@ -100,14 +132,15 @@ export class WholeHistory {
     this.#hasNotes = true;
   }
 
-  async *#allEntries(): AsyncIterable<Entry> {
+  async *#allEntries(onRecord: (record: HeldRecord) => void): AsyncIterable<Entry> {
     if (!this.#hasNotes) await this.#readNotes();
     const recent = new Map<string, Entry>();
     const oldest = recent.keys();
     const others = this.#others.values();
     const current = (entry: Entry) => this.#entries.find(entry.id) ?? entry;
     let other = others.next().value;
-    for await (const record of this.records()) {
+    for await (const record of this.#records()) {
+      onRecord(record);
       const message = await this.#entries.stored.of(record, recent);
       if (message === undefined) continue;
       recent.set(toHex(record.id), message);
