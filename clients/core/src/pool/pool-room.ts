@@ -142,7 +142,7 @@ export class PoolRoom {
       authorOf: authors.authorOf,
       citesOwnership: (record) => authors.citesOwnership(record),
       isUnconfirmed: authors.isUnconfirmed,
-      changed: () => this.#onRulesChanged(),
+      changed: (sinceMs) => this.#onRulesChanged(sinceMs),
     });
     // The rules read each record first, because the other readers depend on them.
     this.#readers.push(this.rules);
@@ -262,8 +262,8 @@ export class PoolRoom {
     this.host.onDeleted();
   }
 
-  #onRulesChanged(): void {
-    this.entries.onRulesChanged();
+  #onRulesChanged(sinceMs: number): void {
+    this.entries.onRulesChanged(sinceMs);
     this.keeping.check();
     this.peers.sync.onRulesChanged();
     this.topics.onMembersChanged();
@@ -409,10 +409,12 @@ export class PoolRoom {
   chainChanged(): void {
     const chain = this.host.chains.pool(this.ref);
     if (chain === undefined) return;
+    const before = this.members.state;
     const members = this.members.poolChanged(newestState(chain));
     this.entries.addChainLinks(chain, this.#state === 'loading');
     // Who may write and confirm depends on the roles.
-    if (this.rules.current !== DEFAULT_RULES) this.entries.marks.outdateAll();
+    if (this.rules.current !== DEFAULT_RULES && !this.authors.hasSameOwnersSince(before))
+      this.entries.marks.outdateAll();
     this.logs.chainChanged();
     this.#membersChanged(members);
   }

@@ -60,6 +60,22 @@ t.test('[CON-7] a newcomer who wrote before the rules came sees the message flag
   await stopAll(owner, newcomer);
 });
 
+t.test('a new rule or invite marks no earlier message again, but a new owner does', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  for (let at = 0; at < 30; at++) await say(b, `message ${at}`);
+  const asked = t.capture(a.room.rules, 'at', a.room.rules.at);
+  await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
+  await a.inviteFragment();
+  await world.time.pass(1_000);
+  t.ok(asked().length < 30);
+  const forced = await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+  await world.time.pass(1_000);
+  t.equal(messageAt(a, forced).isUnpermitted, true);
+  await act(a, (it, pool) => it.setRole(pool, userOf(b), 'owner'));
+  t.equal(messageAt(a, forced).isUnpermitted, undefined);
+  await stopAll(a, b);
+});
+
 t.test('[CON-7] a rule cannot be retracted', async (t) => {
   const { world, a, b } = await twoInAPool();
   const rule = { v: 1, key: 'writers', value: 'owners' } as const;

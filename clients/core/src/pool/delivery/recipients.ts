@@ -19,6 +19,7 @@ export class Recipients {
   readonly #chains: Pick<Chains, 'user'>;
   readonly #members: Members;
   #numbers: { readonly seq: number; readonly all: ReadonlySet<number> } | undefined;
+  #own: { entries: readonly Entry[]; byLog: ReturnType<typeof ownMessages> } | undefined;
   #last:
     | { members: readonly MemberView[]; basis: string; delivery: readonly Delivery[] }
     | undefined;
@@ -63,8 +64,9 @@ export class Recipients {
   ): readonly Delivery[] {
     if (this.all().size === 0) return [];
     const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
+    if (this.#own?.entries !== entries) this.#own = { entries, byLog: ownMessages(entries) };
     // For an imported log, only other devices can tell what was delivered.
-    const written = [...ownMessages(entries)].filter(
+    const written = [...this.#own.byLog].filter(
       ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );
     if (written.length === 0) return [];

@@ -404,7 +404,7 @@ export class PoolEntries {
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
     if (expired.length === 0) return [];
-    // A new rule outdates all marks, and an entry that leaves with outdated marks is read again.
+    // A new rule outdates marks, and an entry that leaves with outdated marks is read again.
     this.marks.refresh();
     const ids = expired.map(({ id }) => id);
     this.#remove(ids);
@@ -490,10 +490,10 @@ export class PoolEntries {
     else this.recountPrivate();
   }
 
-  onRulesChanged(): void {
+  onRulesChanged(sinceMs: number): void {
     this.#renameLines.onRulesChanged();
     this.settingLines.update();
-    this.marks.outdateAll();
+    this.marks.onRulesChanged(sinceMs);
     this.#recountAll();
   }
 

@@ -102,6 +102,14 @@ export class RecordAuthors {
     return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
   }
 
+  /** Whether the chain continues this state, and no later link has changed who the owners are. */
+  hasSameOwnersSince(state: PoolState): boolean {
+    const ownersIn = ({ members }: PoolState) =>
+      members.flatMap(({ role, user }) => (role === 'owner' ? toHex(user[1]) : [])).join();
+    const [owners, since] = [ownersIn(state), this.#states.slice(state.seq)];
+    return since[0] === state && since.every((it) => ownersIn(it) === owners);
+  }
+
   /** The link by which a member (hex) last joined. */
   joiningOf(user: string): { readonly seq: number; readonly timeMs: number } | undefined {
     const seq = this.#members.all().get(user)?.entry.joinedSeq;

@@ -188,9 +188,17 @@ export class EntryMarks {
     this.#outdated.add(id);
   }
 
-  /** Rules or roles have changed. */
+  /** Roles have changed, or what a device stores. */
   outdateAll(): void {
     for (const id of this.#origins.keys()) this.#outdated.add(id);
+  }
+
+  /** The marks of a message without notes depend only on the rules of its own time. */
+  onRulesChanged(sinceMs: number): void {
+    for (const [entry, { id, formerId, key }] of this.#origins) {
+      const mayHaveNotes = formerId !== undefined || this.#notes.about(id).length > 0;
+      if (key.ms >= sinceMs || mayHaveNotes) this.#outdated.add(entry);
+    }
   }
 
   /** Devices have reported what they store, or have come or gone. */

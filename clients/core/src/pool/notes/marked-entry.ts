@@ -57,7 +57,10 @@ export interface Marker {
   readonly notes: readonly NoteKind[];
   /** The fields that `mark` may return. */
   readonly fields: readonly (keyof MessageMarks)[];
-  /** Must not depend on the order in which the notes have arrived. It runs again when they change. */
+  /**
+   * Must not depend on the order in which the notes have arrived. It runs again when they change, and for a message with notes
+   * also when the rules change.
+   */
   mark(message: NotedMessage): MessageMarks;
   /** Its marks have names or roles of members, so they are made again when those change. */
   readonly followsMembers?: true;

@@ -73,7 +73,8 @@ export interface RulesHost {
   authorOf(record: HeldRecord): string | undefined;
   citesOwnership(record: HeldRecord): boolean;
   isUnconfirmed(position: Position): boolean;
-  changed(): void;
+  /** `at` gives the same rules as before for all times before `sinceMs`. */
+  changed(sinceMs: number): void;
 }
 
 /** The link that a record cites, and its time. They tell whether it was written before somebody joined. */
@@ -191,10 +192,19 @@ export class Rules {
       .sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));
     const isSame = (it: Change, at: number) => it.isUnconfirmed === this.#all[at]?.isUnconfirmed;
     if (all.length === this.#all.length && all.every(isSame)) return;
+    const former = this.#changes;
     this.#all = applied(all, () => true);
     this.#changes = applied(all, (it, before) => !it.isUnconfirmed || isCautious(it.rule, before));
-    this.#host.changed();
+    this.#host.changed(firstDifferenceMs(former, this.#changes));
   }
+}
+
+/** The earliest time among the changes after the common beginning of both lists. */
+function firstDifferenceMs(a: readonly Change[], b: readonly Change[]): number {
+  const index = a.findIndex(({ position }, at) => position !== b[at]?.position);
+  const common = index < 0 ? a.length : index;
+  const rest = [...a.slice(common), ...b.slice(common)];
+  return rest.reduce((ms, { key }) => Math.min(ms, key.ms), Number.POSITIVE_INFINITY);
 }
 
 function applied(all: readonly Change[], counts: (it: Change, before: PoolRules) => boolean) {
