@@ -7,6 +7,7 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
 import { labelOf, secretInfo } from '../../src/features/welcome/forms.ts';
+import { inviteAt } from '../../src/features/welcome/invites.ts';
 import { MESSAGE_ITEMS_MAX, WELCOMES_MAX } from '../../src/features/welcome/limits.ts';
 import type { PoolRules } from '../../src/index.ts';
 import type { Item } from '../../src/mailbox/box.ts';
@@ -434,4 +435,12 @@ t.test('[WEL-4] invites for one person do not displace a posted link', async (t)
     await say(it, 'Later');
   });
   t.match(await onDisk(link), 'Later');
+});
+
+t.test('the tag of a log in a welcome is computed once', async (t) => {
+  const { a, b } = await twoInAPool();
+  const tags = [1, 2].map(() => inviteAt(a.room, 1)?.tagOf(a.room.logs.ownKeys[0] ?? ''));
+  t.ok(tags[0]);
+  t.equal(tags[1], tags[0]);
+  await Promise.all([a.stop(), b.stop()]);
 });

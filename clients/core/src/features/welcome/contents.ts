@@ -14,6 +14,7 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import { messageOf, monthOf } from '../../records/logs/expiring-notes.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
+import type { Entry } from '../../view/entries.ts';
 import type { Layer } from './forms.ts';
 import { ANSWER_MONTHS, ANSWERS_MAX, MESSAGE_ITEMS_MAX, RECENT_MESSAGES_MAX } from './limits.ts';
 
@@ -65,7 +66,7 @@ export class Contents {
   async recent(): Promise<readonly Content[]> {
     const { entries } = this.#room;
     entries.marks.refresh();
-    const newest = newestForAll(entries.newest().filter(isTextOrFile));
+    const newest = newestForAll(entries.newest());
     const older = newestForAll(
       entries.marks.kept().filter(({ id }) => !newest.some((it) => it.id === id)),
     );
@@ -119,11 +120,13 @@ export class Contents {
   }
 }
 
-function newestForAll(messages: readonly Message[]): readonly Message[] {
-  return messages
-    .filter((it) => !it.whisperTo)
-    .slice(-RECENT_MESSAGES_MAX)
-    .reverse();
+function newestForAll(entries: readonly Entry[]): readonly Message[] {
+  const newest: Message[] = [];
+  for (let at = entries.length - 1; at >= 0 && newest.length < RECENT_MESSAGES_MAX; at--) {
+    const entry = entries[at];
+    if (isTextOrFile(entry) && !entry.whisperTo) newest.push(entry);
+  }
+  return newest;
 }
 
 function answeredDate(record: HeldRecord): string | undefined {

@@ -6,7 +6,6 @@ import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { allItemsOf, type Part } from '../../mailbox/box.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
-import { tagOf } from '../../mailbox/statuses.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Contents } from './contents.ts';
@@ -102,10 +101,10 @@ export class WelcomeDrops {
     return invitesToFill(this.#parts).some(({ seq }) => seq === invite.seq);
   }
 
-  #logKeysByTag({ hash }: Invite): ReadonlyMap<string, string> {
+  #logKeysByTag({ tagOf }: Invite): ReadonlyMap<string, string> {
     const { logs } = this.#parts.room;
     const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
-    return new Map(logKeys.map((key) => [toHex(tagOf(key, hash)), key]));
+    return new Map(logKeys.map((key) => [toHex(tagOf(key)), key]));
   }
 
   async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
@@ -125,6 +124,7 @@ export class WelcomeDrops {
           unchecked.set(`${logKey}/${seq}`, [logKey, seq]);
       }
     }
+    if (unchecked.size === 0) return [];
     const records = await logs.reader.readAt([...unchecked.values()]);
     const lifeMs = Math.max(1, Math.floor(invite.expiry - host.session.nowMs()));
     const isFilled = this.#isFilled(invite);
@@ -135,7 +135,7 @@ export class WelcomeDrops {
         logs.showsRetraction(record) ||
         (!isFilled && (await this.#lacksEdit(invite, listing, record)))
       ) {
-        const log = tagOf(logKey, invite.hash);
+        const log = invite.tagOf(logKey);
         const place = placeOf({ invite: invite.seq, layer: 'deleted', log }, header.seq);
         listing.markDeleted(log, header.seq);
         marks.push({ ...place, lifeMs, data: Uint8Array.of(0) });
@@ -144,11 +144,11 @@ export class WelcomeDrops {
     return marks;
   }
 
-  async #lacksEdit({ hash }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
+  async #lacksEdit({ tagOf }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
     const { logs, authors } = this.#parts.room;
     const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
     return edits
       .filter((edit) => authors.authorOf(edit) === authors.authorOf(message))
-      .some(({ logKey, header }) => !listing.has('messages', tagOf(logKey, hash), header.seq));
+      .some(({ logKey, header }) => !listing.has('messages', tagOf(logKey), header.seq));
   }
 }

@@ -12,6 +12,7 @@ import {
 } from '@rockpool/protocol';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
+import { tagOf } from '../../mailbox/statuses.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { Room } from '../../pool/room.ts';
 import { hidesHistory } from '../../pool/rules/hiding-invite.ts';
@@ -27,19 +28,37 @@ export interface Invite {
   /** When its welcome ends. */
   readonly expiry: number;
   readonly hides: boolean;
+  /** The name of a log in its welcome. */
+  tagOf(logKey: string): Bytes;
 }
+
+/** By their links. Each message makes a pass over all welcomes, which would otherwise cost an HMAC for each log and invite. */
+const readInvites = new WeakMap<object, Invite>();
 
 const statesOf = ({ host, ref }: Room) => host.chains.pool(ref)?.states ?? [];
 
 export function inviteAt({ host, ref }: Room, seq: number): Invite | undefined {
   const link = host.chains.pool(ref)?.links[seq];
-  const peeked = link && peekPoolStatement(link.envelope);
-  if (!peeked?.ok) return undefined;
+  if (link === undefined) return undefined;
+  if (readInvites.has(link)) return readInvites.get(link);
+  const peeked = peekPoolStatement(link.envelope);
+  if (!peeked.ok) return undefined;
   const { statement, hash } = peeked.value;
   if (statement.kind !== 'pool.invite') return undefined;
   // An invite that nobody uses must not cost a further upload of every message for a year.
   const expiry = Math.min(statement.expiry, statement.time + INVITE_LIFE_MAX_MS);
-  return { ...statement, hash, expiry, hides: hidesHistory(statement) };
+  const invite = { ...statement, hash, expiry, hides: hidesHistory(statement), tagOf: tags(hash) };
+  readInvites.set(link, invite);
+  return invite;
+}
+
+function tags(secret: Bytes): Invite['tagOf'] {
+  const byLog = new Map<string, Bytes>();
+  return (logKey) => {
+    const tag = byLog.get(logKey) ?? tagOf(logKey, secret);
+    byLog.set(logKey, tag);
+    return tag;
+  };
 }
 
 function inviteWithId(room: Room, id: string): Invite | undefined {

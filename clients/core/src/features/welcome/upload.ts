@@ -1,13 +1,12 @@
 // [WEL-4] [WEL-5] Adds to the welcomes what the box does not list.
 
-import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import { encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { Cipher } from '../../mailbox/cipher.ts';
 import type { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { FOR_ALL } from '../../mailbox/key-rules.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
-import { tagOf } from '../../mailbox/statuses.ts';
 import { lifeOf } from '../../mailbox/upload-records.ts';
 import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
@@ -49,12 +48,7 @@ export async function uploadSome(
 
 function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly Content[]) {
   const { room, counts } = parts;
-  const tags = new Map<string, Bytes>();
-  const tagFor = ({ logKey }: HeldRecord) => {
-    const tag = tags.get(logKey) ?? tagOf(logKey, invite.hash);
-    tags.set(logKey, tag);
-    return tag;
-  };
+  const tagFor = ({ logKey }: HeldRecord) => invite.tagOf(logKey);
   // A header may link both a name and a message.
   const due = new Map<string, Due>();
   let messages = listing.messageItems;
