@@ -1,8 +1,8 @@
 // Times what a member does in the page, on its main thread. Controls are found before the time starts, because Playwright
 // searches on that thread too.
-import { attachPhotos, type Person } from '@rockpool/e2e';
+import { attachPhotos, BoardPage, Person } from '@rockpool/e2e';
 import type { Sample } from '../harness/bench.ts';
-import { closePage, inDays, type Member, POOL, SMALL_POOL } from './member.ts';
+import { closePage, inDays, type Member, offeredFolder, POOL, SMALL_POOL } from './member.ts';
 import { Stopwatch, settled } from './stopwatch.ts';
 
 const QUIET_MS = 1_500;
@@ -19,7 +19,8 @@ export async function timePage(member: Member): Promise<Sample> {
   await member.person.goToEnd();
   await member.person.reads('Here I am.');
   await settled(hands.threadMs, QUIET_MS);
-  for (const steps of [write, attach, look, find]) await steps(member, hands);
+  for (const steps of [write, attach, look, find, draw, goLive, folders])
+    await steps(member, hands);
   await closePage(member.person);
   return hands.watch.sample();
 }
@@ -179,4 +180,59 @@ async function find({ person, oldWords }: Member, hands: Hands): Promise<void> {
   await press('jump to a date', 'Jump', person.page.locator('[aria-current=location]'));
   await person.press('Search everything');
   await search('search everything', 'anchor');
+  await dialog.getByRole('searchbox').fill('');
+  await hands.close();
+}
+
+async function draw({ person }: Member, { press, time }: Hands): Promise<void> {
+  const board = new BoardPage(person.page);
+  const shown = (words: string) => board.dialog.getByText(words, { exact: true });
+  await person.press('Attach and more');
+  await press('open the whiteboard', 'Whiteboard', shown('No shapes'));
+  await time('draw a stroke', () => board.draw([300, 300], [400, 250]), shown('1 shape'));
+  await time('undo a stroke', () => board.keys('Control+z'), shown('No shapes'));
+  await press('close the whiteboard', board.dialog.getByRole('button', { name: 'Close' }));
+}
+
+/** The member starts a call and a broadcast in POOL, and joins those of a second browser in SMALL_POOL. */
+async function goLive({ person, library }: Member, { press, row, text }: Hands): Promise<void> {
+  const context = person.page.context();
+  await context.grantPermissions(['microphone']);
+  await person.button('Call').click();
+  await press('start a call', 'Start a call', person.button('Hang up'));
+  await press('mute a call', 'Mute');
+  await press('leave a call', 'Hang up', person.messageField);
+  await person.add('Start a broadcast');
+  await press('start a broadcast', 'Go live', person.button('End the broadcast'));
+  await press('end a broadcast', 'End the broadcast');
+
+  const browser = context.browser();
+  if (browser === null) throw new Error('the page has no browser');
+  const cleo = await Person.arrive(browser, 'Cleo', { permissions: ['microphone'] });
+  await cleo.joinAsNewcomer((await library.invite(SMALL_POOL)).link, 'Cleo');
+  await row(SMALL_POOL).click();
+  await text('Cleo').first().waitFor();
+  await cleo.call();
+  await press('join a call', 'Accept', person.page.getByText('With Cleo'));
+  for (const it of [person, cleo]) await it.press('Hang up');
+  await cleo.add('Start a broadcast');
+  await cleo.press('Go live');
+  await press('listen to a broadcast', 'Listen', person.button('Stop listening'));
+  await press('stop listening', 'Stop listening');
+  await cleo.leave();
+}
+
+async function folders(member: Member, { press, time, dialog }: Hands): Promise<void> {
+  const { person, newFile } = member;
+  await offeredFolder(member);
+  await press('open a folder', 'Open folder', person.button('part-0'));
+  await press('open a subfolder', 'part-0', person.button('file-0'));
+  const path = await newFile(member.newPath('added'));
+  const add = () => dialog.locator('input[type=file]').setInputFiles(path);
+  await time('add a file to a folder', add, dialog.getByRole('button', { name: 'added-' }));
+  await press('open a file of a folder', 'file-0', person.button('Rename'));
+  await person.press('Back');
+  await dialog.getByRole('searchbox').focus();
+  const search = () => person.page.keyboard.insertText('file-99');
+  await time('search a folder', search, dialog.getByRole('button', { name: 'file-99' }));
 }

@@ -74,8 +74,9 @@ export class Notes {
 
   /** The notes about a record id (hex), oldest first. */
   about(id: string): readonly Note[] {
-    const notes = [...(this.#notes.get(id)?.values() ?? [])].flat();
-    return notes.sort((a, b) => compareKeys(a.key, b.key));
+    const kept = this.#notes.get(id);
+    if (kept === undefined) return [];
+    return [...kept.values()].flat().sort((a, b) => compareKeys(a.key, b.key));
   }
 
   /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
