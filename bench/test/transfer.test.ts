@@ -1,4 +1,4 @@
-// A transfer must arrive unchanged, both endpoints are always stopped, and transfers between real processes work.
+// A transfer must arrive unchanged, only its own CPU time counts, and transfers between real processes work.
 import { createHash } from 'node:crypto';
 import t from 'tap';
 import { cpuOf, cpuSpent } from '../src/transfer/cpu-by-process.ts';
@@ -13,34 +13,38 @@ const MIB = 2 ** 20;
 /** Larger than any process id of the kernel. */
 const NO_PID = 2 ** 30;
 
-function transfer(changes: Partial<Transfer> = {}): Transfer & { stops: number } {
-  let reads = 0;
+/** `cpuSeconds` are its readings. The last one stays, and grows while the bytes are sent. */
+function transfer(changes: Partial<Transfer> = {}, cpuSeconds = [0]): Transfer {
+  let sending = 0;
   return {
-    stops: 0,
-    begin: async () => {},
-    arrived: async () => 2000,
-    digests: async () => ({ sent: 'same', received: 'same' }),
-    cpu: async () => new Map([[1, reads++ * 0.5]]),
-    async stop() {
-      this.stops += 1;
+    prepare: async () => {},
+    async send() {
+      sending += 0.5;
+      return 2000;
     },
+    digests: async () => ({ sent: 'same', received: 'same' }),
+    async cpu() {
+      const seconds = cpuSeconds.length > 1 ? cpuSeconds.shift() : cpuSeconds[0];
+      return new Map([[1, (seconds ?? 0) + sending]]);
+    },
+    stop: async () => {},
     ...changes,
   };
 }
 
 t.test('a transfer is measured in MiB per second and CPU seconds per GiB', async (t) => {
-  const complete = transfer();
-  t.same(await measureTransfer(complete, 64 * MIB), { mibPerSecond: 32, cpuPerGib: 8 });
-  t.equal(complete.stops, 1);
+  t.same(await measureTransfer(transfer(), 64 * MIB), { mibPerSecond: 32, cpuPerGib: 8 });
 });
 
-t.test('changed bytes cause an error, and both endpoints are stopped', async (t) => {
+t.test('a transfer begins only when the endpoints are at rest', async (t) => {
+  t.equal((await measureTransfer(transfer({}, [0, 1, 2]), 64 * MIB)).cpuPerGib, 8);
+});
+
+t.test('changed bytes and a failed transfer cause an error', async (t) => {
   const changed = transfer({ digests: async () => ({ sent: 'this', received: 'that' }) });
   await t.rejects(measureTransfer(changed, MIB), /this was sent, but that arrived/);
-  t.equal(changed.stops, 1);
-  const broken = transfer({ arrived: () => Promise.reject(new Error('cut')) });
+  const broken = transfer({ send: () => Promise.reject(new Error('cut')) });
   await t.rejects(measureTransfer(broken, MIB), /cut/);
-  t.equal(broken.stops, 1);
 });
 
 t.test('CPU time is correct if processes start or end meanwhile', async (t) => {
@@ -60,8 +64,7 @@ t.test('received bytes are stored in order, and surplus bytes are refused', asyn
   const arriving = new ReceiveBuffer(3);
   arriving.add(Uint8Array.of(1, 2));
   t.throws(() => arriving.add(Uint8Array.of(3, 4)), RangeError);
-  arriving.add(Uint8Array.of(3));
-  t.ok((await arriving.complete) >= 0);
+  t.ok((await arriving.timed(() => arriving.add(Uint8Array.of(3)))) >= 0);
   t.equal(
     arriving.digest(),
     createHash('sha256')
@@ -77,12 +80,19 @@ t.test('the candidates are separated from the offer', async (t) => {
   t.same(splitCandidates(sdp), { offer: [...kept, ''].join('\r\n'), candidates: [candidate] });
 });
 
-t.test('a data channel and a TLS socket between two real processes are measured', async (t) => {
-  for (const open of [() => plainTransfer([plainAgent, plainAgent], MIB), () => tlsTransfer(MIB)]) {
-    const { mibPerSecond } = await measureTransfer(await open(), MIB);
-    t.ok(mibPerSecond > 0);
-  }
-});
+t.test(
+  'a data channel and a TLS socket between two real processes are measured twice',
+  async (t) => {
+    for (const open of [
+      () => plainTransfer([plainAgent, plainAgent], MIB),
+      () => tlsTransfer(MIB),
+    ]) {
+      const opened = await open();
+      t.teardown(() => opened.stop());
+      for (const _ of [1, 2]) t.ok((await measureTransfer(opened, MIB)).mibPerSecond > 0);
+    }
+  },
+);
 
 t.test('there are ratios for all pairs of platforms', async (t) => {
   const keys = (await transferBench.contestants()).map(({ key }) => key);
@@ -91,4 +101,16 @@ t.test('there are ratios for all pairs of platforms', async (t) => {
   for (const key of ['browserBrowser', 'agentAgent', 'agentBrowser', 'tls.agentAgent']) {
     t.ok(ratios.includes(key), key);
   }
+});
+
+t.test('--parts chooses the pairs, and refuses others', async (t) => {
+  await transferBench.contestants(undefined, { seed: 1, parts: 'browserBrowser' });
+  t.same(
+    transferBench.ratios.map(({ key }) => key),
+    ['browserBrowser', 'cpuPerGib.browserBrowser'],
+  );
+  await t.rejects(
+    transferBench.contestants(undefined, { seed: 1, parts: 'page' }),
+    /--parts takes/,
+  );
 });

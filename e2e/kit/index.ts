@@ -7,6 +7,7 @@ export { Debian13 } from './desktop/debian-13.ts';
 export { DebianDesktop } from './desktop/debian-desktop.ts';
 export { digest } from './files/digest.ts';
 export { attachPhotos } from './files/photos.ts';
+export { useFileInputs } from './files/save-dialog.ts';
 export { broadcastCounter, crashRelay, gatherAudience } from './live/audience.ts';
 export { BoardPage } from './live/board-page.ts';
 export { joinBySlowLink } from './nat/slow-link.ts';

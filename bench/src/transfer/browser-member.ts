@@ -1,5 +1,6 @@
 // The web client as an endpoint, in its own Chromium, controlled through its user interface.
-import { digest, Person } from '@rockpool/e2e';
+import { basename } from 'node:path';
+import { digest, Person, useFileInputs } from '@rockpool/e2e';
 import type { Member } from './engine-member.ts';
 import { type MeasuredBrowser, openMeasuredBrowser } from './measured-browser.ts';
 
@@ -29,18 +30,32 @@ function member(browser: MeasuredBrowser, person: Person): Member {
     connected: () => person.isConnectedTo(1),
     say: (text) => person.say(text),
     offer: (path) => person.attach(path),
-    waitForCompletion: (name) => person.page.evaluate(watchFile, name),
+    async prepareOffer(path) {
+      const { page } = person;
+      await useFileInputs(page);
+      const opened = page.waitForEvent('filechooser');
+      await person.add('Attach files');
+      const chooser = await opened;
+      return async () => {
+        await chooser.setFiles(path);
+        await page.evaluate(watchButton, `Remove ${basename(path)}`);
+        await page.evaluate(() =>
+          document.querySelector<HTMLElement>('[aria-label=Send]')?.click(),
+        );
+      };
+    },
+    waitForCompletion: (name) => person.page.evaluate(watchButton, `Save ${name}`),
     digest: async (name) => digest(await person.save(name, SAVE_TIMEOUT_MS)),
     cpu: () => browser.cpu(),
     stop: () => browser.close(),
   };
 }
 
-/** Runs in the page. Resolves when the file can be saved. Playwright's own waiting would poll, and use the page's CPU. */
-function watchFile(name: string): Promise<void> {
+/** Runs in the page. Resolves when it has this button. Playwright's own waiting would poll, and use the page's CPU. */
+function watchButton(label: string): Promise<void> {
   return new Promise((resolve) => {
     const check = () => {
-      if (document.querySelector(`[aria-label="Save ${name}"]`) === null) return;
+      if (document.querySelector(`[aria-label="${label}"]`) === null) return;
       observer.disconnect();
       resolve();
     };

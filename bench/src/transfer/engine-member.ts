@@ -11,6 +11,8 @@ export interface Member {
   say(text: string): Promise<void>;
   /** Offers a file in the pool. */
   offer(path: string): Promise<void>;
+  /** Does the part of `offer` before the device is given the file, and resolves to the rest. */
+  prepareOffer?(path: string): Promise<() => Promise<void>>;
   /** Resolves when the file with this name is complete. Its download starts automatically. */
   waitForCompletion(name: string): Promise<void>;
   /** The SHA-256 of the file in this device's store, in hex. */

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { digest, RunningCluster } from '@rockpool/e2e';
+import { execute } from '../share/sharing.ts';
 import type { StartMember } from './engine-member.ts';
 import { writeRandomFile } from './random-file.ts';
 import type { Transfer } from './transfer.ts';
@@ -16,7 +17,6 @@ export async function engineTransfer(
   await using starting = new AsyncDisposableStack();
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-file-'));
   starting.defer(() => rm(directory, { recursive: true, force: true }));
-  const path = await writeRandomFile(directory, bytes);
   const cluster = await RunningCluster.start({ nodes: 1, mailbox: false });
   starting.defer(() => cluster.discard());
   await makeReachable?.(cluster.origin);
@@ -26,15 +26,25 @@ export async function engineTransfer(
   starting.defer(() => receiver.stop());
   await Promise.all([sender.connected(), receiver.connected()]);
   const started = starting.move();
-  const name = basename(path);
+  let [path, files] = ['', 0];
+  let offer = () => sender.offer(path);
   return {
-    begin: async () => {},
-    async arrived() {
+    async prepare() {
+      // The receiver would not download the same content again.
+      path = await writeRandomFile(directory, bytes, `measured-${++files}.bin`);
+      offer = (await sender.prepareOffer?.(path)) ?? offer;
+      // No transfer may pay for the writes of the one before.
+      await execute('sync', ['-f', path]);
+    },
+    async send() {
       const startedMs = performance.now();
-      await Promise.all([receiver.waitForCompletion(name), sender.offer(path)]);
+      await Promise.all([receiver.waitForCompletion(basename(path)), offer()]);
       return performance.now() - startedMs;
     },
-    digests: async () => ({ sent: await digest(path), received: await receiver.digest(name) }),
+    digests: async () => ({
+      sent: await digest(path),
+      received: await receiver.digest(basename(path)),
+    }),
     cpu: async () => new Map([...(await sender.cpu()), ...(await receiver.cpu())]),
     stop: () => started.disposeAsync(),
   };

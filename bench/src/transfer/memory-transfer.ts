@@ -5,10 +5,10 @@ import type { Transfer } from './transfer.ts';
 export interface MemoryEndpoint {
   /** Creates random bytes to send, and resolves to their SHA-256 in hex. */
   createData(bytes: number): Promise<string>;
-  /** Allocates memory, starts the clock and tells the sender to start. */
-  startReceiving(bytes: number): Promise<void>;
-  /** Resolves to the milliseconds from startReceiving() until all bytes have arrived. */
-  arrived(): Promise<number>;
+  /** Allocates the memory for the bytes that will arrive. */
+  expect(bytes: number): Promise<void>;
+  /** Tells the sender to start, and resolves to the milliseconds until all bytes have arrived. */
+  receive(): Promise<number>;
   digest(): Promise<string>;
   cpu(): Promise<CpuByProcess>;
   stop(): Promise<void>;
@@ -22,8 +22,8 @@ export async function memoryTransfer(
 ): Promise<Transfer> {
   const sent = await sender.createData(bytes);
   return {
-    begin: () => receiver.startReceiving(bytes),
-    arrived: () => receiver.arrived(),
+    prepare: () => receiver.expect(bytes),
+    send: () => receiver.receive(),
     digests: async () => ({ sent, received: await receiver.digest() }),
     cpu: async () => new Map([...(await sender.cpu()), ...(await receiver.cpu())]),
     stop: async () => void (await Promise.all([sender.stop(), receiver.stop()])),

@@ -20,8 +20,8 @@ export async function startNodeEndpoint(
   return {
     call: (method, argument) => child.call(method, argument),
     createData: (bytes) => child.call('createData', `${bytes}`),
-    startReceiving: async (bytes) => void (await child.call('startReceiving', `${bytes}`)),
-    arrived: async () => Number(await child.call('arrived')),
+    expect: async (bytes) => void (await child.call('expect', `${bytes}`)),
+    receive: async () => Number(await child.call('receive')),
     digest: () => child.call('digest'),
     cpu: async () => cpuOf([child.pid]),
     stop: () => child.stop(),

@@ -9,8 +9,8 @@ export interface PageEndpoint {
   addCandidate(candidate: string): Promise<void>;
   opened(): Promise<void>;
   createData(bytes: number): Promise<string>;
-  startReceiving(bytes: number): Promise<void>;
-  arrived(): Promise<number>;
+  expect(bytes: number): Promise<void>;
+  receive(): Promise<number>;
   digest(): Promise<string>;
 }
 
@@ -88,16 +88,18 @@ export function installPageEndpoint({ messageBytes, highBytes, lowBytes }: Chann
       }
       return sha256(sending);
     },
-    async startReceiving(bytes) {
+    async expect(bytes) {
       // fill() makes the system allocate the memory before the measurement.
       buffer = new Uint8Array(bytes).fill(1);
       received = 0;
       complete = Promise.withResolvers<number>();
+    },
+    async receive() {
       const channel = await opened.promise;
       startedMs = performance.now();
       channel.send('begin');
+      return complete.promise;
     },
-    arrived: () => complete.promise,
     digest: () => sha256(buffer),
   };
 }

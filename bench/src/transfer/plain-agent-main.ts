@@ -44,12 +44,14 @@ serveCalls({
     sending = randomFillSync(Buffer.allocUnsafe(Number(bytes)));
     return createHash('sha256').update(sending).digest('hex');
   },
-  async startReceiving(bytes) {
+  expect(bytes) {
     arriving = new ReceiveBuffer(Number(bytes));
-    (await opened.promise).sendMessage('begin');
     return '';
   },
-  arrived: async () => `${await arriving.complete}`,
+  async receive() {
+    const channel = await opened.promise;
+    return `${await arriving.timed(() => channel.sendMessage('begin'))}`;
+  },
   digest: () => arriving.digest(),
 });
 

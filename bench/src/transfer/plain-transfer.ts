@@ -67,9 +67,8 @@ export async function plainBrowser(enter?: readonly string[]): Promise<PlainEndp
         page.evaluate((line) => pageEndpoint.addCandidate(line), candidate),
       opened: () => page.evaluate(() => pageEndpoint.opened()),
       createData: (bytes) => page.evaluate((count) => pageEndpoint.createData(count), bytes),
-      startReceiving: (bytes) =>
-        page.evaluate((count) => pageEndpoint.startReceiving(count), bytes),
-      arrived: () => page.evaluate(() => pageEndpoint.arrived()),
+      expect: (bytes) => page.evaluate((count) => pageEndpoint.expect(count), bytes),
+      receive: () => page.evaluate(() => pageEndpoint.receive()),
       digest: () => page.evaluate(() => pageEndpoint.digest()),
       cpu: () => measured.cpu(),
       stop: () => measured.close(),

@@ -35,21 +35,23 @@ serveCalls({
     const { port, certificate }: TlsServer = JSON.parse(meeting);
     const socket = connect({ host: '127.0.0.1', port, ca: certificate, servername: HOST });
     await once(socket, 'secureConnect');
-    socket.once('data', () => send(socket));
+    socket.on('data', () => send(socket));
     return '';
   },
   createData(bytes) {
     sending = randomFillSync(Buffer.allocUnsafe(Number(bytes)));
     return createHash('sha256').update(sending).digest('hex');
   },
-  async startReceiving(bytes) {
+  async expect(bytes) {
     const socket = await connected.promise;
     arriving = new ReceiveBuffer(Number(bytes));
-    socket.on('data', (chunk) => arriving.add(chunk));
-    socket.write('begin');
+    socket.removeAllListeners('data').on('data', (chunk) => arriving.add(chunk));
     return '';
   },
-  arrived: async () => `${await arriving.complete}`,
+  async receive() {
+    const socket = await connected.promise;
+    return `${await arriving.timed(() => socket.write('begin'))}`;
+  },
   digest: () => arriving.digest(),
 });
 

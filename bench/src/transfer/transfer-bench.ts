@@ -1,6 +1,7 @@
 /*
  * Measures file transfers between two devices with the engine, and compares them to a plain data channel between the same
  * platforms, and to a TLS socket between two Node processes. Each endpoint has its own process or browser.
+ * The endpoints run through all rounds, because the first transfer after a start is slower, by an amount that varies.
  */
 
 import { getLibraryVersion } from 'node-datachannel';
@@ -35,6 +36,9 @@ const PAIRS: readonly Pair[] = [
   { name: 'browserAgent', from: BROWSER, to: AGENT },
 ];
 
+let pairs = PAIRS;
+let running = new AsyncDisposableStack();
+
 export const transferBench: Bench = {
   name: 'transfer',
   summary: 'files from device to device, compared to plain data channels and a TLS socket',
@@ -42,10 +46,16 @@ export const transferBench: Bench = {
     if (process.platform !== 'linux') return 'CPU time is read from /proc, which only Linux has';
     return missingBrowser();
   },
-  async contestants() {
+  async contestants(_, { parts } = { seed: 1 }) {
+    const names = PAIRS.map(({ name }) => name);
+    const chosen = parts?.split(',') ?? names;
+    if (!chosen.every((it) => names.includes(it)))
+      throw new Error(`--parts takes ${names.join(', ')}`);
+    pairs = PAIRS.filter(({ name }) => chosen.includes(name));
+    running = new AsyncDisposableStack();
     const { messageBytes, highBytes, lowBytes } = CHANNEL_SETTINGS;
     const channel = `messages of ${messageBytes} bytes, ${lowBytes} to ${highBytes} buffered`;
-    return [
+    const all = [
       contestant('ours', 'the engine in the web client and in agents, one node', (pair, bytes) =>
         engineTransfer([pair.from.start, pair.to.start], bytes),
       ),
@@ -58,36 +68,56 @@ export const transferBench: Bench = {
         'tls',
         `TLS 1.3 of Node ${process.versions.node}`,
         (_pair, bytes) => tlsTransfer(bytes),
-        PAIRS.filter(({ name }) => name === 'agentAgent'),
+        agentPairs(),
       ),
     ];
+    return all.filter(({ key }) => key !== 'tls' || agentPairs().length > 0);
   },
-  ratios: [
-    ...PAIRS.map(({ name }) => ({ key: name, figure: `mibPerSecond.${name}`, peer: 'bare' })),
-    ...PAIRS.map(({ name }) => `cpuPerGib.${name}`).map((figure) => ({
-      key: figure,
-      figure,
-      peer: 'bare',
-    })),
-    { key: 'tls.agentAgent', figure: 'mibPerSecond.agentAgent', peer: 'tls' },
-  ],
+  cleanUp: () => running.disposeAsync(),
+  defaultRounds: 7,
+  get ratios() {
+    const speed = (key: string, { name }: Pair, peer: string) => ({
+      key,
+      figure: `mibPerSecond.${name}`,
+      peer,
+    });
+    return [
+      ...pairs.map((pair) => speed(pair.name, pair, 'bare')),
+      ...pairs
+        .map(({ name }) => `cpuPerGib.${name}`)
+        .map((figure) => ({ key: figure, figure, peer: 'bare' })),
+      ...agentPairs().map((pair) => speed(`tls.${pair.name}`, pair, 'tls')),
+    ];
+  },
 };
+
+function agentPairs(): readonly Pair[] {
+  return pairs.filter(({ from, to }) => from === AGENT && to === AGENT);
+}
 
 function contestant(
   key: string,
   description: string,
   open: (pair: Pair, bytes: number) => Promise<Transfer>,
-  pairs = PAIRS,
+  measured = pairs,
 ): Contestant {
+  const transfers = new Map<Pair, Transfer>();
+  const warmedUp = async (pair: Pair, bytes: number) => {
+    const transfer = running.adopt(await open(pair, bytes), (it) => it.stop());
+    transfers.set(pair, transfer);
+    await measureTransfer(transfer, bytes);
+    return transfer;
+  };
   return {
     key,
     description,
     async measure(seconds) {
       const bytes = seconds * MIB_PER_SECOND * MIB;
       const sample: Record<string, number> = {};
-      for (const pair of pairs) {
+      for (const pair of measured) {
         try {
-          const { mibPerSecond, cpuPerGib } = await measureTransfer(await open(pair, bytes), bytes);
+          const transfer = transfers.get(pair) ?? (await warmedUp(pair, bytes));
+          const { mibPerSecond, cpuPerGib } = await measureTransfer(transfer, bytes);
           sample[`mibPerSecond.${pair.name}`] = mibPerSecond;
           sample[`cpuPerGib.${pair.name}`] = cpuPerGib;
         } catch (cause) {

@@ -124,7 +124,7 @@ function contestant(
         const link = await openLink();
         const transfer = await open(running.use(link), bytes);
         running.defer(() => transfer.stop());
-        transfers.set(name, { ...transfer, stop: async () => {} });
+        transfers.set(name, transfer);
       }
       // At the same time, each on its own link: they wait for the network, and hardly use the CPU.
       const rates = [...transfers].map(async ([name, transfer]) => {
