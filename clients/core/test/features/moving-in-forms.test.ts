@@ -1,7 +1,7 @@
 // Exports as editors save them and as phones of other countries write them, and what an import replaces in them.
 
 import t from 'tap';
-import { importChat, previewOf, readExport } from '../../src/features/moving-in/index.ts';
+import { importChat, prepareImport, previewOf, readExport } from '../../src/features/moving-in/index.ts';
 import { type ArchivedFile, openFolder } from '../../src/index.ts';
 import { packed } from './packed-file.ts';
 
@@ -108,8 +108,8 @@ const NAMES = new Map([
 
 async function imported(chat: Awaited<ReturnType<typeof exportOf>>, title?: string) {
   const offered: { name: string; size: number; bytes: Uint8Array }[] = [];
-  await importChat(chat, {
-    ...{ messages: chat.messages('DMY'), names: NAMES, title },
+  const choices = { messages: chat.messages('DMY'), names: NAMES, title };
+  await importChat(await prepareImport(chat, choices), {
     onProgress: () => {},
     retract: async () => {},
     async offer({ name, size, read }) {

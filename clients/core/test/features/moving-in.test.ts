@@ -5,6 +5,7 @@ import {
   checkPool,
   ImportRefused,
   importChat,
+  prepareImport,
   previewOf,
   readExport,
   readHistory,
@@ -153,10 +154,12 @@ async function importing(second: ArchivedFile, { failsAt = -1 } = {}) {
   const messages = chat.messages('DMY');
   const offered: Pick<FileSource, 'name' | 'size' | 'read'>[] = [];
   const retracted: string[] = [];
-  const done = importChat(chat, {
+  const prepared = await prepareImport(chat, {
     messages,
     names: new Map([['+44 7700 900123', 'Ben']]),
     folderBytesMax: 5,
+  });
+  const done = importChat(prepared, {
     onProgress: () => {},
     retract: async (id) => void retracted.push(id),
     async offer({ name, size, read }) {

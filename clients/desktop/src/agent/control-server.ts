@@ -1,5 +1,6 @@
 // The agent's control socket: it is in the data directory, and only the agent's own user can use it.
 
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
@@ -80,6 +81,7 @@ class Connection implements Caller {
     });
     socket.on('data', (chunk) => {
       const frames = this.#reader.push(chunk as Bytes & Buffer);
+      freeBuffer(chunk as Bytes & Buffer);
       if (frames === undefined) this.#refuse();
       for (const frame of frames ?? []) this.#receive(frame);
     });

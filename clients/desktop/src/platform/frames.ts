@@ -37,62 +37,42 @@ function encode(kind: number, payload: Bytes, bytesMax: number): Bytes {
 
 /** Splits the bytes from a socket into frames. After an invalid frame it ignores all further bytes. */
 export class FrameReader {
-  #parts: Bytes[] = [];
-  #bufferedBytes = 0;
+  readonly #header = new Uint8Array(HEADER_BYTES);
+  /** The header or the payload that is being read. A payload has a buffer of its own, so that its user can free it. */
+  #part = this.#header;
+  #filled = 0;
   #refused = false;
 
   /** Adds bytes and returns the frames that are complete now; undefined if a frame is invalid. Never throws. */
   push(chunk: Bytes): readonly Frame[] | undefined {
     if (this.#refused) return undefined;
-    this.#parts.push(chunk);
-    this.#bufferedBytes += chunk.length;
     const frames: Frame[] = [];
-    while (this.#bufferedBytes >= HEADER_BYTES) {
-      const header = this.#peek(HEADER_BYTES);
-      const length = header.getUint32(0);
-      const kind = header.getUint8(4);
-      const bytesMax = kind === MESSAGE ? MESSAGE_BYTES_MAX : kind === SLICE ? SLICE_BYTES_MAX : 0;
-      if (length < 1 || length - 1 > bytesMax) return this.#refuse();
-      const frameBytes = HEADER_BYTES - 1 + length;
-      if (this.#bufferedBytes < frameBytes) break;
-      const payload = this.#take(frameBytes).subarray(HEADER_BYTES);
-      const frame = kind === SLICE ? sliceFrame(payload) : readMessage(payload);
-      if (frame === undefined) return this.#refuse();
-      frames.push(frame);
+    for (let at = 0; ; ) {
+      const part = this.#part;
+      const added = chunk.subarray(at, at + part.length - this.#filled);
+      part.set(added, this.#filled);
+      at += added.length;
+      this.#filled += added.length;
+      if (this.#filled < part.length) return frames;
+      this.#filled = 0;
+      const kind = this.#header[4];
+      if (part === this.#header) {
+        const length = new DataView(part.buffer).getUint32(0) - 1;
+        const bytesMax = kind === MESSAGE ? MESSAGE_BYTES_MAX : kind === SLICE ? SLICE_BYTES_MAX : 0;
+        if (length < 0 || length > bytesMax) return this.#refuse();
+        this.#part = new Uint8Array(length);
+      } else {
+        const frame = kind === SLICE ? sliceFrame(part) : readMessage(part);
+        if (frame === undefined) return this.#refuse();
+        frames.push(frame);
+        this.#part = this.#header;
+      }
     }
-    return frames;
   }
 
   #refuse(): undefined {
     this.#refused = true;
-    this.#parts = [];
     return undefined;
-  }
-
-  #peek(count: number): DataView {
-    const first = this.#parts[0];
-    const bytes = first !== undefined && first.length >= count ? first : this.#join();
-    return new DataView(bytes.buffer, bytes.byteOffset, count);
-  }
-
-  #take(count: number): Bytes {
-    const joined = this.#join();
-    const rest = joined.subarray(count);
-    this.#parts = rest.length === 0 ? [] : [rest];
-    this.#bufferedBytes -= count;
-    return joined.subarray(0, count);
-  }
-
-  #join(): Bytes {
-    if (this.#parts.length === 1 && this.#parts[0] !== undefined) return this.#parts[0];
-    const joined = new Uint8Array(this.#bufferedBytes);
-    let at = 0;
-    for (const part of this.#parts) {
-      joined.set(part, at);
-      at += part.length;
-    }
-    this.#parts = [joined];
-    return joined;
   }
 }
 

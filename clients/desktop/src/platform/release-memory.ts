@@ -35,14 +35,24 @@ export function releaseMemoryAtRest(restMs = REST.ms): void {
     }
     // Node keeps its compile cache in memory until it has written it, which it otherwise does at the exit.
     flushCompileCache();
-    // The flag gives `gc` to new contexts only. This flavour also shrinks the space for new objects.
-    setFlagsFromString('--expose-gc');
-    runInNewContext('gc')({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+    collectGarbage();
     keptBytes = heapBytes();
     // The buffers that the collection has found are freed in the background.
     setTimeout(trimAllocator, restMs).unref();
   };
   timer = setTimeout(release, restMs).unref();
+}
+
+/** For a command, which holds up nobody else. */
+export async function releaseMemory(): Promise<void> {
+  collectGarbage();
+  trimAllocator();
+}
+
+function collectGarbage(): void {
+  // The flag gives `gc` to new contexts only. This flavour also shrinks the space for new objects.
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }
 
 function heapBytes(): number {

@@ -12,6 +12,8 @@ export interface FileSource {
    * engine may free what `read` returns.
    */
   readonly original?: unknown;
+  /** Each read returns new bytes, which the engine may free. */
+  readonly returnsCopies?: boolean;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**
    * Called after the last read. False if the content may have changed in the meantime. Omitted where that

@@ -71,6 +71,7 @@ async function copyAndHash(
   state: Import,
 ): Promise<Bytes> {
   const { blob, stores, onStored, isInPlace } = state;
+  const ownsPieces = isInPlace || (source.size !== undefined && source.returnsCopies);
   const pageLeaves = Math.min(blockCount(source.size ?? Number.POSITIVE_INFINITY), PAGE_LEAVES);
   const leaves = new Uint8Array(pageLeaves * HASH_BYTES);
   const roots: Bytes[] = [];
@@ -94,10 +95,11 @@ async function copyAndHash(
       const newLeaves = leaves.subarray(((offset / BLOCK_BYTES) % PAGE_LEAVES) * HASH_BYTES);
       const leafBytes = Math.floor(piece.length / BLOCK_BYTES) * HASH_BYTES;
       const work = [stored, hashBlocks(platform, piece, inputs, newLeaves)];
-      const done = Promise.all(work).then(() => onStored?.(blocks, newLeaves.slice(0, leafBytes)));
+      const done = Promise.all(work).then(() => {
+        if (ownsPieces && piece.length !== source.size) freeBuffer(piece);
+        onStored?.(blocks, newLeaves.slice(0, leafBytes));
+      });
       pending = [...work, done];
-      // The blocks are hashed, or copied for hashing, by now.
-      if (isInPlace && piece.length !== source.size) freeBuffer(piece);
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
       done.catch(() => {});
       if (blockCount(state.size) % PAGE_LEAVES === 0) await endPage();

@@ -46,6 +46,7 @@ export function packFolder(
   return succeeded<FileSource>({
     ...folderOffer(name, members.filter(({ kind }) => kind !== 'folder').length),
     size,
+    returnsCopies: true,
     async read(offset, length) {
       const slice = new Uint8Array(Math.max(0, Math.min(length, size - offset)));
       const first = countBefore(placed, (member) => member.offset + member.size <= offset);

@@ -30,13 +30,21 @@ export interface ImportedHistory {
 const VERSION = 1;
 const LINES_PER_PIECE = 2000;
 
-export function historyFile(title: string, { folders, messages }: ImportedHistory): FileSource {
-  const lines = (values: readonly object[]) =>
-    utf8(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
-  const pieces = [lines([{ v: VERSION, folders }])];
+function lines(values: readonly object[]): Uint8Array {
+  return utf8(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
+}
+
+/** The lines of the messages, in pieces. They take a fraction of the messages' memory. */
+export function messageLines(messages: readonly ImportedMessage[]): readonly Uint8Array[] {
+  const pieces: Uint8Array[] = [];
   for (let at = 0; at < messages.length; at += LINES_PER_PIECE)
     pieces.push(lines(messages.slice(at, at + LINES_PER_PIECE)));
-  const content = concatBytes(...pieces);
+  return pieces;
+}
+
+/** `pieces` are from `messageLines`. */
+export function historyFile(title: string, folders: readonly Id[], pieces: readonly Uint8Array[]): FileSource {
+  const content = concatBytes(lines([{ v: VERSION, folders }]), ...pieces);
   return {
     name: `${title}.jsonl`,
     size: content.length,

@@ -11,7 +11,7 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ArchivedFile } from '../archive/api.ts';
 import type { FileOffer } from '../files/api.ts';
-import { historyFile, type ImportedMessage } from './history-file.ts';
+import { historyFile, type ImportedMessage, messageLines } from './history-file.ts';
 import {
   IMPORTED_FOLDER_BYTES_MAX,
   IMPORTED_HISTORY_BYTES_MAX,
@@ -29,33 +29,52 @@ export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: nu
   if (pool.keptDays > 0) throw new ImportRefused('timeLimit');
 }
 
-interface ImportTask {
+interface ImportChoices {
   readonly messages: readonly ImportedMessage[];
   /** New names by those of the export. */
   readonly names: ReadonlyMap<string, string>;
   /** It takes the place of the export's title, unless it is blank. */
   readonly title?: string | undefined;
+  readonly folderBytesMax?: number;
+}
+
+interface ImportTask {
   /** Must offer with `isUnpushed`, and with `once`, so that an import that was cut off goes on with the folders that it has. */
   offer(file: FileSource): Promise<FileOffer>;
   retract(entryId: Id): Promise<void>;
   /** May throw, which cancels the import. */
   onProgress(bytes: number, size: number): void;
-  readonly folderBytesMax?: number;
 }
 
 type Folder = (readonly [name: string, file: ArchivedFile])[];
 
-/** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
-export async function importChat(whole: ChatExport, task: ImportTask): Promise<FileOffer> {
-  const rename = renamer(task.names, new Set(task.messages.flatMap(({ author }) => author ?? [])));
+/** It has no part of the chat's text or messages, so that their memory can be freed before the files are read. */
+export interface PreparedImport {
+  readonly title: string;
+  readonly folders: readonly Folder[];
+  readonly lines: readonly Uint8Array[];
+}
+
+/** Gives everything its new name, and changes nothing in the pool. */
+export async function prepareImport(whole: ChatExport, choices: ImportChoices): Promise<PreparedImport> {
+  const { names, messages } = choices;
+  const rename = renamer(names, new Set(messages.flatMap(({ author }) => author ?? [])));
   const chat = await withoutReplacedContacts(whole, rename);
-  const folders = inFolders(chat, task);
-  const title = truncate(rename(task.title?.trim() || chat.title), TITLE_BYTES_MAX);
+  const folders = inFolders(chat, choices);
   const paths = renamedFiles([...chat.media.keys()], rename);
-  const messages = asStored(task.messages, folders, paths, rename);
+  return {
+    title: truncate(rename(choices.title?.trim() || chat.title), TITLE_BYTES_MAX),
+    folders: folders.map((it) => it.map(([name, file]) => [paths.get(name) ?? name, file] as const)),
+    lines: messageLines(asStored(messages, folders, paths, rename)),
+  };
+}
+
+/** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
+export async function importChat({ title, folders, lines }: PreparedImport, task: ImportTask): Promise<FileOffer> {
+  const filesIn = (some: readonly Folder[]) => some.flat().map(([, file]) => file);
   // The first folder is checked while it is offered. Damage in a later one must be found before that.
-  const checked = folders.slice(1).flatMap((folder) => folder.map(([, file]) => file));
-  const size = sizeOf(checked) + sizeOf(chat.media.values());
+  const checked = filesIn(folders.slice(1));
+  const size = sizeOf(checked) + sizeOf(filesIn(folders));
   const reader = new ExportReader();
   const offers: FileOffer[] = [];
   let bytes = 0;
@@ -78,7 +97,7 @@ export async function importChat(whole: ChatExport, task: ImportTask): Promise<F
     for (const [at, folder] of folders.entries()) {
       const members = folder.map(([name, file]) => ({
         ...({
-          path: utf8(paths.get(name) ?? name),
+          path: utf8(name),
           kind: 'file',
           size: file.size,
           modifiedMs: 0,
@@ -92,7 +111,7 @@ export async function importChat(whole: ChatExport, task: ImportTask): Promise<F
       );
     }
     task.onProgress(size, size);
-    const history = historyFile(title, { folders: offers.map((it) => it.entryId), messages });
+    const history = historyFile(title, offers.map((it) => it.entryId), lines);
     if (history.size > IMPORTED_HISTORY_BYTES_MAX) throw new ImportRefused('tooLarge');
     return await task.offer(history);
   } catch (cause) {
@@ -104,18 +123,21 @@ export async function importChat(whole: ChatExport, task: ImportTask): Promise<F
 }
 
 /** In the order of the chat, so that neighbours share blocks. Files that no message names come last. */
-function inFolders({ media }: ChatExport, task: ImportTask): readonly Folder[] {
-  const { messages, folderBytesMax = IMPORTED_FOLDER_BYTES_MAX } = task;
+function inFolders({ media }: ChatExport, choices: ImportChoices): readonly Folder[] {
+  const { messages, folderBytesMax = IMPORTED_FOLDER_BYTES_MAX } = choices;
+  // A name from a message is a part of the chat's text, and would keep all of that in memory.
+  const entries = new Map(Array.from(media, (entry) => [entry[0], entry]));
   const folders: Folder[] = [];
   let bytes = Number.POSITIVE_INFINITY;
   for (const name of new Set([...messages.flatMap(({ file }) => file ?? []), ...media.keys()])) {
-    const file = media.get(name);
-    if (file === undefined) continue;
+    const entry = entries.get(name);
+    if (entry === undefined) continue;
+    const [, file] = entry;
     if (bytes + file.size > folderBytesMax) {
       folders.push([]);
       bytes = 0;
     }
-    folders.at(-1)?.push([name, file]);
+    folders.at(-1)?.push(entry);
     bytes += file.size;
   }
   return folders;

@@ -12,6 +12,8 @@ import {
   IMPORTED_NAME_CHARACTERS_MAX,
   ImportRefused,
   importChat,
+  type PreparedImport,
+  prepareImport,
   previewOf,
   titleOf,
 } from '@rockpool/client-core/moving-in';
@@ -22,6 +24,7 @@ import type { AgentTask } from '../../cli/with-agent.ts';
 import { AGENT_OPTIONS, EXIT_CODES, poolOf, withAgent } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { releaseMemory } from '../../platform/release-memory.ts';
 import { reasonOf } from '../../platform/sending/named-files.ts';
 import { FILES } from '../files/requests.ts';
 import { openExport } from './open-export.ts';
@@ -106,6 +109,7 @@ async function importFile(
   };
   // All messages stay alive. V8 would answer that by growing its space for new objects to 128 MiB, and keep that to the end.
   setFlagsFromString('--semi-space-growth-factor=1');
+  const confirmed = async (): Promise<PreparedImport | undefined> => {
   const chat = await openExport(name, file, onProgress);
   const messages = chat.messages(orderOf(chat, options.dates));
   const facts = previewOf(chat, messages);
@@ -115,11 +119,17 @@ async function importFile(
   line.hide();
   if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
   else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
-  if (options.preview) return;
+  if (options.preview) return undefined;
   const question = `Import it into ${poolName}, where all members can read it?`;
-  if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return;
-  const { entryId, isEarlier = false } = await importChat(chat, {
-    ...{ messages, names, title: options.title, onProgress },
+  if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return undefined;
+  return prepareImport(chat, { messages, names, title: options.title });
+  };
+  const prepared = await confirmed();
+  if (prepared === undefined) return;
+  // The text and the messages are garbage now, and the agent is about to need memory.
+  await releaseMemory();
+  const { entryId, isEarlier = false } = await importChat(prepared, {
+    onProgress,
     offer: ({ name, mediaType, size, read }) =>
       agent.request(
         MOVING_IN.offerImported,

@@ -8,6 +8,7 @@ import {
   IMPORTED_NAME_CHARACTERS_MAX,
   ImportRefused,
   importChat,
+  prepareImport,
   previewOf,
   readExport,
   titleOf,
@@ -229,14 +230,13 @@ function useImport({ pool, onClose }: Props) {
   }, []);
   useLeaveGuard(busy);
   useWakeLock(busy);
-  type Choices = Pick<Parameters<typeof importChat>[1], 'messages' | 'names' | 'title'>;
+  type Choices = Parameters<typeof prepareImport>[1];
   const importNow = async (chat: ChatExport, choices: Choices) => {
     running.current = new AbortController();
     const { signal } = running.current;
     checkPool({ role: pool.role, keptDays: pool.rules?.keptDays ?? 0 });
     try {
-      await importChat(chat, {
-        ...choices,
+      await importChat(await prepareImport(chat, choices), {
         offer: async (file) =>
           unwrap(await rockpool.offerFile(pool.id, file, { once: true, isUnpushed: true })),
         retract: async (entryId) => unwrap(await rockpool.retract(pool.id, entryId)),

@@ -1,6 +1,7 @@
 // Random-access files in the origin private file system (OPFS). Synchronous access handles exist only in
 // workers. They write in place, while a stream on the main thread would copy the whole file on each close.
 
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import { folder, ignoreMissing } from './blob-folder.ts';
 import type { BlobAnswer, BlobRequest } from './blob-messages.ts';
 
@@ -48,6 +49,7 @@ async function run(request: BlobRequest): Promise<BlobAnswer> {
   switch (request.op) {
     case 'write':
       await withHandle(name, true, (handle) => writeAll(handle, request.offset, request.data));
+      freeBuffer(request.data);
       return { id, ok: true };
     case 'read':
       return { id, ok: true, data: await read(name, request.offset, request.length) };

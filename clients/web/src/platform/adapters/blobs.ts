@@ -50,18 +50,20 @@ export function browserBlobs(): BrowserBlobs {
     return started;
   };
 
-  const ask = (request: WithoutId<BlobRequest>) =>
+  const ask = (request: WithoutId<BlobRequest>, transfer: Transferable[] = []) =>
     new Promise<Extract<BlobAnswer, { ok: true }>>((resolve, reject) => {
       if (closed) return reject(new Error(CLOSED));
       const id = next++;
       waiting.set(id, { resolve, reject });
       worker ??= start();
-      worker.postMessage({ ...request, id });
+      worker.postMessage({ ...request, id }, transfer);
     });
 
   return {
     async write(name, offset, data) {
-      await ask({ op: 'write', name, offset, data });
+      // Cloning would copy the bytes twice, and all of the buffer that they are a part of.
+      const copy = new Uint8Array(data);
+      await ask({ op: 'write', name, offset, data: copy }, [copy.buffer]);
     },
     async read(name, offset, length) {
       return (await ask({ op: 'read', name, offset, length })).data ?? new Uint8Array(0);

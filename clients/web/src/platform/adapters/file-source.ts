@@ -19,6 +19,7 @@ export function fileSource(file: File): FileSource {
     name: file.name,
     size: file.size,
     mediaType: file.type,
+    returnsCopies: true,
     async read(offset, length) {
       return new Uint8Array(await file.slice(offset, offset + length).arrayBuffer());
     },
