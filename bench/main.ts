@@ -121,7 +121,8 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
                heavy: write a CPU profile of one more opening of each person there
   --seed N     everyday: draws the data (1)
   --parts LIST everyday: some of start, page, library, commands, files;
-               transfer: some of browserBrowser, agentAgent, agentBrowser, browserAgent
+               transfer: some of browserBrowser, agentAgent, agentBrowser, browserAgent;
+               import: command, or command,page
   --package FILE
                everyday: measure this file of \`npm pack\`, and do not pack the checkout`;
 

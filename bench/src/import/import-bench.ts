@@ -32,14 +32,16 @@ export const importBench: Bench = {
   name: 'import',
   summary: 'imports 100,000 messages with 2 GB of media; memory, and opening before and after',
   missingRequirement: missingBrowser,
-  async contestants() {
+  async contestants(_, { parts = 'command,page' } = { seed: 1 }) {
+    if (!['command', 'command,page'].includes(parts)) throw new Error('--parts takes command or command,page');
     directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
     mediaBytes = await writeExport(exportPath(), MESSAGES);
     await startProgramsFromBundle();
-    return [
+    const all = [
       { key: 'ours', description: 'rockpool import-chat and the agent', measure: byCommand },
       { key: 'page', description: 'the built web client in Chromium', measure: inPage },
     ];
+    return all.slice(0, parts.split(',').length);
   },
   cleanUp: () => rm(directory, { recursive: true, force: true }),
   defaultRounds: 1,

@@ -109,6 +109,8 @@ async function importFile(
   };
   // All messages stay alive. V8 would answer that by growing its space for new objects to 128 MiB, and keep that to the end.
   setFlagsFromString('--semi-space-growth-factor=1');
+  // Unpacking leaves several bytes of dead buffers for each byte, and V8 would let 80 MiB of them gather.
+  setFlagsFromString('--external-memory-accounted-in-global-limit --heap-growing-percent=40');
   const confirmed = async (): Promise<PreparedImport | undefined> => {
   const chat = await openExport(name, file, onProgress);
   const messages = chat.messages(orderOf(chat, options.dates));
