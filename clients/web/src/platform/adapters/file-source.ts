@@ -1,5 +1,9 @@
 import type { FileEntry, FileSource, Id, Rockpool } from '@rockpool/client-core';
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { ChosenFile } from '@rockpool/client-core/window';
+
+/** Chromium needs a third of the CPU time for slices of this size that it needs for those of 1 MiB. */
+const READ_AHEAD_BYTES = 8 * 1024 * 1024;
 
 /** The key of a file. It is the same if the file is chosen twice. */
 export function fileKey({ name, size, lastModified }: File): string {
@@ -22,6 +26,24 @@ export function fileSource(file: File): FileSource {
     returnsCopies: true,
     async read(offset, length) {
       return new Uint8Array(await file.slice(offset, offset + length).arrayBuffer());
+    },
+  };
+}
+
+/** For a caller that reads the file from its start to its end, one slice after another. */
+export function readingAhead(source: FileSource): FileSource {
+  let [start, ahead]: [number, Uint8Array] = [0, new Uint8Array(0)];
+  return {
+    ...source,
+    async read(offset, length) {
+      if (offset < start || offset + length > start + ahead.length)
+        [start, ahead] = [offset, await source.read(offset, Math.max(length, READ_AHEAD_BYTES))];
+      const slice = ahead.slice(offset - start, offset - start + length);
+      if (offset + length >= start + ahead.length) {
+        freeBuffer(ahead);
+        ahead = new Uint8Array(0);
+      }
+      return slice;
     },
   };
 }

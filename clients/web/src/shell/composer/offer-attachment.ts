@@ -2,7 +2,7 @@
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
-import { chosenOf, fileSource, isUnchanged } from '../../platform/adapters/file-source.ts';
+import { chosenOf, fileSource, isUnchanged, readingAhead } from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
 import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
@@ -81,7 +81,7 @@ export async function offerAttachment(
   const isFolder = attachment instanceof ChosenFolder;
   const opened = isFolder
     ? await attachment.source()
-    : ({ ok: true, value: fileSource(attachment) } as const);
+    : ({ ok: true, value: readingAhead(fileSource(attachment)) } as const);
   if (!opened.ok) return opened;
   const source = opened.value;
   let shownMs = Number.NEGATIVE_INFINITY;
