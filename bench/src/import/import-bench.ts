@@ -33,7 +33,8 @@ export const importBench: Bench = {
   summary: 'imports 100,000 messages with 2 GB of media; memory, and opening before and after',
   missingRequirement: missingBrowser,
   async contestants(_, { parts = 'command,page' } = { seed: 1 }) {
-    if (!['command', 'command,page'].includes(parts)) throw new Error('--parts takes command or command,page');
+    if (!['command', 'command,page'].includes(parts))
+      throw new Error('--parts takes command or command,page');
     directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
     mediaBytes = await writeExport(exportPath(), MESSAGES);
     await startProgramsFromBundle();

@@ -59,6 +59,11 @@ t.test('frames are decoded correctly, however the stream is split into chunks', 
   t.end();
 });
 
+t.test('a slice has a buffer of its own, so that it and the chunk can be freed', async (t) => {
+  const [frame] = new FrameReader().push(encodeSlice(Uint8Array.of(1, 2, 3))) ?? [];
+  t.equal(frame?.kind === 'slice' && frame.bytes.buffer.byteLength, 3);
+});
+
 t.test('invalid frames and messages are refused without an exception', (t) => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 64 })), (chunks) => {

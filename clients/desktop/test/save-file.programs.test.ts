@@ -17,6 +17,8 @@ import t from 'tap';
 import { LiveLine } from '../src/cli/live-line.ts';
 import type { AgentTask } from '../src/cli/with-agent.ts';
 import { FileSaver } from '../src/features/files/file-saver.ts';
+import { canClone, copyDirectly } from '../src/platform/saving/copy-file.ts';
+import { type BlobStart, copyEarly } from '../src/platform/saving/early-copy.ts';
 import { saveFile } from '../src/platform/saving/save-file.ts';
 import { removeLeftovers, temporaryPath } from '../src/platform/saving/temporary-files.ts';
 
@@ -153,6 +155,44 @@ t.test('a large blob is copied exactly, and an interruption leaves nothing', asy
   const signal = AbortSignal.abort();
   await t.rejects(saveFile(file, { directory, signal }), { name: 'AbortError' });
   t.same(readdirSync(directory).sort(), ['blob', 'copy']);
+});
+
+t.test('the verified start of a blob is copied early, and saving adds only the rest', async (t) => {
+  const MIB = 2 ** 20;
+  const root = t.testdir();
+  const [path, directory] = [join(root, 'blob'), join(root, 'into')];
+  const content = randomBytes(33 * MIB + 5);
+  const read = async (offset: number, length: number) => content.subarray(offset, offset + length);
+  const whole = { name: 'copy', size: content.length, path, read };
+  const copy = (parts: BlobStart[], signal = never) => {
+    const verified = async () => {
+      const part = parts.shift();
+      // What is not verified yet is wrong.
+      writeFileSync(path, Buffer.from(content).fill(1, part?.size ?? content.length));
+      return part;
+    };
+    return copyEarly({ directory, size: content.length, verified, enough: never, signal });
+  };
+  const start = { path, size: 9 * MIB };
+  t.equal(await copy([start, { path: `${path}2`, size: 20 * MIB }]), undefined, 'another blob');
+  t.equal(await copy([start], AbortSignal.abort()), undefined);
+  t.same(readdirSync(directory), []);
+
+  const begun = await copy([start, { path, size: 17 * MIB }]);
+  const offsets: number[] = [];
+  const onBytes = (bytes: number) => void offsets.push(bytes / MIB);
+  t.ok(readFileSync(await saveFile(whole, { directory, begun, onBytes })).equals(content));
+  t.same(readdirSync(directory), ['copy']);
+  // A file system that clones, or has no direct writes, gets no early copy.
+  const copies = await copyDirectly(start, join(root, 'direct'), {}).then(
+    () => true,
+    () => false,
+  );
+  if (copies && !(await canClone(path, join(root, 'clone')))) t.same(offsets, [16, 24, 32]);
+
+  const other = { path: join(root, 'other'), blob: { path: `${path}2`, size: 8 * MIB } };
+  writeFileSync(other.path, 'of another blob');
+  t.ok(readFileSync(await saveFile(whole, { directory, begun: other })).equals(content));
 });
 
 t.test('receive skips a file that does not fit, saves the next, and then fails', async (t) => {

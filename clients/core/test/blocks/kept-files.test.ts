@@ -182,3 +182,23 @@ t.test('data of an interrupted import is removed at the next start', async (t) =
   for (let turn = 0; turn < 30; turn++) await new Promise(setImmediate);
   t.ok((await blobs.names()).includes('cd'), 'a row that cannot be read may name it');
 });
+
+t.test('the pieces of a source are freed only if they are copies', async (t) => {
+  const { platform, stores } = place();
+  const content = randomBytes(8 * BLOCK_BYTES);
+  for (const returnsCopies of [true, false]) {
+    const pieces: Bytes[] = [];
+    const read = async (offset: number, length: number) => {
+      const piece = new Uint8Array(content.subarray(offset, offset + length));
+      pieces.push(piece);
+      return piece;
+    };
+    const source = { ...fileOf('a', content), read, returnsCopies };
+    const { blob } = await imported(platform, stores(), source);
+    t.ok(content.equals(await platform.blobs.read(blob, 0, content.length)));
+    t.same(
+      pieces.map(({ length }) => length === 0),
+      [returnsCopies, returnsCopies],
+    );
+  }
+});

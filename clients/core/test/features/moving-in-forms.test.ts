@@ -1,7 +1,12 @@
 // Exports as editors save them and as phones of other countries write them, and what an import replaces in them.
 
 import t from 'tap';
-import { importChat, prepareImport, previewOf, readExport } from '../../src/features/moving-in/index.ts';
+import {
+  importChat,
+  prepareImport,
+  previewOf,
+  readExport,
+} from '../../src/features/moving-in/index.ts';
 import { type ArchivedFile, openFolder } from '../../src/index.ts';
 import { packed } from './packed-file.ts';
 

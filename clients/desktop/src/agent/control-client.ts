@@ -1,8 +1,8 @@
 // The client of the agent's control socket, for commands and the library. It sends one request at a time.
 
-import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { Bytes, Shape } from '@rockpool/protocol';
 import { connectLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';
@@ -103,7 +103,8 @@ export class AgentConnection {
     // If the read fails, the agent fails the request with SEND_CHANGED.
     const bytes = await this.#pending?.read?.(offset, length).catch(() => undefined);
     if (this.#socket.destroyed) return;
-    const frame = bytes === undefined ? encodeMessage(requestMessage(READ_FAILURE)) : encodeSlice(bytes);
+    const frame =
+      bytes === undefined ? encodeMessage(requestMessage(READ_FAILURE)) : encodeSlice(bytes);
     this.#socket.write(frame, () => freeBuffer(frame));
   }
 

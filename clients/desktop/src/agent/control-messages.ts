@@ -27,6 +27,8 @@ export type Answer =
 /** The progress of a file that is sent to other devices or received by this one. */
 export interface AgentProgress {
   readonly entry: string;
+  /** Set for a file that is received and is no folder. */
+  readonly poolOfFile?: string;
   readonly name: string;
   readonly size: number;
   readonly bytes: number;

@@ -1,9 +1,9 @@
 // The agent's control socket: it is in the data directory, and only the agent's own user can use it.
 
-import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { Bytes } from '@rockpool/protocol';
 import { isTooLongForSocket, listenLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';

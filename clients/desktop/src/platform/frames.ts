@@ -58,7 +58,8 @@ export class FrameReader {
       const kind = this.#header[4];
       if (part === this.#header) {
         const length = new DataView(part.buffer).getUint32(0) - 1;
-        const bytesMax = kind === MESSAGE ? MESSAGE_BYTES_MAX : kind === SLICE ? SLICE_BYTES_MAX : 0;
+        const bytesMax =
+          kind === MESSAGE ? MESSAGE_BYTES_MAX : kind === SLICE ? SLICE_BYTES_MAX : 0;
         if (length < 0 || length > bytesMax) return this.#refuse();
         this.#part = new Uint8Array(length);
       } else {

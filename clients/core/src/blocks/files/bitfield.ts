@@ -26,6 +26,14 @@ export class Bitfield {
     return this.#count === this.length;
   }
 
+  /** The number of set bits before the first one that is not set. */
+  get leadingCount(): number {
+    let count = 0;
+    while (this.#bits?.[count >> 3] === 255) count += 8;
+    while (this.has(count)) count++;
+    return count;
+  }
+
   has(index: number): boolean {
     return (((this.#bits?.[index >> 3] ?? 0) >> (7 - (index & 7))) & 1) === 1;
   }

@@ -7,6 +7,8 @@ export interface FileSource {
   readonly mediaType: string;
   /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete. */
   readonly blobName?: string;
+  /** Of an incomplete file: how many bytes at the start of this blob are verified. They never change. */
+  readonly verified?: { readonly blobName: string; readonly bytes: number };
   /**
    * What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. With it, the
    * engine may free what `read` returns.

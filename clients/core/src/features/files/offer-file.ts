@@ -1,6 +1,7 @@
 // Offers a file in a pool, and opens one that was offered. If a file changes while it is read, nothing is offered.
 
 import {
+  BLOCK_BYTES,
   FILE_BYTES_MAX,
   FILE_NAME_BYTES_MAX,
   MEDIA_TYPE_BYTES_MAX,
@@ -183,7 +184,9 @@ export async function openFile(
     name: entry.name,
     size: entry.size,
     mediaType: entry.mediaType,
-    ...(file.complete && { blobName: file.blob }),
+    ...(file.complete
+      ? { blobName: file.blob }
+      : { verified: { blobName: file.blob, bytes: file.held.leadingCount * BLOCK_BYTES } }),
     read: (offset, length) => swarm.read(id, offset, length),
   });
 }

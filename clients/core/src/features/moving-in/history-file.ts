@@ -43,7 +43,11 @@ export function messageLines(messages: readonly ImportedMessage[]): readonly Uin
 }
 
 /** `pieces` are from `messageLines`. */
-export function historyFile(title: string, folders: readonly Id[], pieces: readonly Uint8Array[]): FileSource {
+export function historyFile(
+  title: string,
+  folders: readonly Id[],
+  pieces: readonly Uint8Array[],
+): FileSource {
   const content = concatBytes(lines([{ v: VERSION, folders }]), ...pieces);
   return {
     name: `${title}.jsonl`,

@@ -56,7 +56,10 @@ export interface PreparedImport {
 }
 
 /** Gives everything its new name, and changes nothing in the pool. */
-export async function prepareImport(whole: ChatExport, choices: ImportChoices): Promise<PreparedImport> {
+export async function prepareImport(
+  whole: ChatExport,
+  choices: ImportChoices,
+): Promise<PreparedImport> {
   const { names, messages } = choices;
   const rename = renamer(names, new Set(messages.flatMap(({ author }) => author ?? [])));
   const chat = await withoutReplacedContacts(whole, rename);
@@ -64,13 +67,18 @@ export async function prepareImport(whole: ChatExport, choices: ImportChoices): 
   const paths = renamedFiles([...chat.media.keys()], rename);
   return {
     title: truncate(rename(choices.title?.trim() || chat.title), TITLE_BYTES_MAX),
-    folders: folders.map((it) => it.map(([name, file]) => [paths.get(name) ?? name, file] as const)),
+    folders: folders.map((it) =>
+      it.map(([name, file]) => [paths.get(name) ?? name, file] as const),
+    ),
     lines: messageLines(asStored(messages, folders, paths, rename)),
   };
 }
 
 /** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
-export async function importChat({ title, folders, lines }: PreparedImport, task: ImportTask): Promise<FileOffer> {
+export async function importChat(
+  { title, folders, lines }: PreparedImport,
+  task: ImportTask,
+): Promise<FileOffer> {
   const filesIn = (some: readonly Folder[]) => some.flat().map(([, file]) => file);
   // The first folder is checked while it is offered. Damage in a later one must be found before that.
   const checked = filesIn(folders.slice(1));
@@ -111,7 +119,11 @@ export async function importChat({ title, folders, lines }: PreparedImport, task
       );
     }
     task.onProgress(size, size);
-    const history = historyFile(title, offers.map((it) => it.entryId), lines);
+    const history = historyFile(
+      title,
+      offers.map((it) => it.entryId),
+      lines,
+    );
     if (history.size > IMPORTED_HISTORY_BYTES_MAX) throw new ImportRefused('tooLarge');
     return await task.offer(history);
   } catch (cause) {

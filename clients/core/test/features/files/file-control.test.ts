@@ -155,8 +155,11 @@ t.test('a read of an incomplete file downloads its blocks and no others', async 
   t.equal(hashOf(slice), hashOf(CONTENT.subarray(offset, offset + 20)));
   await world.time.pass(2_000);
   t.match(transferOf(b, id), { onRequest: true, bytesHeld: 2 * BLOCK_BYTES });
+  await world.time.settled(file.read(0, 9 * BLOCK_BYTES));
+  const { verified } = await b.succeeds(b.rockpool.openFile(b.pool.id, id, { isEarly: true }));
+  t.equal(verified?.bytes, 9 * BLOCK_BYTES, 'blocks after a gap do not count');
   await stopAll(a, c);
-  const refused = t.rejects(file.read(0, 1), /no connected device/);
+  const refused = t.rejects(file.read(9 * BLOCK_BYTES, 1), /no connected device/);
   await world.time.pass(READ_WAIT_MS);
   await refused;
   t.equal(transferOf(b, id)?.peopleOnline, undefined);

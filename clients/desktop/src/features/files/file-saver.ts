@@ -73,9 +73,11 @@ export class FileSaver {
   }
 
   /** A file for which the directory has no room must not hold up later ones. The agent does not offer it to this command again. */
-  async saveOrSkip(file: CompleteFile): Promise<void> {
+  async saveOrSkip(file: CompleteFile, begun?: SaveOptions['begun']): Promise<void> {
     try {
-      await this.save(file);
+      await this.save(file, (options) =>
+        saveReceived(this.#task.agent, file, { ...options, begun }),
+      );
     } catch (error) {
       if (failureOf(error)?.code !== 'SAVE_FULL') throw error;
       this.#skipped ??= error;

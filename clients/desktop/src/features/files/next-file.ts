@@ -166,6 +166,7 @@ function receivingProgress(pool: PoolView, entry: FileEntry): AgentProgress {
   const { id, name, size, transfer } = entry;
   return {
     entry: id,
+    ...(entry.folder === undefined && { poolOfFile: pool.id }),
     name,
     size,
     bytes: transfer.bytesHeld,

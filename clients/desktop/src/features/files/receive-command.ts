@@ -14,6 +14,7 @@ import {
 import { plainLine } from '../../platform/plain-text.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
 import { tellOfPause } from '../limits/limits-command.ts';
+import { EarlySaving } from './early-saving.ts';
 import { FileSaver } from './file-saver.ts';
 import { FILES } from './requests.ts';
 
@@ -80,11 +81,22 @@ export const receiveCommand = command({
       };
       for (let wait = !isOnce; ; wait = follow) {
         waiting = setTimeout(announceWaiting, WAITING_MESSAGE_DELAY_MS);
-        const file = await task.agent
-          .request(FILES.next, { wait, ...source, ...(isOnce && { isOnce }) }, { onProgress })
-          .finally(() => [waiting, unavailable].forEach(clearTimeout));
-        if (file === null) return saver.failIfSkipped();
-        await saver.saveOrSkip(file);
+        const early = new EarlySaving(task.agent.dataDirectory, into);
+        const callbacks = {
+          onProgress(progress: AgentProgress) {
+            if (!progress.isUnavailable) early.onProgress(progress);
+            onProgress(progress);
+          },
+        };
+        try {
+          const file = await task.agent
+            .request(FILES.next, { wait, ...source, ...(isOnce && { isOnce }) }, callbacks)
+            .finally(() => [waiting, unavailable].forEach(clearTimeout));
+          if (file === null) return saver.failIfSkipped();
+          await saver.saveOrSkip(file, await early.take(file.entry, task.signal));
+        } finally {
+          await early.close();
+        }
       }
     };
     const run = (task: AgentTask) => receive(task).finally(() => line.hide());

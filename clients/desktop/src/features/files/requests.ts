@@ -110,6 +110,10 @@ export const FILES = requestTable({
   }),
   /** With `isEarly`, the file need not be complete, and the agent downloads this slice. */
   slice: request(sliceShape, readSlice),
+  /** Returns the part of a file that can be copied already, or null if the file is complete. */
+  verified: request(map(file), async ({ pool, entry }, { rockpool }) => {
+    return unwrap(await rockpool.openFile(pool, entry, { isEarly: true })).verified ?? null;
+  }),
   /** With `isOnlyNoted`, the history gets the path, but `next` still returns the file. */
   saved: request(
     map(file, { path: typedText(PATH_CHARACTERS_MAX), isOnlyNoted: flag }),

@@ -112,19 +112,19 @@ async function importFile(
   // Unpacking leaves several bytes of dead buffers for each byte, and V8 would let 80 MiB of them gather.
   setFlagsFromString('--external-memory-accounted-in-global-limit --heap-growing-percent=40');
   const confirmed = async (): Promise<PreparedImport | undefined> => {
-  const chat = await openExport(name, file, onProgress);
-  const messages = chat.messages(orderOf(chat, options.dates));
-  const facts = previewOf(chat, messages);
-  const names = new Map((options.rename ?? []).map((it) => renaming(it, facts.people)));
-  const title = options.title?.trim() || titleOf(chat, facts.people, names);
-  const preview = { title, ...facts, isHidden: rules.history === 'sinceJoining' };
-  line.hide();
-  if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
-  else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
-  if (options.preview) return undefined;
-  const question = `Import it into ${poolName}, where all members can read it?`;
-  if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return undefined;
-  return prepareImport(chat, { messages, names, title: options.title });
+    const chat = await openExport(name, file, onProgress);
+    const messages = chat.messages(orderOf(chat, options.dates));
+    const facts = previewOf(chat, messages);
+    const names = new Map((options.rename ?? []).map((it) => renaming(it, facts.people)));
+    const title = options.title?.trim() || titleOf(chat, facts.people, names);
+    const preview = { title, ...facts, isHidden: rules.history === 'sinceJoining' };
+    line.hide();
+    if (options.json) line.printResult(jsonLine({ event: 'chatPreview', ...preview }));
+    else for (const it of previewInWords(preview, names)) line.printResult(plainLine(it));
+    if (options.preview) return undefined;
+    const question = `Import it into ${poolName}, where all members can read it?`;
+    if (!(await askPerson(terminal, question, { yes: options.yes, signal }))) return undefined;
+    return prepareImport(chat, { messages, names, title: options.title });
   };
   const prepared = await confirmed();
   if (prepared === undefined) return;

@@ -29,7 +29,9 @@ export const MOVING_IN = requestTable({
     async ({ pool, ...file }, { rockpool, caller }) => {
       const read = (offset: number, length: number) => caller.read(offset, length);
       const options = { once: true, isUnpushed: true };
-      return unwrap(await rockpool.offerFile(pool, { ...file, read, returnsCopies: true }, options));
+      return unwrap(
+        await rockpool.offerFile(pool, { ...file, read, returnsCopies: true }, options),
+      );
     },
   ),
 });

@@ -5,8 +5,8 @@ import { isDiskFull } from '../disk-full.ts';
 import { isHole } from './holes.ts';
 
 /** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
-const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
-const PIECE_BYTES = 8 * 1024 * 1024;
+export const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
+export const PIECE_BYTES = 8 * 1024 * 1024;
 /** A direct write must have whole sectors. */
 const SECTOR_BYTES = 4096;
 const WASM_PAGE_BYTES = 65_536;
@@ -19,11 +19,12 @@ export interface CopyOptions {
 /** Node's types lack it. */
 declare const WebAssembly: { Memory: new (size: { initial: number }) => { buffer: ArrayBuffer } };
 
-/** False if no file was made, and the caller must copy slices. The caller must set the mode. */
+/** False if no file was made, and the caller must copy slices. The caller must set the mode. `path` may have the first bytes already. */
 export async function copyCheaply(
   source: { readonly path: string; readonly size: number },
   path: string,
   options: CopyOptions,
+  copiedBytes = 0,
 ): Promise<boolean> {
   const succeeds = (copying: Promise<void>) =>
     copying.then(
@@ -35,23 +36,39 @@ export async function copyCheaply(
       },
     );
   options.signal?.throwIfAborted();
+  if (copiedBytes > 0) return succeeds(copyDirectly(source, path, options, copiedBytes));
   const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
   const isSmall = source.size <= AT_ONCE_BYTES_MAX;
   // A clone shares the blocks of the blob, and takes neither time nor space.
   const clone = isSmall ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE;
   if (await succeeds(copyFile(source.path, path, COPYFILE_EXCL | clone))) return true;
-  return !isSmall && 'O_DIRECT' in constants && succeeds(copyDirectly(source, path, options));
+  return !isSmall && succeeds(copyDirectly(source, path, options));
 }
 
-/** Bypasses the system's cache. That saves a copy in memory, and the long flush at the end. */
-async function copyDirectly(
+/** If so, there is a clone at `path`. */
+export function canClone(source: string, path: string): Promise<boolean> {
+  const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE } = constants;
+  return copyFile(source, path, COPYFILE_EXCL | COPYFILE_FICLONE_FORCE).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** A direct write needs memory that begins at a page, which a Buffer does not. */
+export function directMemory(): ArrayBuffer {
+  return new WebAssembly.Memory({ initial: (2 * PIECE_BYTES) / WASM_PAGE_BYTES }).buffer;
+}
+
+/** Bypasses the system's cache. That saves a copy in memory, and the long flush at the end. `copiedBytes` are whole pieces. */
+export async function copyDirectly(
   { path: from, size }: { readonly path: string; readonly size: number },
   path: string,
   { signal, onBytes }: CopyOptions,
+  copiedBytes = 0,
+  buffer = directMemory(),
 ): Promise<void> {
-  // A direct write needs memory that begins at a page, which a Buffer does not.
-  const { buffer } = new WebAssembly.Memory({ initial: (2 * PIECE_BYTES) / WASM_PAGE_BYTES });
-  const { O_WRONLY, O_CREAT, O_EXCL, O_DIRECT } = constants;
+  if (!('O_DIRECT' in constants)) throw new Error('this system has no direct writes');
+  const { O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW, O_DIRECT } = constants;
   const source = await open(from);
   let target: FileHandle | undefined;
   const readPiece = async (at: number) => {
@@ -63,8 +80,9 @@ async function copyDirectly(
     return piece;
   };
   try {
-    target = await open(path, O_WRONLY | O_CREAT | O_EXCL | O_DIRECT, 0o600);
-    for (let at = 0, piece = await readPiece(0); at < size; at += PIECE_BYTES) {
+    const opening = copiedBytes === 0 ? O_CREAT | O_EXCL : O_NOFOLLOW;
+    target = await open(path, O_WRONLY | O_DIRECT | opening, 0o600);
+    for (let at = copiedBytes, piece = await readPiece(at); at < size; at += PIECE_BYTES) {
       signal?.throwIfAborted();
       onBytes?.(at);
       const writing = isHole(piece)

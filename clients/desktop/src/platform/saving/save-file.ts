@@ -14,6 +14,7 @@ import { SLICE_BYTES_MAX } from '../frames.ts';
 import { nameBytes } from '../name-bytes.ts';
 import type { Attributes } from '../preserved-attributes.ts';
 import { type CopyOptions, copyCheaply } from './copy-file.ts';
+import type { Begun } from './early-copy.ts';
 import { isHole } from './holes.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
@@ -22,6 +23,8 @@ export const NAMES_TRIED_MAX = 10_000;
 
 export interface SaveOptions extends CopyOptions {
   readonly directory: string;
+  /** It is continued if it is from the file that is saved. */
+  readonly begun?: Begun | undefined;
 }
 
 interface FileOptions extends SaveOptions {
@@ -33,11 +36,12 @@ interface FileOptions extends SaveOptions {
 /** Resolves to the path. If it fails, it removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
 export async function saveFile(file: ReceivedFile, options: FileOptions): Promise<string> {
   const { directory } = options;
-  const temporary = temporaryPath(directory);
+  const begun = options.begun?.blob.path === file.path ? options.begun : undefined;
+  const temporary = begun?.path ?? temporaryPath(directory);
   try {
     await mkdir(directory, { recursive: true });
     try {
-      await write(temporary, file, options);
+      await write(temporary, file, { ...options, begun });
       const name = safeFileName(file.name);
       const move = (encode?: typeof nameBytes) =>
         moveToFreeName(temporary, directory, name, encode);
@@ -55,11 +59,12 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
 }
 
 async function write(path: string, file: ReceivedFile, options: FileOptions): Promise<void> {
-  const { attributes } = options;
+  const { attributes, begun } = options;
   const mode = attributes?.isExecutable ? 0o777 : 0o666;
   const { path: source, size } = file;
   const isCopied =
-    source !== undefined && (await copyCheaply({ path: source, size }, path, options));
+    source !== undefined &&
+    (await copyCheaply({ path: source, size }, path, options, begun?.blob.size));
   // `wx` fails if the path exists, and so never follows a symbolic link.
   const handle = await open(
     path,

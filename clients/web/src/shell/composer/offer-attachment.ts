@@ -2,7 +2,12 @@
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
-import { chosenOf, fileSource, isUnchanged, readingAhead } from '../../platform/adapters/file-source.ts';
+import {
+  chosenOf,
+  fileSource,
+  isUnchanged,
+  readingAhead,
+} from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
 import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
