@@ -17,7 +17,8 @@ t.test('a file that is read in order is asked for few slices, also a second time
   });
   for (const size of [content.length, 2 * MIB, content.length]) {
     const slices = [];
-    for (let at = 0; at < size; at += MIB) slices.push(await source.read(at, MIB));
+    for (let at = 0; at < size; at += MIB)
+      slices.push(await source.read(at, Math.min(MIB, size - at)));
     t.ok(Buffer.concat(slices).equals(content.subarray(0, size)));
   }
   t.same(offsets, [0, 8, 0, 8]);
