@@ -1,10 +1,10 @@
 // Transfers a file between the devices of two members, with a real cluster of one node. The time begins when the sender is
 // given the file on its disk, and ends when the receiver has it in its store.
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { digest, RunningCluster } from '@rockpool/e2e';
-import { execute } from '../share/sharing.ts';
 import type { StartMember } from './engine-member.ts';
 import { writeRandomFile } from './random-file.ts';
 import type { Transfer } from './transfer.ts';
@@ -34,7 +34,7 @@ export async function engineTransfer(
       path = await writeRandomFile(directory, bytes, `measured-${++files}.bin`);
       offer = (await sender.prepareOffer?.(path)) ?? offer;
       // No transfer may pay for the writes of the one before.
-      await execute('sync', ['-f', path]);
+      execFileSync('sync', ['-f', path]);
     },
     async send() {
       const startedMs = performance.now();

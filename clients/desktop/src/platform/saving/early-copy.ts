@@ -39,9 +39,10 @@ export interface EarlyCopyOptions {
   readonly signal: AbortSignal;
 }
 
-/** The caller must remove the file that it gets. Never rejects, because saving the whole file reports the same problems. */
+/** The caller must remove the file that it gets. Never rejects. */
 export async function copyEarly(options: EarlyCopyOptions): Promise<Begun | undefined> {
   const path = temporaryPath(options.directory);
+  // The whole file is then saved from its start, which reports the same problem.
   const blob = await follow(path, options).catch(() => undefined);
   if (blob !== undefined) return { path, blob };
   // What stays is removed by the next command.
