@@ -18,6 +18,7 @@ import { measureTransfer, type Transfer } from './transfer.ts';
 const MIB = 2 ** 20;
 /** Converts --seconds to the size of the file, with about the speed of a data channel. */
 const MIB_PER_SECOND = 16;
+const EXIT_LISTENERS_MAX = 32;
 
 const AGENT = { start: (link: string) => startAgent(link), bare: plainAgent };
 const BROWSER = { start: startBrowser, bare: plainBrowser };
@@ -53,6 +54,8 @@ export const transferBench: Bench = {
       throw new Error(`--parts takes ${names.join(', ')}`);
     pairs = PAIRS.filter(({ name }) => chosen.includes(name));
     running = new AsyncDisposableStack();
+    // Each cluster and child process listens for the exit, and all of them run at once.
+    process.setMaxListeners(EXIT_LISTENERS_MAX);
     const { messageBytes, highBytes, lowBytes } = CHANNEL_SETTINGS;
     const channel = `messages of ${messageBytes} bytes, ${lowBytes} to ${highBytes} buffered`;
     const all = [
