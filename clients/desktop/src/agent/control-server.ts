@@ -3,6 +3,7 @@
 import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { Bytes } from '@rockpool/protocol';
 import { isTooLongForSocket, listenLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';
@@ -80,6 +81,7 @@ class Connection implements Caller {
     });
     socket.on('data', (chunk) => {
       const frames = this.#reader.push(chunk as Bytes & Buffer);
+      freeBuffer(chunk as Bytes & Buffer);
       if (frames === undefined) this.#refuse();
       for (const frame of frames ?? []) this.#receive(frame);
     });
