@@ -267,18 +267,24 @@ export const MAILBOX_MUTANTS = [
     ],
   ]),
   ...mutantsOf(source('upload-files'), test('authority'), [
-    ['blocks are sent without the last check', 'keys.checkSealing([key]);', ''],
+    [
+      "another's blocks count as the author's",
+      '!entry.mine || toHex(stream.account) === room.userId',
+      'true',
+    ],
+  ]),
+  ...mutantsOf(source('upload-blocks'), test('authority'), [
+    [
+      'blocks are sent without the last check',
+      'keys.checkSealing(parts.map(({ key }) => key));',
+      '',
+    ],
     [
       'an earlier file is sealed for late members',
       'keys.forSealing(before)',
       'keys.forSealing(Infinity)',
     ],
     ['a late member seals an earlier file', ' || !keys.rules.admits(room.userId, before)', ''],
-    [
-      "another's blocks count as the author's",
-      '!entry.mine || toHex(stream.account) === room.userId',
-      'true',
-    ],
     ['a whispered file has no reader', '...(reader && { reader }),', ''],
   ]),
   ...mutantsOf(source('offers'), test('authority'), [
