@@ -193,6 +193,24 @@ t.test('[FOLD-21] with computers off, a phone undoes as much as the mailbox has'
   await a.holds({ Trips: '/', 'Trips/plan': 'plan' });
 });
 
+t.test('[FOLD-21] a parcel that is withdrawn while it is read fails no action', async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  await a.share();
+  await pool.only(phone);
+  await phone.add('photo', 'photo');
+  await pool.pass(3_000);
+  const { room, engine } = phone.client;
+  const { read } = engine.swarm;
+  engine.swarm.read = async (id, ...range) => {
+    engine.swarm.read = read;
+    for (const parcel of [...room.files.entriesOf(id)]) await room.retract(parcel);
+    while (engine.swarm.file(id)) await sleep(1);
+    return engine.swarm.read(id, ...range);
+  };
+  t.strictSame(await deleted(phone), []);
+  t.equal(engine.swarm.read, read, 'a parcel was read');
+});
+
 t.test("[FOLD-21] a new phone undoes anybody's deletion from the backup", async (t) => {
   const { pool, phone, a } = await FolderPool.of(t, ['phone', 'a']);
   await phone.client.succeeds(phone.client.rockpool.setBackup(phone.client.pool.id, true));

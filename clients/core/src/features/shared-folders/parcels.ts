@@ -196,7 +196,7 @@ export class Parcels implements RecordReader {
     }
   }
 
-  /** Begins to download the parcel. Undefined until it is here. One that cannot be read is empty. */
+  /** Begins to download the parcel. Undefined unless it is here. One that cannot be read is empty. */
   async open(parcel: Parcel): Promise<ParcelContent | undefined> {
     const { files, host } = this.#room;
     const { size } = parcel;
@@ -213,7 +213,13 @@ export class Parcels implements RecordReader {
     if (!files.hasCome(parcel.id)) return undefined;
     const read = (offset: number, length: number) => host.swarm.read(id, offset, length);
     const empty = { batches: [], files: new Map(), get: async () => undefined };
-    return (await unpackParcel({ size, read })) ?? empty;
+    try {
+      return (await unpackParcel({ size, read })) ?? empty;
+    } catch (cause) {
+      if (files.hasCome(parcel.id)) throw cause;
+      // A parcel is withdrawn once the backup or a computer has it, which may be while it is read.
+      return undefined;
+    }
   }
 
   /** Whether its sender is online, or the mailbox has it. */

@@ -344,7 +344,11 @@ export class GuestFolder {
       const source = sources[at];
       if (typeof source !== 'object') continue;
       const files = new Map([[version.data, version.size]]);
-      const sent = await bringBack([version], { files, get: source.get });
+      const sent = await bringBack([version], { files, get: source.get }).catch((cause) => {
+        // The backup has got the file meanwhile, and so its parcel has been withdrawn.
+        if (this.#isSaved(version.data)) return bringBack([version]);
+        throw cause;
+      });
       if (!sent.ok) return sent;
     }
     return succeeded(lost);
