@@ -95,7 +95,9 @@ async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known):
   });
   await test.step('the administrator makes a link for an account, and appoints Ben', async () => {
     await ada.press('Invite a person');
-    await expect(page.getByLabel('Link for a new account')).toHaveValue(/#admin=/);
+    // The field is in the page a moment before its dialog opens, and Escape would close the dialog below.
+    const link = page.getByLabel('Link for a new account').filter({ visible: true });
+    await expect(link).toHaveValue(/#admin=/);
     await keepShot(ada, 'accounts-link');
     await page.keyboard.press('Escape');
     await ada.press(`Appoint ${id}`);

@@ -46,7 +46,7 @@ async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await ada.messageField.fill(CAPTION);
     await looksRight(ada, 'attached');
     await ada.press('Send');
-    await ben.showsPicture('IMG_20.jpg');
+    for (let number = 1; number <= 20; number++) await ben.showsPicture(`IMG_${number}.jpg`);
     const row = message(ben, 'From the ridge');
     await becomes(() => row.locator('.tile img').count(), 20);
     await becomes(() => ben.list('Messages').locator('.entry').count(), 1);
