@@ -192,7 +192,7 @@ export { loadAccount } from './identity/account.ts';
 export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';
 export { isNewerStore } from './identity/store-version.ts';
 export { Sender } from './net/sender.ts';
-export { type DeliveryMark, deliveryMark } from './pool/delivery/delivery-mark.ts';
+export { type DeliveryMark, deliveryMark, markIfHere } from './pool/delivery/delivery-mark.ts';
 export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
 export type { LivePeer } from './pool/live/topic.ts';
 export { screenInSummary } from './pool/sleep/summary.ts';

@@ -38,6 +38,17 @@ t.test('an opening without news costs one request more with 24 pools than with 4
   t.equal(many.connections, 2, 'one in the shown pool, and one in "My devices"');
 });
 
+t.test('counting and freeing the space of files opens no pool that has none', async (t) => {
+  const { world, place } = await busyPerson({ groups: 3, chats: 1, hasMailbox: true });
+  const { client } = await openCounted(place);
+  await world.time.pass(2 * ASLEEP_MS);
+  t.match(await client.succeeds(client.rockpool.storage()), { files: 0, pools: [] });
+  t.same(await client.succeeds(client.rockpool.lastCopies()), []);
+  t.same(await client.succeeds(client.rockpool.freeUp(1)), { freedBytes: 0 });
+  t.same(awakeIds(client), []);
+  await client.stop();
+});
+
 for (const poolsSleep of [true, false]) {
   const title = `[MESH-11] beside a second computer, all friends get through (sleep: ${poolsSleep})`;
   t.test(title, async (t) => {

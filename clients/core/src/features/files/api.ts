@@ -200,9 +200,9 @@ export const files = {
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
     /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
     noteSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
-    storage: onDevice<() => Acted<StorageView>>({ opensAllPools: true }),
+    storage: onDevice<() => Acted<StorageView>>(),
     /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
-    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>({ opensAllPools: true }),
+    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),
     /** The `settings` of `storage`, without the work of counting. */
     fileSettings: onDevice<() => Acted<StorageView['settings']>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
@@ -211,11 +211,10 @@ export const files = {
      * Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. `withSent` goes on with
      * the person's own files that another device has confirmed, although that one may count on this copy.
      */
-    freeUp: onDevice<
-      (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
-    >({
-      opensAllPools: true,
-    }),
+    freeUp:
+      onDevice<
+        (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
+      >(),
     /** The newest files that the person's devices have sent and received, the newest first. */
     transfers: atOnce<() => readonly Transfer[]>({ guest: 'own', otherwise: () => [] }),
   },

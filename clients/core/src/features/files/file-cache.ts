@@ -112,7 +112,7 @@ export class FileCache {
   }
 
   async isLastCopy({ id }: SharedFile): Promise<boolean> {
-    return this.#withAllOffers(async () => {
+    return this.withAllOffers(async () => {
       await this.#allRead();
       const { rooms } = this.#engine;
       if (!isLastCopy(new FileKeepers(rooms).standing(id))) return false;
@@ -122,7 +122,7 @@ export class FileCache {
   }
 
   /** A file without an offer in any open room would count as spare. */
-  #withAllOffers<T>(work: () => Promise<T>): Promise<T> {
+  withAllOffers<T>(work: () => Promise<T>): Promise<T> {
     const { pools, sleep } = this.#engine;
     const offering = [...pools.values()].filter((it) => it.summary?.memos.files?.hasOffers ?? true);
     return sleep.whileOpen(
@@ -166,7 +166,7 @@ export class FileCache {
       [...rooms.values()].some((it) => it.history.hasUnreadFiles) ||
       [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
     if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return this.checkSoon();
-    await this.#withAllOffers(() => this.#trim());
+    await this.withAllOffers(() => this.#trim());
     this.#lastTrim = { ms, overBytes: over() };
   }
 
@@ -209,7 +209,7 @@ export class FileCache {
     }
     await settings.setFull(isFull);
     if (!wasFull || isFull) return;
-    await this.#withAllOffers(async () => {
+    await this.withAllOffers(async () => {
       for (const room of rooms.values()) room.files.retryWithoutRoom();
     });
   }

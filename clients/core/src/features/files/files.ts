@@ -20,10 +20,13 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
     load: async () => cache.checkSoon(),
     actions: {
       ...outgoingFiles(engine),
-      storage: async () => succeeded(await cache.view()),
-      lastCopies: async (poolId) => succeeded(await cache.lastCopies(poolId)),
+      storage: async () => succeeded(await cache.withAllOffers(() => cache.view())),
+      lastCopies: async (poolId) =>
+        succeeded(await cache.withAllOffers(() => cache.lastCopies(poolId))),
       freeUp: async (bytes, poolId, withSent) =>
-        succeeded({ freedBytes: await cache.freeUp(bytes, poolId, withSent) }),
+        succeeded({
+          freedBytes: await cache.withAllOffers(() => cache.freeUp(bytes, poolId, withSent)),
+        }),
       fileSettings: () => succeeded(swarm.settings.current),
       setFileSettings: async (changes) => {
         if (!(await swarm.settings.change(changes))) return failed('SIZE_INVALID');

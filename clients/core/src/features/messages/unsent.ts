@@ -1,6 +1,6 @@
 // What a client warns of before the person closes it, signs out or leaves a pool.
 
-import { deliveryMark } from '../../pool/delivery/delivery-mark.ts';
+import { markIfHere } from '../../pool/delivery/delivery-mark.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import { has } from '../../pool/unread/runs.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -45,8 +45,8 @@ export function unsentIn(
 
 export function unsentMessages(pool: PoolView, without: 'device' | 'person'): readonly Message[] {
   return [...pool.entries.filter((it) => it.kind === 'text'), ...pool.files].filter((entry) => {
-    const mark = deliveryMark(entry, pool);
-    if (mark?.state !== 'here') return false;
+    const mark = markIfHere(entry, pool);
+    if (mark === undefined) return false;
     if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
     return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
   });

@@ -61,6 +61,12 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   return { state, ...reach, isWithAll, isLeft, ...flags };
 }
 
+/** The mark, if its state is `here`. It is for passes over all messages, and leaves the recipients of mailed ones uncounted. */
+export function markIfHere(entry: Message, pool: Pool): DeliveryMark | undefined {
+  const mark = entry.mine && !isInMailbox(entry, pool) ? deliveryMark(entry, pool) : undefined;
+  return mark?.state === 'here' ? mark : undefined;
+}
+
 /** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */
 function mayBeRestored(
   { deviceId, timeMs }: Message,
@@ -84,21 +90,20 @@ function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reac
   const [logKey, seq] = recordPlace(entry.id);
   // A newcomer from whom the message is hidden stores its header only, and is no recipient.
   const recipients = delivery.filter(({ hiddenBeforeMs = 0 }) => entry.timeMs >= hiddenBeforeMs);
-  const idsWhere = (isHeld: boolean) =>
-    recipients.flatMap(({ id, lengths }) => {
-      const length = lengths?.[logKey];
-      if (length === undefined) return [];
-      return (isHeld ? seq < length : seq >= length) ? id : [];
-    });
+  const [holding, lacking]: [Id[], Id[]] = [[], []];
+  for (const { id, lengths } of recipients) {
+    const length = lengths?.[logKey];
+    if (length !== undefined) (seq < length ? holding : lacking).push(id);
+  }
   // The lengths say nothing of an edit, which is in another log.
   const isEdited = entry.kind === 'text' && entry.versions !== undefined;
-  const reached = isEdited ? [] : idsWhere(true);
+  const reached = isEdited ? [] : holding;
   const isOwnPool = id === entry.author.userId;
   const ownDevices = members.find(({ isMe }) => isMe)?.devices.length ?? 1;
   // More copies than the person has other devices prove that somebody else has one.
   const isDelivered = reached.length > 0 || copies > (isOwnPool ? 0 : ownDevices - 1);
   const isSeen = !isEdited && (entry.seenBy?.length ?? 0) > 0;
-  const awaited = idsWhere(false).filter((it) => !entry.seenBy?.includes(it));
+  const awaited = lacking.filter((it) => !entry.seenBy?.includes(it));
   return { reached, awaited, copies, all: recipients.length, isDelivered: isDelivered || isSeen };
 }
 

@@ -68,9 +68,11 @@ export class VouchedRecords {
     const [from, to] = [due[0].header.seq, due[0].header.seq + due.length];
     if (from > span.from && to < span.to) return true;
     const rest = from === span.from ? { ...span, from: to } : { ...span, to: from };
-    // Without this row the records are only verified again, so nobody waits for the disk.
+    const row = this.#set(log.key, rest);
+    // Without this row the records are only verified again, so a single record is not worth a write, and nobody waits for one.
+    if (due.length === 1 && rest.from < rest.to) return true;
     this.#held
-      .write([this.#set(log.key, rest)])
+      .write([row])
       .catch(logOf(this.#host.platform, 'records').warning('Verified records were not noted.'));
     return true;
   }

@@ -2,11 +2,21 @@ import type { Database } from './database.ts';
 
 /** Stores CryptoKey pairs. Private keys are not extractable, so their bytes are never available here. */
 export function browserKeyStore(database: Database) {
+  /** Reading a pair costs more than signing with it, and a broadcast signs 25 times a second. */
+  const found = new Map<string, CryptoKeyPair>();
   return {
-    get: (name: string) => database.run((open) => open.get('keys', name)),
-    put: async (name: string, pair: CryptoKeyPair) => {
-      await database.run((open) => open.put('keys', pair, name));
+    async get(name: string) {
+      const pair = found.get(name) ?? (await database.run((open) => open.get('keys', name)));
+      if (pair !== undefined) found.set(name, pair);
+      return pair;
     },
-    delete: (name: string) => database.run((open) => open.delete('keys', name)),
+    async put(name: string, pair: CryptoKeyPair) {
+      await database.run((open) => open.put('keys', pair, name));
+      found.delete(name);
+    },
+    async delete(name: string) {
+      await database.run((open) => open.delete('keys', name));
+      found.delete(name);
+    },
   };
 }

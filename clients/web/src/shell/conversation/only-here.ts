@@ -1,6 +1,6 @@
 // The person's messages that would stay behind if the page were closed now.
 
-import { deliveryMark, type PoolView, unsentDeletionsIn } from '@rockpool/client-core';
+import { markIfHere, type PoolView, unsentDeletionsIn } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { poolTraits } from '../traits.ts';
 
@@ -25,8 +25,7 @@ export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
     if (!entry.mine || (entry.kind === 'text' && entry.whisperTo && isConnected)) return false;
     const { timeMs } = (entry.kind === 'text' && entry.versions?.at(-1)) || entry;
     if (nowMs - timeMs > WARNED_MS && !isUploading?.(entry.id)) return false;
-    const mark = deliveryMark(entry, pool);
-    return mark?.state === 'here' && mark.copies === 0;
+    return markIfHere(entry, pool)?.copies === 0;
   };
   return (
     pool.entries.some((it) => it.kind === 'text' && isOnlyHere(it)) || pool.files.some(isOnlyHere)
