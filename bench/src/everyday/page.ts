@@ -5,7 +5,8 @@ import type { Sample } from '../harness/bench.ts';
 import { closePage, inDays, type Member, offeredFolder, POOL, SMALL_POOL } from './member.ts';
 import { Stopwatch, settled } from './stopwatch.ts';
 
-const QUIET_MS = 1_500;
+/** Pools with news open in groups, and each closes seconds later. That work belongs to no action. */
+const CATCHING_UP = { quietMs: 5_000, maxMs: 90_000 };
 const SCROLL_PX = 600;
 
 type Locator = ReturnType<Person['button']>;
@@ -18,7 +19,7 @@ export async function timePage(member: Member): Promise<Sample> {
   await member.library.say(POOL, 'Here I am.');
   await member.person.goToEnd();
   await member.person.reads('Here I am.');
-  await settled(hands.threadMs, QUIET_MS);
+  await settled(hands.threadMs, CATCHING_UP.quietMs, CATCHING_UP.maxMs);
   for (const steps of [write, attach, look, find, draw, goLive, folders])
     await steps(member, hands);
   await closePage(member.person);

@@ -32,8 +32,12 @@ export function threadsMeter(pid: () => number): () => number {
 }
 
 /** Resolves to the meter's figure once that hardly rises. */
-export async function settled(meter: Meter, forMs = QUIET.forMs): Promise<number> {
-  const endMs = performance.now() + SETTLE_MAX_MS;
+export async function settled(
+  meter: Meter,
+  forMs = QUIET.forMs,
+  maxMs = SETTLE_MAX_MS,
+): Promise<number> {
+  const endMs = performance.now() + maxMs;
   for (let last = await meter(); ; ) {
     await sleep(forMs);
     const now = await meter();
