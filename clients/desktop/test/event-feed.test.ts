@@ -4,7 +4,7 @@ import { countReads, fileOf, type TestClient, TestWorld } from '@rockpool/client
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
 import type { RequestMessage } from '../src/agent/control-messages.ts';
-import { shortMessageId } from '../src/agent/find-messages.ts';
+import { listMessages, shortMessageId } from '../src/agent/find-messages.ts';
 import type { PoolEvent } from '../src/agent/pool-events.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
 import type { FeedOptions } from '../src/features/messages/event-feed.ts';
@@ -89,6 +89,19 @@ t.test(
     await t.rejects(list({ after: '00000000' }), { code: 'MESSAGE_UNKNOWN' });
   },
 );
+
+t.test('the newest messages are listed without the others of the view', async (t) => {
+  const { ada, settle } = await adaAndAgent(t);
+  const ids = await write(ada, ...numbers(0, 8));
+  await ada.succeeds(ada.rockpool.retract(ada.pool.id, ids[6] ?? ''));
+  await settle();
+  const source = { rockpool: ada.rockpool, view: ada.view, gone: new AbortController().signal };
+  const found = await listMessages(source, { last: 2 });
+  t.same(
+    found.map(({ entry }) => entry.id),
+    ids.slice(5),
+  );
+});
 
 t.test('the longest texts fit into frames', async (t) => {
   const { ada, settle, list } = await adaAndAgent(t);

@@ -71,8 +71,7 @@ export function shortMessageId(entryId: Id): string {
 export async function listMessages(source: Source, range: Range): Promise<readonly Found[]> {
   const lists: Found[][] = [];
   for (const pool of poolsOf(source.view, range.pool)) {
-    const shown = inView(pool).filter(({ entry }) => entry.timeMs >= (range.sinceMs ?? 0));
-    const hasEnough = shown.filter(isPresent).length >= (range.last ?? Number.POSITIVE_INFINITY);
+    const { shown, hasEnough } = inView(pool, range);
     lists.push(hasEnough ? [] : await beforeView(source, pool, range), shown);
   }
   // The sort is stable, so equal times keep the order of their pool.
@@ -173,9 +172,18 @@ function poolsOf(view: ClientView, only: Id | undefined): readonly PoolView[] {
   return pools;
 }
 
-function inView(pool: PoolView): Found[] {
-  const messages = pool.entries.filter(isMessage).map((entry) => ({ pool, entry }));
-  return messages.filter((found) => !isBlocked(found));
+/** Reads from the end, because a view has thousands of entries and most callers need a few. */
+function inView(pool: PoolView, { sinceMs = 0, last = Number.POSITIVE_INFINITY }: Range) {
+  const shown: Found[] = [];
+  let lacking = last;
+  for (let at = pool.entries.length - 1; at >= 0 && lacking > 0; at--) {
+    const entry = pool.entries[at];
+    if (!entry || !isMessage(entry) || entry.timeMs < sinceMs || isBlocked({ pool, entry }))
+      continue;
+    shown.push({ pool, entry });
+    if (entry.kind !== 'retracted') lacking--;
+  }
+  return { shown: shown.reverse(), hasEnough: lacking === 0 };
 }
 
 /** Whether a blocked member wrote the message. The search leaves such messages out, so other lists must too. */
