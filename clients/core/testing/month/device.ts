@@ -1,4 +1,4 @@
-// One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
+// One device: its disk, and the engine while it runs. Steps use only the engine's public actions and its view.
 
 import { Engine } from '../../src/engine/engine.ts';
 import { ENTRIES_SHOWN } from '../../src/engine/limits.ts';
@@ -9,6 +9,7 @@ import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
 import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
 import type { Dice } from '../mesh/dice.ts';
+import { openAllPools } from '../open-all-pools.ts';
 import { type StoredKeys, seededCryptoPort, seededKeyPort } from '../seeded-crypto.ts';
 import { personOf } from './steps.ts';
 import type { World } from './world.ts';
@@ -38,6 +39,7 @@ export class Device {
   isCutOff = false;
   readonly #world: World;
   readonly #dice: Dice;
+  #engine: Engine | undefined;
   #rockpool: Rockpool | undefined;
   /** Stands for the running engine in the fake networks. */
   #tab = {};
@@ -64,7 +66,8 @@ export class Device {
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
     // The model judges whole histories, also of pools that were never on the screen.
-    const rockpool = rockpoolOf(new Engine(this.#platform(fragment), ENTRIES_SHOWN, ENTRIES_SHOWN));
+    this.#engine = new Engine(this.#platform(fragment), ENTRIES_SHOWN, ENTRIES_SHOWN);
+    const rockpool = rockpoolOf(this.#engine);
     this.#rockpool = rockpool;
     await this.#world.time.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = rockpool.view();
@@ -73,14 +76,12 @@ export class Device {
     await this.#world.time.settled(this.publish());
   }
 
-  /**
-   * Publishes the whole view. Sleeping pools open as passive rooms for that, which ask no server and no device. So what they show
-   * has come while nobody looked at them.
-   */
+  /** Publishes the whole view, also of the pools that sleep. */
   async publish(): Promise<void> {
     const { rockpool } = this;
     await rockpool.fileLinks();
-    if (rockpool.view().pools.some((it) => it.isAsleep)) await rockpool.storage();
+    if (this.#engine && rockpool.view().pools.some((it) => it.isAsleep))
+      await openAllPools(this.#engine);
   }
 
   async stop(how: 'orderly' | 'powerFailure' = 'orderly'): Promise<void> {
@@ -90,6 +91,7 @@ export class Device {
       peers.losePower(this.#tab);
       cluster.losePower(this.#tab);
     }
+    this.#engine = undefined;
     this.#rockpool = undefined;
     await time.settled(rockpool.stop());
     this.clockAheadMs = 0;

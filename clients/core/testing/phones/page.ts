@@ -20,6 +20,7 @@ interface PageOptions {
 }
 
 export class Page {
+  readonly engine: Engine;
   readonly rockpool: Rockpool;
   state: 'running' | Stop = 'running';
   readonly #device: TestDevice;
@@ -32,7 +33,8 @@ export class Page {
 
   constructor(device: TestDevice, options: PageOptions = {}) {
     this.#device = device;
-    this.rockpool = rockpoolOf(new Engine(this.#platform(options)));
+    this.engine = new Engine(this.#platform(options));
+    this.rockpool = rockpoolOf(this.engine);
   }
 
   setHidden(isHidden: boolean): void {

@@ -6,6 +6,7 @@ import { type ActionResult, deliveryMark, type Entry, type PoolView } from '../.
 import { isTextOrFile } from '../../src/pool/notes/marked-entry.ts';
 import { createPoint } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';
+import { openAllPools } from '../open-all-pools.ts';
 import { seededKeyPort } from '../seeded-crypto.ts';
 import { fileOf, type TestDevice, TestWorld } from '../test-client.ts';
 import { Page, type Stop } from './page.ts';
@@ -123,7 +124,7 @@ export class Season {
 
   /** Opens a sleeping pool as a passive room, so that its view has all that has come while nobody looked. */
   async #readPool({ page }: Person): Promise<void> {
-    await this.#succeed(page.rockpool.storage());
+    await this.#world.time.settled(openAllPools(page.engine));
   }
 
   async #round(sender: Person): Promise<void> {
