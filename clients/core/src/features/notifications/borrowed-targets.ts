@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
-import type { OpenPool, PushRecords } from './push-records.ts';
+import type { NotifiedPool, PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
 export type Targets = ReadonlyMap<string, Target>;
@@ -35,7 +35,7 @@ export function unheardPartner({ authors, members, rules, programs, userId, host
 export function borrowTargets(
   { pools, rooms, sleep }: FeatureContext,
   recordsOf: (room: Room) => PushRecords | undefined,
-  chat: OpenPool,
+  chat: NotifiedPool,
 ): Promise<Borrowed> {
   const partner = unheardPartner(chat.room);
   const shared = [...pools.values()].filter(

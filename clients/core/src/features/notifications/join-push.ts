@@ -7,16 +7,16 @@ import { logOf } from '../../base/log.ts';
 import type { Room } from '../../pool/room.ts';
 import type { NotifyClient } from './notify-client.ts';
 import { isChat, pushToSelf } from './push-bodies.ts';
-import { notifyLevelOf, type OpenPool } from './push-records.ts';
+import { type NotifiedPool, notifyLevelOf } from './push-records.ts';
 
 export class JoinPush {
   readonly #client: NotifyClient;
-  readonly #pool: OpenPool;
+  readonly #pool: NotifiedPool;
   /** All on which the last push depended. */
   #leftFor: readonly unknown[] = [];
   #hasInvite = false;
 
-  constructor(client: NotifyClient, pool: OpenPool) {
+  constructor(client: NotifyClient, pool: NotifiedPool) {
     this.#client = client;
     this.#pool = pool;
   }

@@ -15,7 +15,7 @@ import { pushToOwner } from './owner-push.ts';
 import { hasHeardNobody, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
 import { pushToSelf } from './push-bodies.ts';
 import { prepareKeys } from './push-keys.ts';
-import { notifyLevelOf, type OpenPool, PushRecords, quietHoursOf } from './push-records.ts';
+import { type NotifiedPool, notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
 /** The sections of the shared values that a `push` record repeats. */
@@ -40,7 +40,7 @@ export function start(
   { values, scope, personKeys }: SignIn,
 ): PartOf<typeof notifications> {
   const recordsOf = (room: Room) => pushRecordsOf.get(room);
-  const borrow = async (pool: OpenPool) => {
+  const borrow = async (pool: NotifiedPool) => {
     const { room } = pool;
     const borrowed = await borrowTargets(engine, recordsOf, pool);
     if (borrowed.targets.size > 0 || !hasHeardNobody(room)) return borrowed;
@@ -129,7 +129,7 @@ interface Pushing extends Pick<SignIn, 'values'> {
 }
 
 function poolPart(
-  pool: OpenPool,
+  pool: NotifiedPool,
   { values, own, sender, client, tellSenders }: Pushing,
 ): PoolPartOf<typeof notifications> {
   const { room } = pool;

@@ -5,12 +5,12 @@ import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import type { Id } from '../../view/entries.ts';
 import type { NotifyClient } from './notify-client.ts';
 import { payloadForOwner, sealedPush } from './push-bodies.ts';
-import type { OpenPool } from './push-records.ts';
+import type { NotifiedPool } from './push-records.ts';
 import { targetsIn } from './push-targets.ts';
 
 export async function pushToOwner(
   client: NotifyClient,
-  { room, records }: OpenPool,
+  { room, records }: NotifiedPool,
   userId: Id,
 ): Promise<void> {
   if (hasUnreadBox(room)) await catchUp(room);

@@ -17,7 +17,7 @@ import { fingerprint } from '../../view/shared-names.ts';
 import type { CarriedRecords } from './carried-records.ts';
 import { sayingOf, summaryOf } from './news.ts';
 import { encryptFor } from './push-keys.ts';
-import type { OpenPool } from './push-records.ts';
+import type { NotifiedPool } from './push-records.ts';
 import type { Target } from './push-targets.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
@@ -116,7 +116,7 @@ export function payloadForOwner(room: Room, { isExpired }: Target): Bytes {
 
 /** Undefined unless this device has told the pool of a subscription. */
 export async function pushToSelf(
-  { room, records }: OpenPool,
+  { room, records }: NotifiedPool,
   is: 'join' | 'test',
 ): Promise<Push | undefined> {
   const [writer, record] = [room.members.device(room.deviceId), records.of(room.deviceId)];

@@ -6,7 +6,7 @@ import { PUSH_PAYLOAD_BYTES } from '@rockpool/protocol/push';
 import type { Room } from '../../pool/room.ts';
 import { type EncryptOnce, encryptPush, preparePush } from './encrypt-push.ts';
 import type { NotifyClient } from './notify-client.ts';
-import type { OpenPool, PushRecord } from './push-records.ts';
+import type { NotifiedPool, PushRecord } from './push-records.ts';
 import { targetsIn } from './push-targets.ts';
 
 type Browser = NonNullable<PushRecord['target']>;
@@ -17,7 +17,7 @@ const prepared = new WeakSet<Room>();
 
 /** Derives one key at a time, so that typing stays smooth. */
 export async function prepareKeys(
-  { room, records }: OpenPool,
+  { room, records }: NotifiedPool,
   client: NotifyClient,
 ): Promise<void> {
   if (records.size === 0 || prepared.has(room)) return;

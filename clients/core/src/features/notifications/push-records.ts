@@ -19,7 +19,7 @@ import { compareKeys, keyOf } from '../../records/timeline.ts';
 
 export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey };
 
-export interface OpenPool {
+export interface NotifiedPool {
   readonly room: Room;
   readonly records: PushRecords;
 }

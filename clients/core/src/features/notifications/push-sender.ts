@@ -33,7 +33,7 @@ import { isToldApart, isWantedBy, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
 import { hasHeardNobody } from './prepared-pushes.ts';
 import { payloadFor, sealedPush, type Told } from './push-bodies.ts';
-import type { OpenPool } from './push-records.ts';
+import type { NotifiedPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
 interface Untold {
@@ -91,11 +91,11 @@ export class PushSender {
   /** The messages that were written while the mailbox or the backup may have had newer subscriptions and levels, with the keys of their targets. */
   readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<Target['record']>();
-  readonly #borrow: (chat: OpenPool) => Promise<Borrowed>;
+  readonly #borrow: (chat: NotifiedPool) => Promise<Borrowed>;
   #borrowed: Targets = new Map();
   /** The messages that wait until a shared pool is open and read, with the keys of the targets for which they are due already. */
   readonly #unborrowed = new Map<Id, Set<string>>();
-  #pool: OpenPool;
+  #pool: NotifiedPool;
   /** Messages that are being written, and the reading of the row. */
   #unfinished = 1;
   #hasOpened = false;
@@ -109,8 +109,8 @@ export class PushSender {
   constructor(
     engine: FeatureContext,
     client: NotifyClient,
-    pool: OpenPool,
-    borrow: (chat: OpenPool) => Promise<Borrowed>,
+    pool: NotifiedPool,
+    borrow: (chat: NotifiedPool) => Promise<Borrowed>,
   ) {
     this.#borrow = borrow;
     this.scope = new OwnScope(engine.platform);
@@ -122,7 +122,7 @@ export class PushSender {
     this.#log = logOf(engine.platform, 'notifications');
   }
 
-  onOpened(pool: OpenPool): void {
+  onOpened(pool: NotifiedPool): void {
     this.#pool = pool;
     if (!this.#hasOpened) this.#inTurn(() => this.#resume());
     this.#hasOpened = true;
