@@ -65,7 +65,7 @@ export interface Summary {
 }
 
 /** The view's form changes with the program, so only the version that has written a summary reads it. */
-const FORMAT = `1 ${VERSION}\n`;
+const FORMAT = `2 ${VERSION}\n`;
 const BYTES = '$bytes';
 
 /** Chains only grow, so the number of their links tells whether any has changed. */
