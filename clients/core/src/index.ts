@@ -175,7 +175,7 @@ export type { FirstSync } from './features/own-devices/api.ts';
 export type { Importance } from './features/pins/api.ts';
 export type { NewPoll } from './features/polls/api.ts';
 export type { InviteView } from './features/pools/api.ts';
-export type { ProgramTopic, ProgramTopicHost } from './features/program-topics/api.ts';
+export type { ProgramTopic, ProgramTopicDeps } from './features/program-topics/api.ts';
 export type { Reaction } from './features/reactions/api.ts';
 export { asEmoji } from './features/reactions/emoji.ts';
 export type { PaperKeyUse } from './features/recovery/api.ts';

@@ -27,7 +27,7 @@ import { BODY_BYTES_MAX, checkedBytes } from '../../../server/src/mailbox/reques
 import type { HttpExchange, HttpPort, HttpRequest } from '../src/base/ports.ts';
 import { MemoryBackups } from './mailbox/memory-backups.ts';
 import { MemoryMail } from './mailbox/memory-mail.ts';
-import type { MailboxDisk, StoredItem, StoreHost } from './mailbox/store.ts';
+import type { MailboxDisk, StoreDeps, StoredItem } from './mailbox/store.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 export type { MailboxDisk, StoredItem };
@@ -65,7 +65,7 @@ export class FakeMailbox {
     this.backup = isBackup ? this : new FakeMailbox(time, true);
     if (isBackup) this.state = 'up';
     let id = 1;
-    const host: StoreHost = {
+    const deps: StoreDeps = {
       quotas: this.quotas,
       nowMs: () => time.nowMs(),
       // Versions are sums of ids, which a counter would make equal. This is the generator of Park and Miller.
@@ -75,7 +75,7 @@ export class FakeMailbox {
       },
       lie: (item) => this.lie(item),
     };
-    this.#store = isBackup ? new MemoryBackups(host) : new MemoryMail(host);
+    this.#store = isBackup ? new MemoryBackups(deps) : new MemoryMail(deps);
   }
 
   /** It never changes afterwards, so it is also a backup. */

@@ -23,7 +23,7 @@ await agent.end('SIGTERM');
 // The agent starts again in this process, so that its limits can have a clock that tells how long they held bytes back.
 const [clock, load] = [waitingClock(), TransferLimits.load];
 t.intercept(TransferLimits, 'load', {
-  value: (host: Parameters<typeof load>[0]) => load({ ...host, clock }),
+  value: (deps: Parameters<typeof load>[0]) => load({ ...deps, clock }),
 });
 const ended = Promise.withResolvers<void>();
 const running = runHere(agent.data, ['agent', '--json'], {

@@ -181,7 +181,7 @@ t.test('a folder with a newer batch goes on, but is not up to date', async (t) =
 t.test('a newer folder does not hide the other folders of its device', async (t) => {
   const { network, a, b } = await pair(t, { one: '1' });
   const { definition } = network;
-  (a.topic as FolderTopic).host.announce(encodeCbor([{ ...definition, quota: 1 }, definition]));
+  (a.topic as FolderTopic).deps.announce(encodeCbor([{ ...definition, quota: 1 }, definition]));
   a.write('two', '2');
   await holds(b, { one: '1', two: '2' });
   t.match(allFolderWarnings(viewOf(b), b.folders), [

@@ -62,7 +62,7 @@ t.test(
       },
     ];
     const accepts = async (sender: TestDevice, batch: Uint8Array) =>
-      Array.isArray(await acceptedChanges(topicOf(c).host, c.folder.settings, sender.id, batch));
+      Array.isArray(await acceptedChanges(topicOf(c).deps, c.folder.settings, sender.id, batch));
     const [byReader, byWriter] = [await signed(reader, deletion), await signed(a, deletion)];
     const read = readFolderBatch(byReader);
     t.notOk(await accepts(reader, byReader));

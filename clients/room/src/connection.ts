@@ -14,7 +14,7 @@ const DISCONNECTED_MAX_MS = 4000;
 /** A peer that leaves waits for the other to take its last messages, as long as they move. */
 const FAREWELL_MS = 5000;
 
-export interface ConnectionHost {
+export interface ConnectionDeps {
   readonly platform: Platform;
   readonly paths: IcePaths;
   readonly member: MemberName;
@@ -34,7 +34,7 @@ export class Connection {
   readonly outbox: Outbox;
   readonly received = new Set<MediaStream>();
   isOpen = false;
-  readonly #host: ConnectionHost;
+  readonly #deps: ConnectionDeps;
   readonly #port: PeerConnection;
   readonly #negotiation: Negotiation;
   readonly #inbox = new Inbox();
@@ -44,12 +44,12 @@ export class Connection {
   #isEnded = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(number: number, host: ConnectionHost) {
+  constructor(number: number, deps: ConnectionDeps) {
     this.number = number;
-    this.#host = host;
-    const { port, rtc } = host.platform.connect(host.paths, {
+    this.#deps = deps;
+    const { port, rtc } = deps.platform.connect(deps.paths, {
       onNegotiationNeeded: () => {
-        if (host.isOfferer || this.#negotiation.remoteFingerprint)
+        if (deps.isOfferer || this.#negotiation.remoteFingerprint)
           this.#negotiation.onNegotiationNeeded();
       },
       onCandidate: (candidate, mid) => this.#negotiation.onLocalCandidate(candidate, mid),
@@ -64,10 +64,10 @@ export class Connection {
     });
     this.#port = port;
     this.rtc = rtc;
-    const place = () => ({ seq: host.nextSeq(), connection: number });
-    this.#negotiation = new Negotiation(port, !host.isOfferer, {
+    const place = () => ({ seq: deps.nextSeq(), connection: number });
+    this.#negotiation = new Negotiation(port, !deps.isOfferer, {
       sendDescription: async (role, sdp, offer) => {
-        const own = { member: host.member, media: rtc ? 1 : 0 } as const;
+        const own = { member: deps.member, media: rtc ? 1 : 0 } as const;
         this.#signal({
           type: 'description',
           ...place(),
@@ -98,7 +98,7 @@ export class Connection {
       stream.addEventListener('removetrack', () => {
         if (stream.getTracks().length === 0) seen.delete(stream);
       });
-      host.onStream(stream);
+      deps.onStream(stream);
     });
     this.#endAfter(CONNECT_TIMEOUT_MS);
   }
@@ -156,14 +156,14 @@ export class Connection {
     this.#negotiation.close();
     this.#port.close();
     this.outbox.end();
-    this.#host.onEnd();
+    this.#deps.onEnd();
   }
 
   #opened(): void {
     if (this.#isEnded || this.isOpen) return;
     clearTimeout(this.#timer);
     this.isOpen = true;
-    this.#host.onOpen();
+    this.#deps.onOpen();
   }
 
   #endAfter(delayMs: number): void {
@@ -175,7 +175,7 @@ export class Connection {
   #signal(signal: RoomSignal): void {
     const plain = encodeCbor(signal);
     if (this.isOpen) void this.outbox.send(pack(KIND.signal, plain));
-    else this.#host.sendSignal(plain);
+    else this.#deps.sendSignal(plain);
   }
 
   #receive(piece: Bytes): void {
@@ -189,11 +189,11 @@ export class Connection {
 
   #take(message: Message | 'broken'): void {
     if (message === 'broken' || message.kind === KIND.bye) this.end();
-    else if (message.kind === KIND.bytes) this.#host.onMessage(message.content);
+    else if (message.kind === KIND.bytes) this.#deps.onMessage(message.content);
     else if (message.kind === KIND.json) {
       const data = parseJson(message.content);
       if (data === undefined) this.end();
-      else this.#host.onMessage(data);
+      else this.#deps.onMessage(data);
     } else if (message.kind === KIND.signal) {
       const signal = readSignal(message.content);
       if (signal) this.onSignal(signal);

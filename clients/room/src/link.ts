@@ -22,7 +22,7 @@ const RETRY_FIRST_MS = 250;
 const RETRY_MAX_MS = 10_000;
 const EARLY_SIGNALS_MAX = 64;
 
-export interface LinkHost {
+export interface LinkDeps {
   readonly platform: Platform;
   readonly room: Bytes;
   readonly id: Bytes;
@@ -49,7 +49,7 @@ export class Link {
   /** Whether the node says that the pass has ended. */
   isEnded = false;
   readonly #id: Bytes;
-  readonly #host: LinkHost;
+  readonly #deps: LinkDeps;
   /** The peer with the lower id makes each first offer. */
   readonly #isOfferer: boolean;
   #verifying: Promise<void> | undefined;
@@ -65,17 +65,17 @@ export class Link {
   #incoming = Promise.resolve();
   #outgoing = Promise.resolve();
 
-  constructor(card: PeerCard, host: LinkHost) {
+  constructor(card: PeerCard, deps: LinkDeps) {
     this.card = card;
-    this.#host = host;
+    this.#deps = deps;
     this.#id = peerIdOf(card);
     this.key = toHex(this.#id);
-    this.#isOfferer = toHex(host.id) < this.key;
+    this.#isOfferer = toHex(deps.id) < this.key;
   }
 
   /** Connects or disconnects, by what is known now. False if the pass is not valid by the chains. */
   review(): boolean {
-    const judged = this.#host.judge(this.card.pass);
+    const judged = this.#deps.judge(this.card.pass);
     this.#isValid = judged.ok && !this.isEnded && !this.#isClosed;
     if (!judged.ok || !this.#isValid) this.connection?.end();
     else if (this.#cipher === undefined)
@@ -84,7 +84,7 @@ export class Link {
       this.#isOwner = judged.value.isOwner;
       for (const sealed of this.#early.splice(0)) this.receive(sealed);
       const isDue = this.isPresent && !this.connection && !this.#retry;
-      if (isDue && this.#isOfferer) this.#connect(this.#host.nextSeq());
+      if (isDue && this.#isOfferer) this.#connect(this.#deps.nextSeq());
     }
     return judged.ok;
   }
@@ -94,7 +94,7 @@ export class Link {
     this.isPresent = true;
     if (this.connection?.isOpen) return;
     if (this.#isOfferer) this.connection?.end();
-    else if (this.#isValid) this.#send(encodeCbor({ type: 'restart', seq: this.#host.nextSeq() }));
+    else if (this.#isValid) this.#send(encodeCbor({ type: 'restart', seq: this.#deps.nextSeq() }));
     this.#failures = 0;
     this.#stopRetry();
   }
@@ -116,7 +116,7 @@ export class Link {
   }
 
   async #verify(passCheck: SignatureCheck): Promise<void> {
-    const { room, ecdh, id } = this.#host;
+    const { room, ecdh, id } = this.#deps;
     const [isSigned, cipher] = await Promise.all([
       verifyAll([passCheck, cardCheck(this.card, room)]),
       createCipher(ecdh, this.card.ecdh, id, this.#id),
@@ -131,7 +131,7 @@ export class Link {
     if (!signal || !this.#isValid || signal.seq <= this.#seq) return;
     this.#seq = signal.seq;
     if (signal.type === 'restart') {
-      if (this.#isOfferer) this.#connect(this.#host.nextSeq());
+      if (this.#isOfferer) this.#connect(this.#deps.nextSeq());
       return;
     }
     if (signal.type === 'description') {
@@ -144,21 +144,21 @@ export class Link {
   }
 
   #connect(number: number): void {
-    const host = this.#host;
+    const deps = this.#deps;
     this.connection?.end();
     // A listener of `leave` may have left the room.
     if (this.#isClosed) return;
     this.#stopRetry();
     this.connection = new Connection(number, {
-      platform: host.platform,
-      paths: host.paths(),
-      member: host.member,
+      platform: deps.platform,
+      paths: deps.paths(),
+      member: deps.member,
       isOfferer: this.#isOfferer,
-      nextSeq: host.nextSeq,
+      nextSeq: deps.nextSeq,
       sendSignal: (plain) => this.#send(plain),
       onOpen: () => this.#opened(),
-      onMessage: (data) => this.peer && host.emit('message', data, this.peer),
-      onStream: (stream) => this.peer && host.emit('stream', stream, this.peer),
+      onMessage: (data) => this.peer && deps.emit('message', data, this.peer),
+      onStream: (stream) => this.peer && deps.emit('stream', stream, this.peer),
       onEnd: () => this.#ended(),
     });
   }
@@ -166,7 +166,7 @@ export class Link {
   #send(plain: Bytes): void {
     const sealing = this.#cipher?.seal(plain);
     this.#outgoing = this.#outgoing
-      .then(async () => sealing && this.#host.sendSignal(this.#id, await sealing))
+      .then(async () => sealing && this.#deps.sendSignal(this.#id, await sealing))
       .catch(throwLater);
   }
 
@@ -182,8 +182,8 @@ export class Link {
       },
       connection: this.connection?.rtc,
     };
-    this.connection?.setStreams(this.#host.streams);
-    this.#host.emit('join', this.peer);
+    this.connection?.setStreams(this.#deps.streams);
+    this.#deps.emit('join', this.peer);
   }
 
   #ended(): void {
@@ -197,8 +197,8 @@ export class Link {
         this.review();
       }, delayMs);
     }
-    this.#host.onLost();
-    if (peer) this.#host.emit('leave', peer);
+    this.#deps.onLost();
+    if (peer) this.#deps.emit('leave', peer);
   }
 
   #stopRetry(): void {

@@ -17,7 +17,7 @@ import type { IcePaths } from '../../core/src/base/ports.ts';
 import type { JoinOptions } from './api.ts';
 import { extendChains, heldOf, judge, NO_CHAINS, type VerifiedChains } from './chains.ts';
 import { type OwnKey, sign } from './keys.ts';
-import { Link, type LinkHost } from './link.ts';
+import { Link, type LinkDeps } from './link.ts';
 import { NodeSocket } from './node-socket.ts';
 import type { Credentials, Platform } from './platform.ts';
 import { RoomError, throwLater } from './room-error.ts';
@@ -36,7 +36,7 @@ export interface SessionOptions extends JoinOptions {
   readonly server: string;
   readonly credentials: Credentials;
   readonly ecdh: OwnKey;
-  readonly emit: LinkHost['emit'];
+  readonly emit: LinkDeps['emit'];
 }
 
 export class Session {
@@ -49,7 +49,7 @@ export class Session {
   isOwner = false;
   isClosed = false;
   readonly #options: SessionOptions;
-  readonly #host: LinkHost;
+  readonly #deps: LinkDeps;
   readonly #ticks = setInterval(() => this.#tick(), REVIEW_MS);
   #settle: (error?: RoomError) => void = () => {};
   #chains: VerifiedChains;
@@ -72,7 +72,7 @@ export class Session {
     this.#chains = credentials.chains ?? NO_CHAINS;
     this.#socket = socket;
     this.id = peerIdOf({ pass, ecdh: ecdh.point });
-    this.#host = {
+    this.#deps = {
       platform,
       room: roomHash(pass.pool[1], options.room ?? ''),
       id: this.id,
@@ -123,7 +123,7 @@ export class Session {
       credentials: { grant, key },
       ecdh,
     } = this.#options;
-    const { room } = this.#host;
+    const { room } = this.#deps;
     const [hello, cardSig] = await Promise.all([
       socket.hello,
       sign(key, cardSignInput(room, this.id)),
@@ -180,7 +180,7 @@ export class Session {
 
   #arrived(card: PeerCard): void {
     this.#forgetAbsent();
-    const fresh = new Link(card, this.#host);
+    const fresh = new Link(card, this.#deps);
     const link = this.links.get(fresh.key) ?? fresh;
     if (link === fresh && this.links.size >= KNOWN_PEERS_MAX) return;
     this.links.set(link.key, link);
@@ -209,7 +209,7 @@ export class Session {
     if (!isBehind && (isAgain || update.more)) this.#ask();
     if (!this.#hasEntered && (isBehind || update.more)) return;
     if (this.#chains !== before) credentials.keepChains?.(this.#chains);
-    const own = this.#host.judge(pass);
+    const own = this.#deps.judge(pass);
     if (!own.ok) throw new RoomError(own.code, own.detail);
     if (this.paths.relayOnly && !this.paths.turn && !this.#hasEntered)
       throw new RoomError('APP_USAGE', 'these servers have no relay');
@@ -227,7 +227,7 @@ export class Session {
   #tick(): void {
     if (Date.now() - this.#syncedAtMs > SYNC_MS) this.#ask();
     if (!this.#hasEntered) return;
-    const own = this.#host.judge(this.#options.credentials.grant.pass);
+    const own = this.#deps.judge(this.#options.credentials.grant.pass);
     // Only a node knows whether the device was extended meanwhile.
     if (!own.ok && own.code === 'APP_PASS_EXPIRED') this.close(new RoomError(own.code));
     this.#forgetAbsent();

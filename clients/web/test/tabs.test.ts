@@ -81,12 +81,12 @@ function openTab(t: Test, options: Partial<TabOptions<FakeEngine>> = {}) {
   return { tab, rockpool: tab.rockpool, engines, states, becomes };
 }
 
-async function hostAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine>> = {}) {
-  const host = openTab(t);
-  await host.becomes('host');
+async function engineTabAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine>> = {}) {
+  const deps = openTab(t);
+  await deps.becomes('host');
   const guest = openTab(t, guestOptions);
   await guest.becomes('guest');
-  return { host, guest, engine: host.engines[0] as FakeEngine };
+  return { deps, guest, engine: deps.engines[0] as FakeEngine };
 }
 
 t.test('only a tab without the engine runs a timer', async (t) => {
@@ -98,23 +98,23 @@ t.test('only a tab without the engine runs a timer', async (t) => {
     const ended = new Set(cleared.calls.map(({ args }) => args[0]));
     return set.calls.filter((it) => 'returned' in it && !ended.has(it.returned as never)).length;
   };
-  const host = openTab(t);
-  await host.becomes('host');
+  const deps = openTab(t);
+  await deps.becomes('host');
   t.equal(running(), 0);
   await openTab(t, { takesOver: true }).becomes('host');
-  await host.becomes('guest');
+  await deps.becomes('guest');
   t.equal(running(), 1, 'the tab that has lost the engine watches the new host');
 });
 
 t.test('a second tab uses the engine of the first', async (t) => {
-  const { host, guest, engine } = await hostAndGuest(t);
+  const { deps, guest, engine } = await engineTabAndGuest(t);
   const { pools } = guest.rockpool.view();
   t.same(await guest.rockpool.sendText('a', 'hello'), { ok: true, value: {} });
   t.match(guest.rockpool.view().notices, [{ text: 'hello' }], 'the effect is in its view');
   t.equal(guest.rockpool.view().pools, pools, 'unchanged parts are the same objects');
   t.same(guest.engines, []);
   t.same(guest.rockpool.view().arrival, { kind: 'none' }, 'the link of the host stays there');
-  t.equal(host.rockpool.view(), engine.rockpool.view());
+  t.equal(deps.rockpool.view(), engine.rockpool.view());
   const read = async (from: number, length: number) =>
     Uint8Array.of(7, 8, 9).slice(from, from + length);
   const offered = await guest.rockpool.offerFile('a', { name: '', size: 3, mediaType: '', read });
@@ -122,22 +122,22 @@ t.test('a second tab uses the engine of the first', async (t) => {
 });
 
 t.test('the pools of all tabs count as seen, until a tab closes', async (t) => {
-  const { host, guest, engine } = await hostAndGuest(t);
-  host.rockpool.setActivePool('a');
+  const { deps, guest, engine } = await engineTabAndGuest(t);
+  deps.rockpool.setActivePool('a');
   guest.rockpool.setActivePool('b', [], ['b']);
-  await until(() => host.tab.seenPools().length === 2);
+  await until(() => deps.tab.seenPools().length === 2);
   t.same(engine.calls.at(-1), ['setActivePool', 'b', ['a', 'b'], ['b']]);
   guest.tab.close();
-  await until(() => host.tab.seenPools().length === 1);
+  await until(() => deps.tab.seenPools().length === 1);
   t.same(engine.calls.at(-1), ['setActivePool', 'a', ['a'], []]);
 });
 
 t.test('when the host closes, a guest goes on with the same API', async (t) => {
-  const { host, guest, engine } = await hostAndGuest(t);
+  const { deps, guest, engine } = await engineTabAndGuest(t);
   guest.rockpool.setActivePool('a');
   const unanswered = guest.rockpool.sendText('a', 'never answered');
   await until(() => engine.calls.some(([name]) => name === 'sendText'));
-  host.tab.close();
+  deps.tab.close();
   t.same(await unanswered, GONE, 'an action with an unknown outcome fails, and is not repeated');
   await guest.rockpool.sendText('a', 'next');
   t.same(guest.engines[0]?.calls, [
@@ -150,10 +150,10 @@ t.test('when the host closes, a guest goes on with the same API', async (t) => {
 t.test(
   'a text with an id is sent by the next host, if the first closes before its answer',
   async (t) => {
-    const { host, guest, engine } = await hostAndGuest(t);
+    const { deps, guest, engine } = await engineTabAndGuest(t);
     void guest.rockpool.sendText('a', 'never answered', { sendId: 'id' });
     await until(() => engine.calls.some(([name]) => name === 'sendText'));
-    host.tab.close();
+    deps.tab.close();
     await until(() => guest.engines[0]?.calls.some(([name]) => name === 'sendText') === true);
     t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'never answered']);
   },
@@ -162,11 +162,11 @@ t.test(
 t.test(
   'an unsent file is stored by the next host, if the first closes before its answer',
   async (t) => {
-    const { host, guest, engine } = await hostAndGuest(t);
+    const { deps, guest, engine } = await engineTabAndGuest(t);
     const isAsked = (it = engine) => it.calls.some(([name]) => name === 'keepOutgoing');
     const failed = guest.rockpool.keepOutgoing('a', 'key', Uint8Array.of(1));
     await until(isAsked);
-    host.tab.close();
+    deps.tab.close();
     await Promise.race([failed, until(() => guest.engines.some(isAsked))]);
     t.same(guest.engines[0]?.calls.at(-1), ['keepOutgoing', 'key']);
   },
@@ -174,12 +174,12 @@ t.test(
 
 for (const options of [{ whisperTo: 'ben', sendId: 'id' }, { once: true }]) {
   t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
-    const { host, guest, engine } = await hostAndGuest(t);
+    const { deps, guest, engine } = await engineTabAndGuest(t);
     const content = Promise.withResolvers<Uint8Array>();
     const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
     const offered = guest.rockpool.offerFile('a', file, options);
     await until(() => engine.calls.some(([name]) => name === 'offerFile'));
-    host.tab.close();
+    deps.tab.close();
     content.resolve(Uint8Array.of(1));
     t.match(await offered, { ok: true });
     t.same(guest.engines[0]?.calls.at(-1), ['offerFile', options]);
@@ -187,17 +187,17 @@ for (const options of [{ whisperTo: 'ben', sendId: 'id' }, { once: true }]) {
 }
 
 t.test('a guest takes over for an action that asks for a passkey', async (t) => {
-  const { host, guest, engine } = await hostAndGuest(t);
+  const { deps, guest, engine } = await engineTabAndGuest(t);
   t.match(await guest.rockpool.createPasskey(), { ok: true });
   t.same(guest.engines[0]?.calls.at(-1), ['createPasskey']);
-  await host.becomes('guest');
+  await deps.becomes('guest');
   t.equal(engine.isStopped, true);
-  await host.rockpool.sendText('a', 'from the former host');
+  await deps.rockpool.sendText('a', 'from the former host');
   t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'from the former host']);
 });
 
 t.test('a guest that has missed a change joins again', async (t) => {
-  const { guest, engine } = await hostAndGuest(t, { isVisible: () => true });
+  const { guest, engine } = await engineTabAndGuest(t, { isVisible: () => true });
   const restore = t.intercept(BroadcastChannel.prototype, 'postMessage', {
     value: () => {},
   }).restore;
@@ -234,8 +234,8 @@ t.test('an older tab waits for a newer one that is slow to start', async (t) => 
   let questions = 0;
   channel.onmessage = () => questions++;
   const older = openTab(t, { isVisible: () => true });
-  const host = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'starting' };
-  channel.postMessage({ type: 'host', protocol: TAB_PROTOCOL, ...host });
+  const deps = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'starting' };
+  channel.postMessage({ type: 'host', protocol: TAB_PROTOCOL, ...deps });
   await Promise.race([held, until(() => questions > 10 || older.states.length > 0)]);
   t.same(older.states, []);
   release.resolve();
@@ -247,8 +247,8 @@ t.test('a tab does not use a host of another protocol', async (t) => {
   void navigator.locks.request(ENGINE_LOCK, () => release.promise);
   const guest = openTab(t);
   const channel = new BroadcastChannel(TAB_CHANNEL);
-  const host = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'open' };
-  channel.postMessage({ type: 'host', protocol: 99, ...host });
+  const deps = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'open' };
+  channel.postMessage({ type: 'host', protocol: 99, ...deps });
   await guest.becomes('outdated');
   channel.close();
   release.resolve();
@@ -256,15 +256,15 @@ t.test('a tab does not use a host of another protocol', async (t) => {
 });
 
 t.test('a locked host, or one whose data is being changed, has no guests', async (t) => {
-  const { host, guest } = await hostAndGuest(t);
-  await host.rockpool.stop();
+  const { deps, guest } = await engineTabAndGuest(t);
+  await deps.rockpool.stop();
   await guest.becomes('elsewhere');
   const start = async (stayAlone: () => void) => {
     stayAlone();
     return new FakeEngine();
   };
   const locked = openTab(t, { start, takesOver: true });
-  await Promise.all([locked.becomes('host'), host.becomes('elsewhere')]);
+  await Promise.all([locked.becomes('host'), deps.becomes('elsewhere')]);
   t.equal(guest.states.at(-1)?.kind, 'elsewhere');
   locked.tab.close();
   const reloaded = openTab(t, { start });

@@ -19,7 +19,7 @@ export interface InFlightMessage {
 /** Receives lines of the trace; 'detail' lines are omitted if a scenario wants only outcomes. */
 export type Note = (line: string, weight: 'outcome' | 'detail') => void;
 
-export interface NodeHost {
+export interface NodeDeps {
   readonly note: Note;
   send(sent: InFlightMessage): void;
   applied(node: NodeId, entry: Entry): void;
@@ -40,7 +40,7 @@ const OUTPUTS_MAX = 10_000;
 export class ScenarioNode {
   readonly id: NodeId;
   readonly #settings: NodeSettings;
-  readonly #host: NodeHost;
+  readonly #deps: NodeDeps;
   #disk: SimDisk;
   readonly #received = new Map<number, SimState>();
   #held: SendAfter[] = [];
@@ -50,10 +50,10 @@ export class ScenarioNode {
   isDiskSlow = false;
   isApplySlow = false;
 
-  constructor(id: NodeId, settings: NodeSettings, host: NodeHost) {
+  constructor(id: NodeId, settings: NodeSettings, deps: NodeDeps) {
     this.id = id;
     this.#settings = settings;
-    this.#host = host;
+    this.#deps = deps;
     this.#disk = new SimDisk(settings.first);
   }
 
@@ -163,7 +163,7 @@ export class ScenarioNode {
     for (const event of ready.events) {
       this.#note(eventText(event), 'outcome');
       if (event.kind === 'roleChanged' && event.to === 'leader') {
-        this.#host.elected(this.id, event.term);
+        this.#deps.elected(this.id, event.term);
       }
     }
     if (ready.persist !== undefined) {
@@ -171,7 +171,7 @@ export class ScenarioNode {
       const { snapshot } = ready.persist;
       this.#disk.write(ready.persist, snapshot && this.#received.get(snapshot.index));
     }
-    for (const message of ready.sendNow) this.#host.send({ message });
+    for (const message of ready.sendNow) this.#deps.send({ message });
     if (ready.sendAfter !== undefined) this.#hold(ready.sendAfter);
     if (ready.persist !== undefined && !this.isDiskSlow) this.#persist();
     if (ready.apply.length > 0) {
@@ -203,14 +203,14 @@ export class ScenarioNode {
     const released = this.#held.filter((held) => held.batch <= batch);
     this.#held = this.#held.filter((held) => held.batch > batch);
     for (const { messages } of released)
-      for (const message of messages) this.#host.send({ message });
+      for (const message of messages) this.#deps.send({ message });
     this.#raft?.persisted({ batch, term, index });
   }
 
   #apply(): void {
     const page = this.#pages.shift() ?? [];
     this.#note(`applies ${entriesText(page)}`, 'outcome');
-    for (const entry of page) this.#host.applied(this.id, entry);
+    for (const entry of page) this.#deps.applied(this.id, entry);
     this.#disk.apply(page);
     this.#raft?.applied(page.at(-1)?.index ?? 0);
   }
@@ -226,7 +226,7 @@ export class ScenarioNode {
   }
 
   #note(text: string, weight: 'outcome' | 'detail'): void {
-    this.#host.note(`${this.id} ${text}`, weight);
+    this.#deps.note(`${this.id} ${text}`, weight);
   }
 
   /** A broken invariant stops the node, as it stops a real process. */

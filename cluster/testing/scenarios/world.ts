@@ -9,7 +9,7 @@ import { GROUP } from './forged.ts';
 import { messageText } from './notation.ts';
 import {
   type InFlightMessage,
-  type NodeHost,
+  type NodeDeps,
   type NodeSettings,
   ScenarioNode,
 } from './scenario-node.ts';
@@ -45,7 +45,7 @@ export class World {
   readonly #leaders = new Map<number, NodeId>();
   readonly #history = new Map<number, number>();
   readonly #settings: NodeSettings;
-  readonly #host: NodeHost;
+  readonly #deps: NodeDeps;
   #inFlight: InFlightMessage[] = [];
   #trace: string[] = [];
   #isQuiet = false;
@@ -55,14 +55,14 @@ export class World {
     const voters = Array.from({ length: count }, (_, at) => String(at + 1));
     const first = firstState(voters);
     this.#settings = { first, electionTicks, heartbeatTicks, limits, chainChecksum, group: GROUP };
-    this.#host = {
+    this.#deps = {
       note: (line: string, weight: 'outcome' | 'detail') => this.note(line, weight),
       send: (sent: InFlightMessage) => this.send(sent),
       applied: (node: NodeId, entry: Entry) => this.#applied(node, entry),
       elected: (node: NodeId, term: number) => this.#elected(node, term),
     };
     for (const id of voters) {
-      this.nodes.set(id, new ScenarioNode(id, this.#settings, this.#host));
+      this.nodes.set(id, new ScenarioNode(id, this.#settings, this.#deps));
     }
     for (const node of this.nodes.values()) node.start();
   }
@@ -70,7 +70,7 @@ export class World {
   /** A node with an empty disk and no configuration. */
   addNewcomer(id: NodeId): ScenarioNode {
     const settings = { ...this.#settings, first: firstState([]) };
-    const node = new ScenarioNode(id, settings, this.#host);
+    const node = new ScenarioNode(id, settings, this.#deps);
     this.nodes.set(id, node);
     node.start();
     return node;

@@ -30,7 +30,7 @@ const INBOX_MAX = 500;
 
 export type SimMessage = PeerMessage | (Snapshot & { readonly state: SimState });
 
-export interface ProcessHost {
+export interface ProcessDeps {
   readonly swarm: Swarm;
   readonly queue: EventQueue;
   readonly coverage: CoverageCounter;
@@ -56,7 +56,7 @@ export class SimProcess {
   readonly disk: SimDisk;
   /** The initial content of its disk. */
   readonly first: SimState;
-  readonly #host: ProcessHost;
+  readonly #deps: ProcessDeps;
   readonly #random: Random;
   readonly #inbox: SimMessage[] = [];
   readonly #onResume: (() => void)[] = [];
@@ -74,14 +74,14 @@ export class SimProcess {
   #clockOffsetMs = 0;
   #hasDiskFaults = true;
 
-  constructor(id: NodeId, first: SimState, host: ProcessHost, random: Random) {
+  constructor(id: NodeId, first: SimState, deps: ProcessDeps, random: Random) {
     this.id = id;
     this.first = first;
     this.disk = new SimDisk(first);
-    this.#host = host;
+    this.#deps = deps;
     this.#random = random;
-    this.#clockRate = 1 + random.rate(-1, 1) * host.swarm.clockDrift;
-    if (host.swarm.clockDrift > 0) host.coverage.count('clockDrift');
+    this.#clockRate = 1 + random.rate(-1, 1) * deps.swarm.clockDrift;
+    if (deps.swarm.clockDrift > 0) deps.coverage.count('clockDrift');
   }
 
   get raft(): Raft | undefined {
@@ -108,11 +108,11 @@ export class SimProcess {
   }
 
   get clockMs(): number {
-    return Math.max(0, Math.floor(this.#host.queue.nowMs * this.#clockRate + this.#clockOffsetMs));
+    return Math.max(0, Math.floor(this.#deps.queue.nowMs * this.#clockRate + this.#clockOffsetMs));
   }
 
   start(): void {
-    const { swarm } = this.#host;
+    const { swarm } = this.#deps;
     this.#life += 1;
     this.#isPaused = false;
     this.#diskFreeAtMs = 0;
@@ -132,13 +132,13 @@ export class SimProcess {
     this.#readableIndex = this.disk.appliedIndex;
     this.#raft = createRaft(config);
     this.#handled();
-    const { nowMs } = this.#host.queue;
+    const { nowMs } = this.#deps.queue;
     const inStepMs = swarm.tickMs - (nowMs % swarm.tickMs);
     this.#tickLater(this.#life, swarm.isInStep ? inStepMs : this.#random.rate(0, swarm.tickMs));
   }
 
   crash(): void {
-    const { coverage } = this.#host;
+    const { coverage } = this.#deps;
     const lost = this.disk.crash(this.#random.between(0, this.disk.batchesInFlight));
     if (lost > 0) coverage.count('batchLost');
     this.#raft = undefined;
@@ -174,7 +174,7 @@ export class SimProcess {
       return;
     }
     if (message.kind === 'snapshot') this.#received.set(message.base.index, message.state);
-    this.#host.received(this, message);
+    this.#deps.received(this, message);
     this.#raft.step(message);
     this.#handled();
     this.#drainSoon();
@@ -200,7 +200,7 @@ export class SimProcess {
     // Check the state before the input first.
     this.#handled();
     this.#raft.unreachable(node);
-    this.#host.lostConnection(this, node);
+    this.#deps.lostConnection(this, node);
     this.#status = undefined;
   }
 
@@ -222,25 +222,25 @@ export class SimProcess {
 
   #handled(): void {
     this.#status = undefined;
-    this.#host.handled(this);
+    this.#deps.handled(this);
   }
 
   #tickLater(life: number, delayMs: number): void {
-    this.#host.queue.after(delayMs, () => {
+    this.#deps.queue.after(delayMs, () => {
       if (this.#life !== life || this.#raft === undefined) return;
       if (!this.#isPaused) {
         this.#raft.tick();
         this.#handled();
-        this.#host.ticked(this);
+        this.#deps.ticked(this);
         this.#drain();
       }
-      this.#tickLater(life, this.#host.swarm.tickMs / this.#clockRate);
+      this.#tickLater(life, this.#deps.swarm.tickMs / this.#clockRate);
     });
   }
 
   /** As in the real driver, output is handled once per turn, after several inputs. */
   #drainSoon(): void {
-    const { lateDrain } = this.#host.swarm;
+    const { lateDrain } = this.#deps.swarm;
     if (lateDrain === 0 || !this.#random.chance(lateDrain)) this.#drain();
   }
 
@@ -256,11 +256,11 @@ export class SimProcess {
 
   #carryOut(ready: Ready): void {
     for (const event of ready.events) this.#noteEvent(event);
-    for (const message of ready.sendNow) this.#host.send(this, message);
+    for (const message of ready.sendNow) this.#deps.send(this, message);
     for (const to of ready.snapshotsFor) this.#sendSnapshot(to);
     if (ready.persist !== undefined) this.#write(ready.persist);
-    for (const read of ready.reads) this.#host.readConfirmed(this, read);
-    for (const read of ready.failedReads) this.#host.readFailed(this, read);
+    for (const read of ready.reads) this.#deps.readConfirmed(this, read);
+    for (const read of ready.failedReads) this.#deps.readFailed(this, read);
     if (ready.sendAfter !== undefined) {
       this.#held.push(ready.sendAfter);
     }
@@ -269,7 +269,7 @@ export class SimProcess {
 
   /** The snapshot may be lost like any message, and the result reported to the sender may be wrong. */
   #sendSnapshot(to: NodeId): void {
-    const { swarm, queue, coverage } = this.#host;
+    const { swarm, queue, coverage } = this.#deps;
     const life = this.#life;
     const term = this.#raft?.term ?? 0;
     const { state } = this.disk;
@@ -279,7 +279,7 @@ export class SimProcess {
     queue.after(takesMs, () => {
       this.#whenAwake(life, () => {
         const { base } = state;
-        this.#host.send(this, { kind: 'snapshot', group: 1, from: this.id, to, term, base, state });
+        this.#deps.send(this, { kind: 'snapshot', group: 1, from: this.id, to, term, base, state });
       });
     });
     queue.after(takesMs + this.#random.exponential(swarm.snapshotMs), () => {
@@ -292,7 +292,7 @@ export class SimProcess {
   }
 
   #write(batch: NonNullable<Ready['persist']>): void {
-    const { swarm, queue, coverage } = this.#host;
+    const { swarm, queue, coverage } = this.#deps;
     const { snapshot } = batch;
     this.disk.write(batch, snapshot && this.#received.get(snapshot.index));
     if (snapshot !== undefined) this.#readableIndex = snapshot.index;
@@ -314,8 +314,8 @@ export class SimProcess {
     if (this.#life !== life || this.#raft === undefined) return;
     const { batch, term, index, snapshot } = this.disk.completeOldest();
     if (snapshot !== undefined) {
-      this.#host.coverage.count('raft.snapshotInstalled');
-      this.#host.installed(this);
+      this.#deps.coverage.count('raft.snapshotInstalled');
+      this.#deps.installed(this);
     }
     this.#whenAwake(life, () => {
       this.#release(batch);
@@ -327,13 +327,13 @@ export class SimProcess {
 
   #applyLater(life: number, entries: readonly Entry[]): void {
     const last = entries.at(-1)?.index ?? 0;
-    const takesMs = this.#random.exponential(this.#host.swarm.disk.meanMs);
-    this.#host.queue.after(takesMs, () => {
+    const takesMs = this.#random.exponential(this.#deps.swarm.disk.meanMs);
+    this.#deps.queue.after(takesMs, () => {
       this.#whenAwake(life, () => {
-        this.#host.apply(this, entries);
+        this.#deps.apply(this, entries);
         this.disk.apply(entries);
         this.#readableIndex = last;
-        this.#host.installed(this);
+        this.#deps.installed(this);
         this.#raft?.applied(last);
         this.#handled();
         this.#drain();
@@ -351,12 +351,12 @@ export class SimProcess {
     const released = this.#held.filter((held) => held.batch <= batch);
     this.#held = this.#held.filter((held) => held.batch > batch);
     for (const { messages } of released) {
-      for (const message of messages) this.#host.send(this, message);
+      for (const message of messages) this.#deps.send(this, message);
     }
   }
 
   #noteEvent(event: RaftEvent): void {
-    const { coverage } = this.#host;
+    const { coverage } = this.#deps;
     if (event.kind === 'snapshotNotNeeded') coverage.count('raft.snapshotNotNeeded');
     if (event.kind === 'messageRefused') {
       if (event.reason === 'checksumChain') coverage.count('raft.checksumRefused');
@@ -366,7 +366,7 @@ export class SimProcess {
     if (event.kind !== 'roleChanged') return;
     if (event.reason === 'electionWon') {
       coverage.count('raft.leaderElected');
-      this.#host.leaderElected(this);
+      this.#deps.leaderElected(this);
     }
     if (event.reason === 'leadershipTransferred') coverage.count('raft.transferred');
     if (event.reason === 'removed') coverage.count('membership.leaderLeft');

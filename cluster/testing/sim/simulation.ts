@@ -15,7 +15,7 @@ import { LastFault } from './last-fault.ts';
 import { MembershipChecker } from './membership-checker.ts';
 import { Nemesis, type NemesisParts } from './nemesis.ts';
 import { SimNetwork } from './network.ts';
-import { type ProcessHost, type SimMessage, SimProcess } from './process.ts';
+import { type ProcessDeps, type SimMessage, SimProcess } from './process.ts';
 import { PromiseChecker } from './promise-checker.ts';
 import { isQuorum } from './quorums.ts';
 import { Random } from './random.ts';
@@ -70,7 +70,7 @@ export function runSimulation(options: SimulationOptions): SimulationResult {
   return new Simulation(options).run();
 }
 
-class Simulation implements ProcessHost {
+class Simulation implements ProcessDeps {
   readonly swarm: Swarm;
   readonly queue = new EventQueue();
   readonly coverage = new CoverageCounter();

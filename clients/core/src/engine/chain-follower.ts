@@ -20,7 +20,7 @@ import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX, ROOMS_OPENING_MAX } from './limits.ts';
 import { LostLinks } from './lost-links.ts';
 import type { Retries, Tried } from './retries.ts';
-import type { SignedIn, SignedInHost } from './signed-in.ts';
+import type { SignedIn, SignedInDeps } from './signed-in.ts';
 import { say } from './texts.ts';
 
 type Changed = Extract<ServerFrame, { type: 'changed' }>;
@@ -34,7 +34,7 @@ const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
   readonly lost: LostLinks;
-  readonly #engine: SignedInHost;
+  readonly #engine: SignedInDeps;
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
   #linksAnnounced: number | undefined;
@@ -49,7 +49,7 @@ export class ChainFollower {
     { readonly atMs: number; readonly done: Promise<unknown> }
   >();
 
-  constructor(engine: SignedInHost, retries: Retries) {
+  constructor(engine: SignedInDeps, retries: Retries) {
     this.#engine = engine;
     this.#retries = retries;
     this.lost = new LostLinks(engine, retries);

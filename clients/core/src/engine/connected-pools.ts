@@ -2,7 +2,7 @@
 
 import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
-import type { Need } from '../net/mesh/mesh-host.ts';
+import type { Need } from '../net/mesh/mesh-deps.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { hasAllRecords, isDownloading, isLacking } from '../pool/sleep/exchange-needs.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';

@@ -13,7 +13,7 @@ import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { MailboxService } from '../mailbox/service.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { PoolRoomHost } from '../pool/pool-room-host.ts';
+import type { PoolRoomDeps } from '../pool/pool-room-deps.ts';
 import type { ListedPool, Room } from '../pool/room.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView } from '../view/client.ts';
@@ -49,7 +49,7 @@ export interface EngineContext extends Context<PoolRoom, KnownPool> {
 
 export type FeatureContext = Context<Room, ListedPool>;
 
-interface Context<R, Pool extends ListedPool> extends PoolRoomHost, AccountContext {
+interface Context<R, Pool extends ListedPool> extends PoolRoomDeps, AccountContext {
   /** All pools by id (hex), also the person's own and those that they have left. */
   readonly pools: ReadonlyMap<string, Pool>;
   readonly sleep: PoolSleep<R>;

@@ -3,7 +3,7 @@
 import { type Head, type Ref, type RelayFault, toHex } from '@rockpool/protocol';
 import type { Credibility } from '../net/mesh/credibility.ts';
 import { Mesh } from '../net/mesh/mesh.ts';
-import type { MeshHost } from '../net/mesh/mesh-host.ts';
+import type { MeshDeps } from '../net/mesh/mesh-deps.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { sendSignal } from '../net/session/send-signal.ts';
 import type { ChainFollower } from './chain-follower.ts';
@@ -110,5 +110,5 @@ function needsOf(engine: MeshEngine) {
       engine.signedIn?.connected.onPathsChanged(idOf(pool));
       engine.pools.get(idOf(pool))?.pathsChanged(devices);
     },
-  } satisfies Partial<MeshHost>;
+  } satisfies Partial<MeshDeps>;
 }

@@ -36,7 +36,7 @@ import {
 } from './limits.ts';
 import { say } from './texts.ts';
 
-export interface DeviceExpiryHost extends EngineContext {
+export interface DeviceExpiryDeps extends EngineContext {
   /** Goes on with the new keys of this account. */
   replaceDevice(account: Account): Promise<void>;
   /** The keys have expired. */
@@ -44,15 +44,15 @@ export interface DeviceExpiryHost extends EngineContext {
 }
 
 export class DeviceExpiry {
-  readonly #host: DeviceExpiryHost;
+  readonly #deps: DeviceExpiryDeps;
   readonly #scope: Scope;
   #running: Promise<void> | undefined;
   #cancel: () => void = () => {};
   /** Why the last extension failed. */
   #refusal: ErrorCode | undefined;
 
-  constructor(host: DeviceExpiryHost, scope: Scope) {
-    this.#host = host;
+  constructor(deps: DeviceExpiryDeps, scope: Scope) {
+    this.#deps = deps;
     this.#scope = scope;
   }
 
@@ -66,11 +66,11 @@ export class DeviceExpiry {
 
   /** Set when the keys expire soon and could not be extended. */
   get warning(): Text | undefined {
-    const account = this.#host.account();
+    const account = this.#deps.account();
     if (account === undefined) return undefined;
     const leftMs = this.#leftMs(account);
-    if (leftMs > DEVICE_WARNING_MS || isTemporaryDevice(this.#host)) return undefined;
-    const day = new Date(expiryOf(this.#host.chains, account)).toISOString().slice(0, 10);
+    if (leftMs > DEVICE_WARNING_MS || isTemporaryDevice(this.#deps)) return undefined;
+    const day = new Date(expiryOf(this.#deps.chains, account)).toISOString().slice(0, 10);
     const why =
       this.#refusal === undefined
         ? joined(say('unreached.message'), say('unreached.remedy'))
@@ -79,37 +79,37 @@ export class DeviceExpiry {
   }
 
   async #check(): Promise<void> {
-    const { session, platform } = this.#host;
+    const { session, platform } = this.#deps;
     this.#cancel();
     // The row is there if this device was stopped between getting new keys and ending the former ones.
     const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
-    if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#host))
-      await replaceExposedKeys(this.#host);
+    if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#deps))
+      await replaceExposedKeys(this.#deps);
     if (this.#scope.isClosed) return;
-    const account = this.#host.account();
-    const isTemporary = isTemporaryDevice(this.#host);
+    const account = this.#deps.account();
+    const isTemporary = isTemporaryDevice(this.#deps);
     const pauseMs =
       account && isTemporary ? Math.max(1, this.#leftMs(account)) : DEVICE_EXPIRY_CHECK_MS;
     this.#cancel = this.#scope.after(pauseMs, () => {
-      this.check().catch((cause) => this.#host.fail('The sign-in could not be extended.', cause));
+      this.check().catch((cause) => this.#deps.fail('The sign-in could not be extended.', cause));
     });
     if (account === undefined) return;
     if (!isTemporary && !platform.onlySends && (await this.#isDue(account))) {
       const kept = session.online ? await this.#keepSignedIn(account) : 'offline';
       this.#refusal = kept === 'offline' || kept.ok ? undefined : kept.code;
-      this.#host.changed();
+      this.#deps.changed();
     }
-    if (this.#scope.isClosed || this.#host.account() !== account) return;
+    if (this.#scope.isClosed || this.#deps.account() !== account) return;
     // This device's own clock may be wrong, so only the servers' time ends a sign-in.
-    if (this.#leftMs(account) <= 0 && session.hello !== undefined) this.#host.endSignIn(account);
+    if (this.#leftMs(account) <= 0 && session.hello !== undefined) this.#deps.endSignIn(account);
   }
 
   #leftMs(account: Account): number {
-    return expiryOf(this.#host.chains, account) - this.#host.session.nowMs();
+    return expiryOf(this.#deps.chains, account) - this.#deps.session.nowMs();
   }
 
   async #isDue(account: Account): Promise<boolean> {
-    const { chains, session, platform } = this.#host;
+    const { chains, session, platform } = this.#deps;
     const chain = chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
     if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
@@ -123,7 +123,7 @@ export class DeviceExpiry {
   /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in, or has begun to renew them. */
   async #keepSignedIn(account: Account): Promise<Submitted> {
     const isLate = this.#leftMs(account) <= DEVICE_RENEWAL_MS;
-    const isBegun = (await this.#host.platform.store.get(rowKeys.renewal)) !== undefined;
+    const isBegun = (await this.#deps.platform.store.get(rowKeys.renewal)) !== undefined;
     if (isLate && (isBegun || this.#isRenewed(account))) {
       const renewed = await this.#renew(account);
       if (renewed === 'offline' || renewed.ok || this.#isRenewed(account)) return renewed;
@@ -134,16 +134,16 @@ export class DeviceExpiry {
   }
 
   async #renew(account: Account): Promise<Submitted> {
-    const renewed = await renewDevice(this.#host, account);
+    const renewed = await renewDevice(this.#deps, account);
     if (renewed === 'offline' || !renewed.ok) return renewed;
-    await retireKeys(this.#host, account);
-    await this.#host.replaceDevice(renewed.value);
+    await retireKeys(this.#deps, account);
+    await this.#deps.replaceDevice(renewed.value);
     return { ok: true, value: undefined };
   }
 
   /** This store is then a backup from before a renewal, and the logs of its keys are closed. */
   #isRenewed({ user, device }: Account): boolean {
-    const chain = this.#host.chains.user(user);
+    const chain = this.#deps.chains.user(user);
     return chain !== undefined && accountHistory(chain).renewed.has(toHex(device));
   }
 
@@ -151,13 +151,13 @@ export class DeviceExpiry {
     const build = async ({ ref: user, seq, head: prev }: UserState): Promise<Result<Bytes>> => {
       if (this.#leftMs(account) >= DEVICE_REST_MS || this.#isRenewed(account))
         return refuse('CHAIN_USED', 'the keys were extended or renewed already');
-      const time = this.#host.session.nowMs();
+      const time = this.#deps.session.nowMs();
       const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;
       const place = { v: 1, kind: 'device.extend', user, seq: seq + 1, prev, time };
       const link = encodeCbor({ ...place, device: account.device, expiry });
-      return { ok: true, value: await signStatement(this.#host, link) };
+      return { ok: true, value: await signStatement(this.#deps, link) };
     };
     // Waiting for the level would hold up each catch-up. Nodes ask for a new connection when it has risen.
-    return submitUserLink(this.#host, build, 'CHAIN_LEVEL');
+    return submitUserLink(this.#deps, build, 'CHAIN_LEVEL');
   }
 }

@@ -35,10 +35,10 @@ import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import type { ActionCall, PoolSleep } from './context.ts';
 import { createMesh } from './create-mesh.ts';
-import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
+import { DeviceExpiry, type DeviceExpiryDeps } from './device-expiry.ts';
 import { reasonOf, STORE_NEWER, withLog } from './failures.ts';
 import type { Acted, Feature } from './feature.ts';
-import { FeatureHost } from './feature-host.ts';
+import { FeatureLoader } from './feature-loader.ts';
 import { HeldFrames } from './held-frames.ts';
 import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
@@ -46,7 +46,7 @@ import { OwnNames } from './own-names.ts';
 import { Publisher } from './publisher.ts';
 import type { Tried } from './retries.ts';
 import { Retries } from './retries.ts';
-import type { SignedIn, SignedInHost } from './signed-in.ts';
+import type { SignedIn, SignedInDeps } from './signed-in.ts';
 import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
 
@@ -66,7 +66,7 @@ const WITHOUT_POOLS: PoolSleep = {
   deferUnopened() {},
 };
 
-export class Engine implements DeviceExpiryHost, SignedInHost {
+export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly platform: Platform;
   readonly entriesShown: number;
   readonly entriesUnshown: number;
@@ -95,7 +95,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly #expiry: DeviceExpiry;
   readonly names: OwnNames = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();
-  features: FeatureHost = new FeatureHost([], this);
+  features: FeatureLoader = new FeatureLoader([], this);
   signedIn: SignedIn | undefined;
   #swarm: Swarm | undefined;
   #account: Account | undefined;
@@ -261,7 +261,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   /** Never rejects. The view says if the engine cannot run. */
   async start(features: readonly Feature[]): Promise<void> {
-    this.features = new FeatureHost(features, this);
+    this.features = new FeatureLoader(features, this);
     try {
       await this.#start();
     } catch (cause) {

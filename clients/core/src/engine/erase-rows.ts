@@ -18,7 +18,7 @@ import { logKeys, poolPrefixes, positionIn, rowKeys } from '../base/store/row-ke
 import type { RowWriter } from '../base/store/row-writer.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 
-interface Host {
+interface Deps {
   readonly platform: { readonly store: StorePort };
   readonly writer: RowWriter;
 }
@@ -29,8 +29,8 @@ const ROW_BYTES_MAX = 64 * 1024;
 const markShape = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
 
 /** If some whispers are kept, so are the second logs, in which the other records lose their bodies. */
-export async function beginErasing(host: Host, [, pool]: Ref, whispers: ReadonlySet<string>) {
-  const { platform, writer } = host;
+export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: ReadonlySet<string>) {
+  const { platform, writer } = deps;
   const { records, looseRecords } = logKeys(pool, 'second');
   const stripped: (readonly [string, Bytes])[] = [];
   for (const prefix of whispers.size > 0 ? [records, looseRecords] : []) {
@@ -58,7 +58,7 @@ function withoutBody(row: Bytes): Bytes | undefined {
 }
 
 /** Does nothing unless erasing has begun. */
-export async function finishErasing({ platform: { store }, writer }: Host, [, pool]: Ref) {
+export async function finishErasing({ platform: { store }, writer }: Deps, [, pool]: Ref) {
   const row = await store.get(rowKeys.erasing(pool));
   if (row === undefined) return;
   const mark = decodeCbor(row, markShape, ROW_BYTES_MAX);

@@ -16,9 +16,9 @@ import { beginErasing } from './erase-rows.ts';
 import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
 
 /** When the person left the pool by their own signature. Undefined for a member, after a removal, and if the chain has forked. */
-export function leftAtMs({ host, ref, self, userId, members, isMember }: Room) {
-  const chain = host.chains.pool(ref);
-  if (isMember || chain === undefined || host.chains.isForked('pool', ref)) return undefined;
+export function leftAtMs({ deps, ref, self, userId, members, isMember }: Room) {
+  const chain = deps.chains.pool(ref);
+  if (isMember || chain === undefined || deps.chains.isForked('pool', ref)) return undefined;
   const seq = findFormerMember(members.state, self.user)?.endedSeq;
   const end = seq === undefined ? undefined : membershipChange(chain, seq);
   return end && toHex(end.author) === userId ? chain.links[end.seq]?.time : undefined;

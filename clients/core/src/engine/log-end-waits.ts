@@ -20,16 +20,16 @@ export class LogEndWaits {
 
   /** Begins the wait for a device (hex), unless it has begun. Resolves with the time that is left of it. */
   async leftMs(room: PoolRoom, device: string): Promise<number> {
-    const { host, ref } = room;
+    const { deps, ref } = room;
     const waits = this.#waits.get(room) ?? new Map<string, Wait>();
     this.#waits.set(room, waits);
     const key = rowKeys.logEndWait(ref[1], device);
-    const nowMs = Math.floor(host.session.nowMs());
+    const nowMs = Math.floor(deps.session.nowMs());
     let wait = waits.get(key);
     if (wait === undefined) {
-      const row = await host.platform.store.get(key);
+      const row = await deps.platform.store.get(key);
       const stored = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
-      if (!stored?.ok) host.writer.putUnawaited(key, encodeCbor({ v: 1, sinceMs: nowMs }));
+      if (!stored?.ok) deps.writer.putUnawaited(key, encodeCbor({ v: 1, sinceMs: nowMs }));
       wait = { untilMs: (stored?.ok ? stored.value.sinceMs : nowMs) + LOG_END_WAIT_MS };
     }
     // The device may have been closed for the whole day, and has not connected to anybody yet.
@@ -41,6 +41,6 @@ export class LogEndWaits {
 
   forget(room: PoolRoom, device: string): void {
     const key = rowKeys.logEndWait(room.ref[1], device);
-    if (this.#waits.get(room)?.delete(key)) room.host.writer.putUnawaited(key, undefined);
+    if (this.#waits.get(room)?.delete(key)) room.deps.writer.putUnawaited(key, undefined);
   }
 }

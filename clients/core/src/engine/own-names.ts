@@ -15,7 +15,7 @@ import { ownProgram } from '../pool/members/programs.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { logIdOf } from '../records/logs/device-log.ts';
 
-export interface OwnNamesHost {
+export interface OwnNamesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly rooms: ReadonlyMap<string, PoolRoom>;
@@ -25,7 +25,7 @@ export interface OwnNamesHost {
 }
 
 export class OwnNames {
-  readonly #host: OwnNamesHost;
+  readonly #deps: OwnNamesDeps;
   #person: NameTag | undefined;
   #device: string | undefined;
   /** The device name that is being written, or was written last. */
@@ -33,12 +33,12 @@ export class OwnNames {
   readonly #profileWrites = new WeakMap<PoolRoom, Promise<unknown>>();
   readonly #programWrites = new WeakMap<PoolRoom, Promise<unknown>>();
 
-  constructor(host: OwnNamesHost) {
-    this.#host = host;
+  constructor(deps: OwnNamesDeps) {
+    this.#deps = deps;
   }
 
   async load(): Promise<void> {
-    const { store } = this.#host.platform;
+    const { store } = this.#deps.platform;
     this.#person = await loadProfile(store);
     this.#device = await loadDeviceName(store);
   }
@@ -48,22 +48,22 @@ export class OwnNames {
     const tagIn = (rooms: Iterable<PoolRoom>) =>
       [...rooms].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
     // New names are not written to pools that the person has left.
-    return tagIn(this.writtenRooms()) ?? this.#person ?? tagIn(this.#host.rooms.values());
+    return tagIn(this.writtenRooms()) ?? this.#person ?? tagIn(this.#deps.rooms.values());
   }
 
   get device(): string | undefined {
-    return this.#device ?? this.#host.platform.deviceName;
+    return this.#device ?? this.#deps.platform.deviceName;
   }
 
   async renamePerson(person: NameTag): Promise<void> {
     this.#person = person;
-    await saveProfile(this.#host.writer, person);
+    await saveProfile(this.#deps.writer, person);
     for (const room of this.writtenRooms()) await room.write('profile', { v: 1, ...person });
   }
 
   async renameDevice(name: string): Promise<void> {
     this.#device = name;
-    await saveDeviceName(this.#host.writer, name);
+    await saveDeviceName(this.#deps.writer, name);
     await this.shareDevice();
   }
 
@@ -84,7 +84,7 @@ export class OwnNames {
       this.#profileWrites.set(room, writing);
       await writing;
     }
-    await this.#host.introduce(room);
+    await this.#deps.introduce(room);
     await this.#shareDevice(room);
   }
 
@@ -102,7 +102,7 @@ export class OwnNames {
   }
 
   async #shareProgram(room: PoolRoom): Promise<void> {
-    const program = ownProgram(this.#host.platform);
+    const program = ownProgram(this.#deps.platform);
     const [, incarnation] = logIdOf(room.logs.ownKeys[1] ?? '');
     const isAnew = room.programs.isNamedElsewhere(room.deviceId, incarnation);
     if (!isAnew && room.programs.isNamedAs(room.deviceId, program)) return;
@@ -116,7 +116,7 @@ export class OwnNames {
 
   async #shareDevice(room: PoolRoom): Promise<void> {
     await this.#shareProgram(room);
-    const account = this.#host.account();
+    const account = this.#deps.account();
     const name = this.device;
     if (account === undefined || name === undefined) return;
     const known = this.#written.get(room) ?? room.deviceNames.of(toHex(account.device));
@@ -126,7 +126,7 @@ export class OwnNames {
   }
 
   get #userId(): string | undefined {
-    const account = this.#host.account();
+    const account = this.#deps.account();
     return account && toHex(account.user[1]);
   }
 
@@ -136,7 +136,7 @@ export class OwnNames {
    */
   writtenRooms(): readonly PoolRoom[] {
     const rank = ({ isOwn, values }: PoolRoom): number => (isOwn ? 1 : values.isKept ? 0 : 2);
-    const written = [...this.#host.rooms.values()].filter(
+    const written = [...this.#deps.rooms.values()].filter(
       (it) => it.isMember && !it.isSendingPaused,
     );
     const byRank = Map.groupBy(written, rank);

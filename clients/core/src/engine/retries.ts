@@ -21,7 +21,7 @@ const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
 /** Undefined if there is nothing left to do. */
 export type Tried = Refreshed | Refused | undefined;
 
-export interface RetriesHost {
+export interface RetriesDeps {
   readonly clock: Clock;
   readonly random: Random;
   isOnline(): boolean;
@@ -30,18 +30,18 @@ export interface RetriesHost {
 }
 
 export class Retries {
-  readonly #host: RetriesHost;
+  readonly #deps: RetriesDeps;
   /** The functions that cancel the timers, by the name of the work. */
   readonly #waiting = new Map<string, () => void>();
   #generation = 0;
 
-  constructor(host: RetriesHost) {
-    this.#host = host;
+  constructor(deps: RetriesDeps) {
+    this.#deps = deps;
   }
 
   /** Resolves after the first try. Replaces waiting work of the same name. */
   async run(name: string, work: () => Promise<Tried>, tries = 0): Promise<void> {
-    const { random, isOnline } = this.#host;
+    const { random, isOnline } = this.#deps;
     const generation = this.#generation;
     this.#cancel(name);
     const tried = tries === 0 || isOnline() ? await work() : 'offline';
@@ -57,7 +57,7 @@ export class Retries {
 
   /** Replaces waiting work of the same name. */
   runLater(name: string, work: () => Promise<Tried>, waitMs: number, tries = 0): void {
-    const { clock, background } = this.#host;
+    const { clock, background } = this.#deps;
     this.#cancel(name);
     const again = () => background(this.run(name, work, tries));
     this.#waiting.set(name, clock.after(waitMs, again));

@@ -22,15 +22,15 @@ import type { Id } from '../view/entries.ts';
 import { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext, SignIn } from './context.ts';
 import { finishErasing } from './erase-rows.ts';
-import type { FeatureHost } from './feature-host.ts';
+import type { FeatureLoader } from './feature-loader.ts';
 import { RemovalFollowUp } from './follow-up.ts';
 import { LeftPools } from './left-pools.ts';
 import { Sleep } from './sleep.ts';
 
-export interface SignedInHost extends EngineContext {
+export interface SignedInDeps extends EngineContext {
   readonly rooms: Map<string, PoolRoom>;
   readonly pools: Map<string, KnownPool>;
-  readonly features: FeatureHost;
+  readonly features: FeatureLoader;
   readonly signedIn: SignedIn | undefined;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
@@ -41,7 +41,7 @@ export interface SignedInHost extends EngineContext {
 }
 
 /** The swarm outlives a sign-in. */
-export function createSwarm(engine: SignedInHost): Swarm {
+export function createSwarm(engine: SignedInDeps): Swarm {
   const { platform, writer, rooms, features } = engine;
   return new Swarm({
     platform,
@@ -78,14 +78,14 @@ export class SignedIn implements SignIn {
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
-  readonly #engine: SignedInHost;
+  readonly #engine: SignedInDeps;
   readonly #suspensions: Suspensions;
   readonly #left: LeftPools;
   readonly #opening = new Map<string, Promise<PoolRoom>>();
   readonly #closing = new Map<string, Promise<unknown>>();
   #screen = { shown: [] as readonly Id[], scrolled: [] as readonly Id[] };
 
-  constructor(engine: SignedInHost, account: Account) {
+  constructor(engine: SignedInDeps, account: Account) {
     const { platform, writer, session, rooms } = engine;
     this.#engine = engine;
     this.account = account;
@@ -140,12 +140,12 @@ export class SignedIn implements SignIn {
   async #putToSleep(ref: Ref, summary: Summary): Promise<void> {
     const engine = this.#engine;
     const { chains, mesh, session, rooms } = engine;
-    const host = {
+    const deps = {
       ...{ chains, mesh, session, shared: this.values, suspensions: this.#suspensions },
       self: engine.account() ?? this.account,
       changed: () => engine.changed(),
     };
-    const pool = new SleepingPool(host, ref, summary);
+    const pool = new SleepingPool(deps, ref, summary);
     const room = rooms.get(pool.id);
     if (room !== undefined) this.connected.onAsleep(room);
     const closed = room?.close();

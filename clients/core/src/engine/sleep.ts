@@ -28,7 +28,7 @@ import {
 } from './limits.ts';
 import { SummaryRows } from './summary-rows.ts';
 
-export interface SleepHost {
+export interface SleepDeps {
   readonly engine: EngineContext;
   readonly scope: Scope;
   readonly connected: ConnectedPools;
@@ -38,7 +38,7 @@ export interface SleepHost {
 }
 
 export class Sleep implements PoolSleep {
-  readonly #host: SleepHost;
+  readonly #deps: SleepDeps;
   readonly #engine: EngineContext;
   readonly #rows: SummaryRows;
   readonly #check: Soon;
@@ -58,9 +58,9 @@ export class Sleep implements PoolSleep {
   #isFirstTurn = false;
   #cancelDue: (() => void) | undefined;
 
-  constructor(host: SleepHost) {
-    const { engine, scope } = host;
-    this.#host = host;
+  constructor(deps: SleepDeps) {
+    const { engine, scope } = deps;
+    this.#deps = deps;
     this.#engine = engine;
     this.#rows = new SummaryRows(engine, (id, isRecord) => this.#onWritten(id, isRecord));
     this.#check = new Soon(scope, SLEEP_CHECK_MS, () => this.#checkRooms());
@@ -75,7 +75,7 @@ export class Sleep implements PoolSleep {
       const summary = stored.get(toHex(ref[1]));
       // Another device id may be that of another person, who has signed in after a sign-in has expired.
       if (account && summary?.basis.startsWith(toHex(account.device)))
-        void this.#host.putToSleep(ref, summary);
+        void this.#deps.putToSleep(ref, summary);
     }
   }
 
@@ -85,9 +85,9 @@ export class Sleep implements PoolSleep {
     // With another role, the room would ask for its ticket again.
     const memos = { mailbox: { cursor: undefined, role } };
     const summary = { ...unopenedSummary(this.#engine.chains, ref, device, role), memos };
-    void this.#host.putToSleep(ref, summary);
+    void this.#deps.putToSleep(ref, summary);
     this.#rows.save(id, summary);
-    if (this.#host.connected.isShown(id)) this.onShown(id);
+    if (this.#deps.connected.isShown(id)) this.onShown(id);
     this.#waking.request();
   }
 
@@ -111,7 +111,7 @@ export class Sleep implements PoolSleep {
   }
 
   use(id: Id): Promise<PoolRoom | undefined> {
-    if (this.#engine.pools.has(id)) this.#host.connected.markUsed(id);
+    if (this.#engine.pools.has(id)) this.#deps.connected.markUsed(id);
     return this.wake(id);
   }
 
@@ -122,7 +122,7 @@ export class Sleep implements PoolSleep {
       const pools = [...held].flatMap((id) => this.#engine.pools.get(id) ?? []);
       for (const closed = pools.filter((it) => it.summary); closed.length > 0; ) {
         const some = closed.splice(0, ROOMS_OPENING_MAX);
-        await Promise.all(some.map(async ({ ref }) => (await this.#host.open(ref)).allEntries()));
+        await Promise.all(some.map(async ({ ref }) => (await this.#deps.open(ref)).allEntries()));
       }
       return await work();
     } finally {
@@ -163,7 +163,7 @@ export class Sleep implements PoolSleep {
     const { firstScreen } = this.#engine.platform;
     if (this.#engine.rooms.has(firstScreen?.poolId ?? '')) {
       this.#isFirstTurn = true;
-      this.#host.scope.after(FIRST_POOL_ALONE_MS, () => {
+      this.#deps.scope.after(FIRST_POOL_ALONE_MS, () => {
         this.#isFirstTurn = false;
         this.checkDue();
       });
@@ -210,14 +210,14 @@ export class Sleep implements PoolSleep {
   #mayClose(): readonly PoolRoom[] {
     const { rooms, platform } = this.#engine;
     const all = platform.poolsSleep ? [...rooms.values()] : [];
-    return all.filter(({ id, isOwn }) => !isOwn && !this.#host.connected.isShown(id));
+    return all.filter(({ id, isOwn }) => !isOwn && !this.#deps.connected.isShown(id));
   }
 
   /** The shown rooms that get a summary. */
   #shown(): readonly PoolRoom[] {
     const { rooms, platform } = this.#engine;
     const all = platform.firstScreen ? [...rooms.values()] : [];
-    return all.filter(({ id, isOwn }) => !isOwn && this.#host.connected.isShown(id));
+    return all.filter(({ id, isOwn }) => !isOwn && this.#deps.connected.isShown(id));
   }
 
   /** Whether the room shows all that its rows say. */
@@ -236,7 +236,7 @@ export class Sleep implements PoolSleep {
       const { id } = room;
       const isKept =
         this.#nowMs() < (this.#untilMs.get(id) ?? 0) || [...this.#holds].some((it) => it.has(id));
-      const isInUse = isKept || this.#host.connected.isInUse(room) || mesh.isInUse(id);
+      const isInUse = isKept || this.#deps.connected.isInUse(room) || mesh.isInUse(id);
       if (isInUse || this.#hasWork(room)) this.#saveWhileOpen(room);
       else this.#close(room).catch((cause) => this.#engine.fail('A pool was not closed.', cause));
     }
@@ -259,10 +259,10 @@ export class Sleep implements PoolSleep {
   async #close(room: PoolRoom): Promise<void> {
     const { id, ref } = room;
     this.#engine.mesh.disconnect(id);
-    const made = summarize(room, this.#host.connected.isLacking(room));
+    const made = summarize(room, this.#deps.connected.isLacking(room));
     // A passive room has not done what was due then.
     const beforeMs = (room.isPassive && this.#opened.get(room)?.slept?.dueMs) || Infinity;
-    const closed = this.#host.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
+    const closed = this.#deps.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
     const { pools } = this.#engine;
     const summary = pools.get(id)?.summary;
     // Closing writes rows of the pool, which would remove its summary.
@@ -287,7 +287,7 @@ export class Sleep implements PoolSleep {
     );
     const filling = this.#filling();
     // The pool for which the person waits has the connection to itself.
-    const isAwaited = filling.some(({ id }) => this.#host.connected.isShown(id));
+    const isAwaited = filling.some(({ id }) => this.#deps.connected.isShown(id));
     const beside = isAwaited ? 0 : ROOMS_FILLING_MAX - filling.length;
     const count =
       Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#opening;
@@ -304,7 +304,7 @@ export class Sleep implements PoolSleep {
     this.#cancelDue?.();
     // Timers stand still while a computer is suspended.
     const delayMs = Math.ceil(Math.min(DUE_CHECK_MAX_MS, ...delays));
-    if (waiting.length > 0) this.#cancelDue = this.#host.scope.after(delayMs, this.#waking.request);
+    if (waiting.length > 0) this.#cancelDue = this.#deps.scope.after(delayMs, this.#waking.request);
   }
 
   /** The rooms that have just opened for the first time, and wait for their first message. */
@@ -322,7 +322,7 @@ export class Sleep implements PoolSleep {
   }
 
   #open(ref: Ref): Promise<unknown> {
-    return this.#host.open(ref).catch((cause) => this.#engine.fail('A pool did not open.', cause));
+    return this.#deps.open(ref).catch((cause) => this.#engine.fail('A pool did not open.', cause));
   }
 
   #nowMs(): number {

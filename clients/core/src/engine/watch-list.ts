@@ -11,7 +11,7 @@ const DELAY_MS = 5;
 const LONG_LIST_POOLS = 32;
 const LONG_LIST_PAUSE_MS = 1_000;
 
-export interface WatchListHost {
+export interface WatchListDeps {
   readonly clock: Clock;
   readonly session: Pick<Session, 'sendOnce'>;
   readonly retries: Retries;
@@ -22,18 +22,18 @@ export interface WatchListHost {
 }
 
 export class WatchList {
-  readonly #host: WatchListHost;
+  readonly #deps: WatchListDeps;
   readonly #waiting: (() => void)[] = [];
   #cancel: () => void = () => {};
   #longListSentMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: WatchListHost) {
-    this.#host = host;
+  constructor(deps: WatchListDeps) {
+    this.#deps = deps;
   }
 
   /** Sends the list soon, once for many calls. */
   sendSoon(): void {
-    const { clock, retries, background } = this.#host;
+    const { clock, retries, background } = this.#deps;
     this.#cancel();
     const sinceMs = Math.abs(clock.nowMs() - this.#longListSentMs);
     const pauseMs = this.#waiting.length > 0 ? 0 : LONG_LIST_PAUSE_MS - sinceMs;
@@ -52,10 +52,10 @@ export class WatchList {
   }
 
   async #send(): Promise<Tried> {
-    const pools = this.#host.pools();
+    const pools = this.#deps.pools();
     if (pools.length === 0) return undefined;
-    if (pools.length >= LONG_LIST_POOLS) this.#longListSentMs = this.#host.clock.nowMs();
-    const refused = await this.#host.session.sendOnce({ type: 'watch', pools });
+    if (pools.length >= LONG_LIST_POOLS) this.#longListSentMs = this.#deps.clock.nowMs();
+    const refused = await this.#deps.session.sendOnce({ type: 'watch', pools });
     // The next socket gets the list anyway.
     return refused === 'offline' ? undefined : refused;
   }

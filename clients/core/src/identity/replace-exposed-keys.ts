@@ -19,7 +19,7 @@ import { retireKeys } from './retired-keys.ts';
 import { endKeys, endRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
-export interface ExposedKeysHost extends AccountContext {
+export interface ExposedKeysDeps extends AccountContext {
   /** Goes on with the new keys of this account. */
   replaceDevice(account: Account): Promise<void>;
 }
@@ -28,24 +28,24 @@ const formerShape = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
 /** What cannot be done now, because the device is offline, is done at the next call. */
-export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
-  const { platform, session, writer } = host;
-  if (!session.online || isTemporaryDevice(host)) return;
-  await endFormerKeys(host);
-  const account = host.account();
+export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
+  const { platform, session, writer } = deps;
+  if (!session.online || isTemporaryDevice(deps)) return;
+  await endFormerKeys(deps);
+  const account = deps.account();
   if (account === undefined) return;
-  if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
+  if (!hasOtherKind(deps) && !(await platform.keys.isExposed?.(account.keys))) return;
   // The keys from before the last renewal are ended too, because they are no better protected.
-  const retired = await endRetiredKeys(host);
+  const retired = await endRetiredKeys(deps);
   if (retired === 'offline' || !retired.ok) return;
-  const renewed = await renewDevice(host, account);
+  const renewed = await renewDevice(deps, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;
   // Stored first, so that a closed tab does not leave the former keys valid.
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
-  await retireKeys(host, account);
-  await host.replaceDevice(renewed.value);
-  await endFormerKeys(host);
+  await retireKeys(deps, account);
+  await deps.replaceDevice(renewed.value);
+  await endFormerKeys(deps);
 }
 
 async function endFormerKeys(context: AccountContext): Promise<void> {

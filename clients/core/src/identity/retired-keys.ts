@@ -32,11 +32,11 @@ export async function retireKeys(
 
 /** [PER-11] To be called before a new sign-in is stored. Mail may wait for the keys of the one before. */
 export async function retireExpiredKeys(
-  host: { readonly platform: Platform; readonly writer: RowWriter },
+  deps: { readonly platform: Platform; readonly writer: RowWriter },
   account: Account,
 ): Promise<void> {
-  const before = await loadAccount(host.platform.store);
+  const before = await loadAccount(deps.platform.store);
   if (before === undefined || before.keys === account.keys || !equalRefs(before.user, account.user))
     return;
-  if (await host.platform.keys.load(before.keys)) await retireKeys(host, before);
+  if (await deps.platform.keys.load(before.keys)) await retireKeys(deps, before);
 }

@@ -20,7 +20,7 @@ import { secondBodyOf } from '../records/logs/second-body.ts';
 import { allItemsOf, type Part } from './box.ts';
 import { decoded } from './forms.ts';
 import { DUE_DROPS_MAX } from './limits.ts';
-import type { UploadHost } from './upload-records.ts';
+import type { UploadDeps } from './upload-records.ts';
 
 /** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
 const dueShape = map(
@@ -41,7 +41,7 @@ export class DueDrops {
   }
 
   async load(): Promise<void> {
-    const row = decoded(await this.#room.host.platform.store.get(this.#rowKey), rowShape);
+    const row = decoded(await this.#room.deps.platform.store.get(this.#rowKey), rowShape);
     this.#add(row?.due ?? []);
   }
 
@@ -79,18 +79,18 @@ export class DueDrops {
   /** If the store fails and this device stops too, the items stay until they end. */
   #save(): void {
     const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
-    this.#room.host.writer.putUnawaited(this.#rowKey, row);
+    this.#room.deps.writer.putUnawaited(this.#rowKey, row);
   }
 }
 
 export class Drops extends DueDrops {
-  readonly #host: UploadHost;
+  readonly #deps: UploadDeps;
   readonly #room: Room;
 
-  constructor(host: UploadHost) {
-    super(host.room);
-    this.#host = host;
-    this.#room = host.room;
+  constructor(deps: UploadDeps) {
+    super(deps.room);
+    this.#deps = deps;
+    this.#room = deps.room;
   }
 
   /** A cleared whiteboard must not make the list overflow, which would drop undelivered mail. The backup is cleaned instead. */
@@ -101,7 +101,7 @@ export class Drops extends DueDrops {
 
   /** Resolves with whether it has dropped something. */
   async carryOut(): Promise<boolean> {
-    const { box, needs, index } = this.#host;
+    const { box, needs, index } = this.#deps;
     const { due } = this;
     if (due.length === 0) return false;
     const parts: Part[] = [];
@@ -122,7 +122,7 @@ export class Drops extends DueDrops {
   }
 
   async #partsFor({ what, of }: Due): Promise<readonly Part[]> {
-    const { box, index, needs } = this.#host;
+    const { box, index, needs } = this.#deps;
     if (of !== undefined) return this.#partsWith(of);
     if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(allItemsOf);
     // The box would go on listing the moved records in places where the others hold different ones.
@@ -135,7 +135,7 @@ export class Drops extends DueDrops {
 
   async #partsWith(id: Bytes): Promise<readonly Part[]> {
     const { logs } = this.#room;
-    const { index } = this.#host;
+    const { index } = this.#deps;
     const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
     return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [
       ...index.ofFile(entryId(logKey, seq)).map(({ stream }) => allItemsOf(stream)),

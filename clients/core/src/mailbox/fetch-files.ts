@@ -51,7 +51,7 @@ export class FileFetcher {
     this.#box = box;
     this.#index = index;
     this.#offers = offers;
-    this.#pace = new Pace(room.host.platform.clock, READ_BLOCKS_MAX);
+    this.#pace = new Pace(room.deps.platform.clock, READ_BLOCKS_MAX);
   }
 
   /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
@@ -136,7 +136,7 @@ export class FileFetcher {
       );
       for (const block of blocks) this.#coming.add(block);
       try {
-        await this.#room.host.platform.transferLimits?.turn('down', blocks.length * BLOCK_BYTES);
+        await this.#room.deps.platform.transferLimits?.turn('down', blocks.length * BLOCK_BYTES);
         const answers = await this.#pace.time(() => this.#box.read(parts));
         await Promise.all(answers.map((answer) => this.#store(answer)));
       } finally {
@@ -148,7 +148,7 @@ export class FileFetcher {
   /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
   #nextParts(): readonly FilePart[] {
     const offers = this.#listedAndLacking();
-    const { exchange } = this.#room.host.swarm;
+    const { exchange } = this.#room.deps.swarm;
     // Of the files that devices send, the box begins with the one that they would send last.
     const inOrder = offers
       .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
@@ -182,7 +182,7 @@ export class FileFetcher {
   #missingBlocks(offer: OfferedFile): Iterable<number> {
     const { entry, file } = offer;
     const onlyForReads = this.#box.isBackup && !comesFromBackup(this.#room, offer);
-    if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id, onlyForReads);
+    if (!file.complete) return this.#room.deps.swarm.exchange.unservedBlocks(file.id, onlyForReads);
     return onlyForReads ? [] : this.#missingOfSample(entry.id, file);
   }
 
@@ -197,7 +197,7 @@ export class FileFetcher {
 
   async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
     const { offer, isSample, stream, key, range } = part;
-    const { files, host } = this.#room;
+    const { files, deps } = this.#room;
     const { entry, file } = offer;
     const cipher = cipherFor(offer, key);
     const audiences = files.audiences(
@@ -211,7 +211,7 @@ export class FileFetcher {
         opened &&
         (await (isSample
           ? this.#addToSample(offer, audiences, block, opened)
-          : host.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })));
+          : deps.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })));
       if (isValid) return;
       const ranges = mergeRanges([...this.#failedIn(stream), [block, block + 1]]);
       this.#failed.set(stream.id, { version: stream.version, ranges });
@@ -226,7 +226,7 @@ export class FileFetcher {
     block: number,
     { data, proof }: OpenedBlock,
   ): Promise<boolean> {
-    const { platform, swarm } = this.#room.host;
+    const { platform, swarm } = this.#room.deps;
     const leaf = await platform.crypto.sha256(leafInput(data));
     if (!(await file.verifyLeaf(block, leaf, proof))) return false;
     this.#sampled.set(entry.id, (this.#sampled.get(entry.id) ?? new Set<number>()).add(block));

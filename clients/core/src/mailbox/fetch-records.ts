@@ -247,12 +247,12 @@ export class RecordFetcher {
 
   /** A device that was added while this one was away is most likely the uploader's. */
   async #readAuthors(parts: readonly LogPart[]): Promise<void> {
-    const { members, host, ref } = this.#room;
+    const { members, deps, ref } = this.#room;
     const unknown = parts.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
     const uploaders = unknown.flatMap(
       ({ stream }) => members.all().get(toHex(stream.account)) ?? [],
     );
-    await Promise.all(uploaders.map(({ entry }) => host.refreshChains(ref, entry.user)));
+    await Promise.all(uploaders.map(({ entry }) => deps.refreshChains(ref, entry.user)));
   }
 
   /** Opens an answer, and notes which part of its range is done with. */

@@ -9,14 +9,14 @@ import type { Statuses } from './statuses.ts';
 /** Each recipient is a list of devices (hex). */
 type Recipients = readonly (readonly string[])[];
 
-interface Host {
+interface Deps {
   readonly room: Room;
   readonly statuses: Statuses;
   readonly needs: Needs;
 }
 
 export class FileRecipients {
-  readonly #host: Host;
+  readonly #deps: Deps;
   /** By the user to whom a file is whispered, or undefined. */
   readonly #recipients = new Map<string | undefined, Recipients>();
   readonly #isAway = new Map<string, boolean>();
@@ -24,24 +24,24 @@ export class FileRecipients {
   /** By device: the time of the oldest offer that its status names, if that has had no room for older ones. */
   readonly #cutMs = new Map<string, number>();
 
-  constructor(host: Host, offers: readonly OfferedFile[]) {
-    this.#host = host;
-    for (const [device, { has }] of host.statuses.all) {
+  constructor(deps: Deps, offers: readonly OfferedFile[]) {
+    this.#deps = deps;
+    for (const [device, { has }] of deps.statuses.all) {
       if (has.size < STATUS_FILES_MAX) continue;
-      const named = offers.find((it) => isRecent(host.room, it) && has.has(it.tagHex));
+      const named = offers.find((it) => isRecent(deps.room, it) && has.has(it.tagHex));
       if (named) this.#cutMs.set(device, named.entry.timeMs);
     }
   }
 
   readonly isAway = (device: string): boolean => {
-    const isAway = this.#isAway.get(device) ?? this.#host.needs.isAway(device);
+    const isAway = this.#isAway.get(device) ?? this.#deps.needs.isAway(device);
     this.#isAway.set(device, isAway);
     return isAway;
   };
 
   /** The recipients of whom no device is known to have the file. */
   without({ entry, tagHex }: OfferedFile): Recipients {
-    const isInStatus = (device: string) => this.#host.statuses.all.get(device)?.has.has(tagHex);
+    const isInStatus = (device: string) => this.#deps.statuses.all.get(device)?.has.has(tagHex);
     if ('recipients' in entry) {
       const named = entry.recipients();
       // A recipient without devices is always away.
@@ -59,7 +59,7 @@ export class FileRecipients {
 
   /** Each device with a status is a recipient too, and in "My devices" each device. */
   #list(whisperTo: string | undefined): Recipients {
-    const { room, statuses, needs } = this.#host;
+    const { room, statuses, needs } = this.#deps;
     const isRecipient = (user: string) =>
       whisperTo ? user === whisperTo : room.isOwn || user !== room.userId;
     const devices = [...needs.devices()];

@@ -8,7 +8,7 @@ import { CHAIN_FRESH_MS, CHAINS_AT_ONCE_MAX } from './limits.ts';
 import { NotNow } from './task.ts';
 
 export type ChainsRoom = Pick<Room, 'id' | 'members'> & {
-  readonly host: Pick<Room['host'], 'platform' | 'session' | 'chains'>;
+  readonly deps: Pick<Room['deps'], 'platform' | 'session' | 'chains'>;
 };
 
 export class FreshChains {
@@ -22,8 +22,8 @@ export class FreshChains {
 
   /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
   async read(refs: readonly Ref[]): Promise<void> {
-    const { host, id: poolId, members } = this.#room;
-    const nowMs = host.platform.clock.nowMs();
+    const { deps, id: poolId, members } = this.#room;
+    const nowMs = deps.platform.clock.nowMs();
     const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
       const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
       const wasMember = members.has(ref) || findFormerMember(members.state, ref) !== undefined;
@@ -32,12 +32,12 @@ export class FreshChains {
     });
     const read = async ([id, ref]: readonly [string, Ref]) => {
       const result = await (id === poolId
-        ? host.chains.refreshPool(ref)
-        : readUser(host.chains, ref));
+        ? deps.chains.refreshPool(ref)
+        : readUser(deps.chains, ref));
       // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
       if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
         throw new NotNow('later');
-      this.#chainReadMs.set(id, host.platform.clock.nowMs());
+      this.#chainReadMs.set(id, deps.platform.clock.nowMs());
     };
     for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
       await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));

@@ -40,11 +40,11 @@ export class HelperTurns {
 
   /** The number of online devices that are known to have the file, and go first: its author's, and those with lower ids. */
   #rank(entry: OfferedFile['entry']): number {
-    const { id, deviceId, host, members, away } = this.#room;
+    const { id, deviceId, deps, members, away } = this.#room;
     const author = members.newestId(entry.deviceId);
     if (author === deviceId || !('transfer' in entry)) return 0;
     const isOnline = (device: string) =>
-      host.mesh.path(id, device).path !== 'offline' && !away.has(device);
+      deps.mesh.path(id, device).path !== 'offline' && !away.has(device);
     const before = (entry.transfer.holders ?? []).filter((it) => it < deviceId);
     return [...new Set([author, ...before])].filter(isOnline).length;
   }

@@ -67,13 +67,13 @@ export class KeyReader {
     { version: number; key: string; devices: Set<string> }
   >();
   protected readonly chains: FreshChains;
-  readonly #host: { readonly room: KeyRoom; readonly box: Box };
+  readonly #deps: { readonly room: KeyRoom; readonly box: Box };
   /** The person's keys for which the grants have been read. */
   #pairs: PersonKeys['pairs'] | undefined;
 
-  constructor(host: { readonly room: KeyRoom; readonly box: Box }) {
-    this.#host = host;
-    this.chains = new FreshChains(host.room);
+  constructor(deps: { readonly room: KeyRoom; readonly box: Box }) {
+    this.#deps = deps;
+    this.chains = new FreshChains(deps.room);
   }
 
   /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
@@ -84,7 +84,7 @@ export class KeyReader {
 
   /** Reads the grants that are new in the box. Resolves with whether there were any. */
   async read(): Promise<boolean> {
-    const { box, room } = this.#host;
+    const { box, room } = this.#deps;
     await room.personKeys.fetched;
     const { pairs } = room.personKeys;
     const isTriedAgain = ({ name }: Stream) => {
@@ -97,7 +97,7 @@ export class KeyReader {
       .filter((it) => this.grants.get(it.id)?.version !== it.version || isTriedAgain(it));
     const gone = [...this.grants.keys()].filter((id) => !box.streams.has(id));
     for (const id of gone) this.grants.delete(id);
-    const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
+    const retired = changed.length > 0 && (await loadRetiredKeys(room.deps.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
     const holders = new Map<string, Holder>(
       [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
@@ -157,7 +157,7 @@ export class KeyReader {
 
   async #verify(key: Key): Promise<void> {
     if (key.sig !== undefined || key.untried.size === 0) return;
-    const { members, host, ref } = this.#host.room;
+    const { members, deps, ref } = this.#deps.room;
     const { user, device, pool } = key.statement;
     if (members.device(toHex(device)) === undefined) await this.chains.read([user]);
     const maker = members.device(toHex(device));
@@ -165,12 +165,12 @@ export class KeyReader {
     const mayMake =
       equalBytes(pool, ref[1]) &&
       // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
-      (key.statement.backup === 1) === this.#host.box.isBackup &&
+      (key.statement.backup === 1) === this.#deps.box.isBackup &&
       equalBytes(maker.user[1], user[1]) &&
       maker.entry.capability === 'full';
     const message = signInput('mailboxkey', key.encoded);
     for (const [stream, { sig }] of key.untried) {
-      if (mayMake && (await host.platform.crypto.verifyP256(maker.sign, message, sig)))
+      if (mayMake && (await deps.platform.crypto.verifyP256(maker.sign, message, sig)))
         key.sig = sig;
       if (key.sig !== undefined) return;
       key.untried.delete(stream);
@@ -178,7 +178,7 @@ export class KeyReader {
   }
 
   async #open(key: Key): Promise<void> {
-    const { platform } = this.#host.room.host;
+    const { platform } = this.#deps.room.deps;
     const grants = [...key.untried.values()].flatMap((it) => it.grants);
     key.untried.clear();
     const [linked] = isOpen(key) ? [] : this.linksOf(key);
@@ -212,8 +212,8 @@ export class KeyReader {
 
   /** The signed keys whose items may still exist, the newest first. */
   protected valid(): readonly Key[] {
-    const nowMs = this.#host.room.host.session.nowMs();
-    const { isBackup } = this.#host.box;
+    const nowMs = this.#deps.room.deps.session.nowMs();
+    const { isBackup } = this.#deps.box;
     const isAlive = ({ ms }: KeyStatement) =>
       ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
     const keys = [...this.byId.values()].filter((it) => it.sig && isAlive(it.statement));

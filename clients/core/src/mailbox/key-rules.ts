@@ -20,9 +20,9 @@ export function isForPeople({ endings: [first] }: KeyStatement): boolean {
 }
 
 /** [CHAT-10] The partner of a chat, while mail waits for their join. */
-export function invitedTo({ members, rules, host }: Room): Member | undefined {
+export function invitedTo({ members, rules, deps }: Room): Member | undefined {
   const { invitee } = members;
-  const isInvited = invitee && members.openInvites(host.session.nowMs()).length > 0;
+  const isInvited = invitee && members.openInvites(deps.session.nowMs()).length > 0;
   return isInvited && rules.current.history === 'all' ? invitee : undefined;
 }
 
@@ -37,7 +37,7 @@ export class KeyRules {
   readonly #excluding = new WeakMap<KeyStatement, boolean>();
 
   constructor(room: Room) {
-    const { members, rules, authors, host } = room;
+    const { members, rules, authors, deps } = room;
     const all = [...members.all()];
     this.#room = room;
     // An invitee keeps the keys that they were granted, so their endings count also while no invite is open.
@@ -52,7 +52,7 @@ export class KeyRules {
       members.doubtsInvitee ||
       (authors.chatPeople?.length === 1 && members.invitee === undefined) ||
       members.isNewer ||
-      host.chains.isNewer('pool', room.ref) ||
+      deps.chains.isNewer('pool', room.ref) ||
       all.some(([, { devices }]) => [...devices].some(isSuspended));
     const opened = authors.openedChat;
     for (const [user, { entry }] of all) {
@@ -67,11 +67,11 @@ export class KeyRules {
   }
 
   get #states() {
-    return this.#room.host.chains.pool(this.#room.ref)?.states ?? [];
+    return this.#room.deps.chains.pool(this.#room.ref)?.states ?? [];
   }
 
   #endingOf({ entry: { user } }: Member): KeyStatement['endings'] {
-    const chain = this.#room.host.chains.user(user);
+    const chain = this.#room.deps.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
     const hash = chain?.states[seq]?.head;
     return hash === undefined ? [] : [[user[1], seq, hash.slice(0, SHORT_ID_BYTES)]];
@@ -119,7 +119,7 @@ export class KeyRules {
     return (
       maker !== undefined &&
       maker.ending === undefined &&
-      outlastsEndings(this.#room.host.chains.user(maker.user), maker.entry.expiry) &&
+      outlastsEndings(this.#room.deps.chains.user(maker.user), maker.entry.expiry) &&
       members.has(maker.user) &&
       // Its maker has the key, whatever `before` says.
       this.admits(toHex(maker.user[1]), key.before) &&
@@ -136,11 +136,11 @@ export class KeyRules {
 
   /** The members for whom the key names an ending that their chain here does not have. */
   unknownEndings(key: KeyStatement): readonly Member[] {
-    const { members, host } = this.#room;
+    const { members, deps } = this.#room;
     return key.endings.flatMap(([user, seq, hash]) => {
       const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], user);
       const member = isInvitee ? members.invitee : members.all().get(toHex(user));
-      const head = member && host.chains.user(member.entry.user)?.states[seq]?.head;
+      const head = member && deps.chains.user(member.entry.user)?.states[seq]?.head;
       const isKnown = head !== undefined && equalBytes(head.subarray(0, SHORT_ID_BYTES), hash);
       return member === undefined || isKnown ? [] : [member];
     });
@@ -161,12 +161,12 @@ export class KeyRules {
 
   /** The devices of those people that may get it. */
   recipientsOf(key: KeyStatement): readonly PoolDevice[] {
-    const { members, host } = this.#room;
+    const { members, deps } = this.#room;
     return this.peopleOf(key).flatMap((member) => {
       const awaited =
         member === members.invitee
-          ? members.inviteeDevices(host.session.nowMs())
-          : members.awaitedDevices(member, host.session.nowMs());
+          ? members.inviteeDevices(deps.session.nowMs())
+          : members.awaitedDevices(member, deps.session.nowMs());
       return [...member.devices]
         .filter(
           ([id, { entry }]) =>

@@ -45,7 +45,7 @@ import { NotNow } from './task.ts';
 
 type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
 
-export interface KeysHost {
+export interface KeysDeps {
   readonly room: Room;
   readonly box: Box;
   /** Whether this device is online, and has read the box and the chains since it connected. */
@@ -57,7 +57,7 @@ export interface KeysHost {
 const STORED_INFO = utf8('rockpool/stored-keys/v1');
 
 export class Keys extends KeyReader {
-  readonly #host: KeysHost;
+  readonly #deps: KeysDeps;
   /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
   readonly #askedFor = new Map<string, Set<string>>();
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
@@ -69,13 +69,13 @@ export class Keys extends KeyReader {
   /** Records and files are uploaded side by side, and must not each make a key. */
   readonly #turns = new Turns();
 
-  constructor(host: KeysHost) {
-    super(host);
-    this.#host = host;
+  constructor(deps: KeysDeps) {
+    super(deps);
+    this.#deps = deps;
   }
 
   get rules(): KeyRules {
-    this.#rules ??= new KeyRules(this.#host.room);
+    this.#rules ??= new KeyRules(this.#deps.room);
     return this.#rules;
   }
 
@@ -87,7 +87,7 @@ export class Keys extends KeyReader {
 
   /** The keys that this device should have, and cannot open. */
   lacking(): readonly Bytes[] {
-    const { userId } = this.#host.room;
+    const { userId } = this.#deps.room;
     return this.#inUse()
       .filter((key) => !isOpen(key) && this.rules.admits(userId, key.statement.before))
       .map(({ id }) => id);
@@ -95,7 +95,7 @@ export class Keys extends KeyReader {
 
   /** A device's (hex) status says that it lacks these keys. It stays while that device is away, and is answered only once. */
   onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
-    const { box, room } = this.#host;
+    const { box, room } = this.#deps;
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
     const isAnswered = (id: Bytes) => {
       const own = box.own('key', concatBytes(id, room.self.device));
@@ -110,7 +110,7 @@ export class Keys extends KeyReader {
 
   /** Whether a lacking key has a grant for this device, so that nobody will grant it again unasked. */
   get hasJunkGrant(): boolean {
-    return this.lacking().some((id) => !this.#lacks({ id })(this.#host.room.self));
+    return this.lacking().some((id) => !this.#lacks({ id })(this.#deps.room.self));
   }
 
   get hasOpenKey(): boolean {
@@ -122,7 +122,7 @@ export class Keys extends KeyReader {
    * what is written after somebody has copied its store.
    */
   async stored(): Promise<Bytes> {
-    const { host, members, deviceId } = this.#host.room;
+    const { deps, members, deviceId } = this.#deps.room;
     const point = members.device(deviceId)?.ecdh;
     const read = [...this.grants].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
@@ -136,15 +136,15 @@ export class Keys extends KeyReader {
         : [];
     });
     return point
-      ? host.platform.crypto.seal(point, encodeCbor(all), STORED_INFO)
+      ? deps.platform.crypto.seal(point, encodeCbor(all), STORED_INFO)
       : new Uint8Array(0);
   }
 
   /** Takes back those that the box still lists. To be called before `read` has seen them. */
   async restore(sealed: Bytes | undefined): Promise<void> {
     if (!sealed?.length) return;
-    const { box, room } = this.#host;
-    const { keys, store } = room.host.platform;
+    const { box, room } = this.#deps;
+    const { keys, store } = room.deps.platform;
     const open = async (holder?: { keys: string }) =>
       holder && keys.open(holder.keys, sealed, STORED_INFO);
     const bytes = (await open(room.self)) ?? (await open(await loadRetiredKeys(store)));
@@ -155,7 +155,7 @@ export class Keys extends KeyReader {
       if (statement === undefined || listed.length === 0) continue;
       this.byId.set(toHex(id), {
         ...{ id, statement, encoded, sig, untried: new Map(), links: new Set(links.map(toHex)) },
-        ...(secret && { secret, cipher: new Cipher(room.host.platform, id, secret) }),
+        ...(secret && { secret, cipher: new Cipher(room.deps.platform, id, secret) }),
       });
       for (const [stream, version, devices] of listed)
         this.grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
@@ -169,7 +169,7 @@ export class Keys extends KeyReader {
   }
 
   protected override isHidden({ before }: KeyStatement): boolean {
-    return !this.rules.admits(this.#host.room.userId, before);
+    return !this.rules.admits(this.#deps.room.userId, before);
   }
 
   protected override onGrantsChanged(): void {
@@ -197,7 +197,7 @@ export class Keys extends KeyReader {
 
   /** The keys with which records or files in the box are sealed. */
   #inUse(): readonly Key[] {
-    const { box } = this.#host;
+    const { box } = this.#deps;
     // The files of a backup are listed apart, and only when they are needed.
     if (box.isBackup) return this.valid();
     const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
@@ -209,7 +209,7 @@ export class Keys extends KeyReader {
   async grantAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
       await this.#turns.run(async () => {
-        if (this.#host.box.isBackup && (await this.#link(key))) return;
+        if (this.#deps.box.isBackup && (await this.#link(key))) return;
         await this.#grant(key, this.#isLookUpDue.get(key));
       });
     }
@@ -222,9 +222,9 @@ export class Keys extends KeyReader {
   forSealing(before: number): Promise<OpenKey> {
     return this.#turns.run(async () => {
       this.#checkAllowed();
-      if (!this.#host.isFollowed()) await this.chains.read([this.#host.room.ref]);
+      if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.room.ref]);
       // [CHAT-10] Nodes report no links of somebody who is not in the pool.
-      const { invitee } = this.#host.room.members;
+      const { invitee } = this.#deps.room.members;
       if (invitee) await this.chains.read([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
       if (!this.#hasReadEndings)
@@ -233,7 +233,7 @@ export class Keys extends KeyReader {
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       // Somebody may have got a new key of their own since the last grants.
       if (!this.#isLookUpDue.has(key))
-        this.#isLookUpDue.set(key, this.#host.room.recipients.all().size > 0);
+        this.#isLookUpDue.set(key, this.#deps.room.recipients.all().size > 0);
       await this.#grant(key);
       return key;
     });
@@ -247,14 +247,14 @@ export class Keys extends KeyReader {
   }
 
   #checkAllowed(): void {
-    const { room, maySeal } = this.#host;
+    const { room, maySeal } = this.#deps;
     if (!maySeal() || room.isSendingPaused || this.rules.mayMissRemoval) throw new NotNow('later');
   }
 
   /** All devices come to use the same one: the oldest, or in a backup the newest, to which the others are linked. */
   #find(before: number): OpenKey | undefined {
-    const { isBackup } = this.#host.box;
-    const nowMs = this.#host.room.host.session.nowMs();
+    const { isBackup } = this.#deps.box;
+    const nowMs = this.#deps.room.deps.session.nowMs();
     const fits = ({ statement }: Key) =>
       (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
       this.rules.excludesAllEnded(statement) &&
@@ -264,7 +264,7 @@ export class Keys extends KeyReader {
   }
 
   async #findOrMake(before: number): Promise<OpenKey> {
-    const { room } = this.#host;
+    const { room } = this.#deps;
     await this.chains.read([room.ref]);
     const found = this.#find(before);
     if (found !== undefined) return found;
@@ -277,19 +277,19 @@ export class Keys extends KeyReader {
   }
 
   async #make(before: number): Promise<OpenKey> {
-    const { host, ref, self, head } = this.#host.room;
-    const secret = host.platform.random.bytes(SECRET_BYTES);
+    const { deps, ref, self, head } = this.#deps.room;
+    const secret = deps.platform.random.bytes(SECRET_BYTES);
     const statement: KeyStatement = {
       ...{ v: 1, pool: ref[1], secret: hashOf(secret), user: self.user, device: self.device, head },
-      ms: Math.floor(host.session.nowMs()),
+      ms: Math.floor(deps.session.nowMs()),
       before: Math.min(before, head[0] + 1),
       endings: this.rules.endings,
-      ...(this.#host.box.isBackup && { backup: 1 }),
+      ...(this.#deps.box.isBackup && { backup: 1 }),
     };
     const encoded = encodeCbor(statement);
-    const sig = await host.sign(signInput('mailboxkey', encoded));
+    const sig = await deps.sign(signInput('mailboxkey', encoded));
     const id = idOf(encoded);
-    const cipher = new Cipher(host.platform, id, secret);
+    const cipher = new Cipher(deps.platform, id, secret);
     const key = {
       id,
       statement,
@@ -306,7 +306,7 @@ export class Keys extends KeyReader {
 
   async #grant(key: OpenKey, looksUpAll = false): Promise<void> {
     if (this.#granted.has(key) && !looksUpAll) return;
-    const { room } = this.#host;
+    const { room } = this.#deps;
     const isBehind = !this.rules.hasHead(key.statement);
     await this.chains.read([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
     await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));
@@ -327,7 +327,7 @@ export class Keys extends KeyReader {
   }
 
   #lacks({ id }: Pick<Key, 'id'>): (recipient: Pick<Recipient, 'device'>) => boolean {
-    const [{ box, room }, hex] = [this.#host, toHex(id)];
+    const [{ box, room }, hex] = [this.#deps, toHex(id)];
     const grants = [...this.grants].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);
     return ({ device }) => {
@@ -342,7 +342,7 @@ export class Keys extends KeyReader {
   /** [PER-7] */
   async #peopleWithoutGrant(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
     if (!isForPeople(key.statement)) return [];
-    const { personKeys, userId } = this.#host.room;
+    const { personKeys, userId } = this.#deps.room;
     const asked = looksUpAll
       ? this.rules.peopleOf(key.statement).map(({ entry }) => entry)
       : this.#withoutGrant(key);
@@ -359,14 +359,14 @@ export class Keys extends KeyReader {
   }
 
   #mayGet({ statement }: Key): (person: PersonKey) => boolean {
-    const { chains } = this.#host.room.host;
+    const { chains } = this.#deps.room.deps;
     const users = new Set(this.rules.peopleOf(statement).map(({ entry }) => toHex(entry.user[1])));
     return (person) =>
       users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
   }
 
   async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
-    const { platform } = this.#host.room.host;
+    const { platform } = this.#deps.room.deps;
     const grants = await Promise.all(
       devices.map(async ({ device, ecdh }) => {
         const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
@@ -388,8 +388,8 @@ export class Keys extends KeyReader {
   }
 
   async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
-    const { box, room } = this.#host;
-    const { session } = room.host;
+    const { box, room } = this.#deps;
+    const { session } = room.deps;
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);

@@ -34,7 +34,7 @@ export class Needs {
   onConnected(device: string, isConnected: boolean): void {
     this.#metMs.set(
       device,
-      isConnected ? Number.POSITIVE_INFINITY : this.#room.host.session.nowMs(),
+      isConnected ? Number.POSITIVE_INFINITY : this.#room.deps.session.nowMs(),
     );
   }
 
@@ -49,8 +49,8 @@ export class Needs {
 
   /** The other devices in use or awaited, each as [device, member] in hex. */
   *devices(): Iterable<readonly [device: string, user: string]> {
-    const { members, host, deviceId } = this.#room;
-    const nowMs = host.session.nowMs();
+    const { members, deps, deviceId } = this.#room;
+    const nowMs = deps.session.nowMs();
     for (const [user, { devices }] of members.all()) {
       for (const id of devices.keys()) {
         if (id !== deviceId && members.isInUse(id, nowMs)) yield [id, user];
@@ -63,7 +63,7 @@ export class Needs {
   }
 
   isAway(device: string): boolean {
-    const { path } = this.#room.host.mesh.path(this.#room.id, device);
+    const { path } = this.#room.deps.mesh.path(this.#room.id, device);
     return path === 'offline' || path === 'unreachable' || this.#room.away.has(device);
   }
 
@@ -84,7 +84,7 @@ export class Needs {
    * only recent records, from their authors. Devices that have the log up to `reach` may be left out.
    */
   async of(logKey: string, reach: number): Promise<readonly Need[]> {
-    const { entries, members, authors, host, userId } = this.#room;
+    const { entries, members, authors, deps, userId } = this.#room;
     const isOwn = this.isOwn(logKey);
     const refill = isOwn ? undefined : this.#refills.get(logKey);
     const needs: Need[] = refill === undefined ? [] : [{ user: userId, from: refill }];
@@ -92,7 +92,7 @@ export class Needs {
     for (const [device, status] of this.#statuses.all) {
       // Nearly every device has nearly every log, and the rest of this loop is slow for thousands of them.
       if (!isOwn && (status.logs.get(tag)?.readable ?? 0) >= reach) continue;
-      if (members.deviceInUse(device, host.session.nowMs()) !== device) continue;
+      if (members.deviceInUse(device, deps.session.nowMs()) !== device) continue;
       // Others' records are left to their authors while the device is here and can ask for them.
       if (!isOwn && !this.isAway(device)) continue;
       const said = this.#statuses.lengthIn(device, status, logKey);
@@ -114,8 +114,8 @@ export class Needs {
   }
 
   async #recent(logKey: string): Promise<number> {
-    const { logs, host } = this.#room;
-    const sinceMs = host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const { logs, deps } = this.#room;
+    const sinceMs = deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const known = this.#firstRecent.get(logKey);
     if (known?.ms !== undefined && known.ms >= sinceMs) return known.seq;
     let [low, high] = [known?.seq ?? 0, logs.confirmedLength(logKey)];

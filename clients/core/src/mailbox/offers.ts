@@ -41,12 +41,12 @@ export class Offers {
 
   /** Oldest first, and those without an entry last. */
   all(): readonly OfferedFile[] {
-    const { entries, files, host, privateMessages } = this.#room;
+    const { entries, files, deps, privateMessages } = this.#room;
     const unshown = this.#isForBackup ? [] : files.unshown();
     const all: OfferedFile['entry'][] = [...entries.fileEntries(), ...unshown];
     const offers: OfferedFile[] = [];
     for (const entry of all) {
-      const file = host.swarm.file(files.ofEntry(entry.id)?.id ?? '');
+      const file = deps.swarm.file(files.ofEntry(entry.id)?.id ?? '');
       const whisperKey = entry.whisperTo && privateMessages?.keyOf(recordPlace(entry.id));
       if (file === undefined || (entry.whisperTo && whisperKey === undefined)) continue;
       offers.push(new Offer(entry, file, whisperKey, this.#tags));
@@ -89,8 +89,8 @@ class Offer implements OfferedFile {
 }
 
 /** Whether mail about the offer can still exist. */
-export function isRecent({ host }: Room, { entry }: OfferedFile): boolean {
-  return host.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
+export function isRecent({ deps }: Room, { entry }: OfferedFile): boolean {
+  return deps.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
 }
 
 /** [BKP-12] Older files come from the backup only on request. Otherwise a new phone would download the photos of years. */

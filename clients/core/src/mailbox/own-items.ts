@@ -39,7 +39,7 @@ export class OwnItems {
   }
 
   async load(): Promise<void> {
-    const { platform } = this.#room.host;
+    const { platform } = this.#room.deps;
     const row = decoded(await platform.store.get(this.#rowKey), rowShape);
     if (
       row === undefined ||
@@ -73,8 +73,8 @@ export class OwnItems {
   /** Whether this record was left before, and is too young for its item to have ended. */
   shouldBeThere({ logKey, header: { seq, ms }, wire }: HeldRecord): boolean {
     const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
-    const ageMs = this.#room.host.session.nowMs() - ms;
-    const lifeMs = lifeOf(this.#room, this.#room.host.session.nowMs());
+    const ageMs = this.#room.deps.session.nowMs() - ms;
+    const lifeMs = lifeOf(this.#room, this.#room.deps.session.nowMs());
     return wasLeft && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
   }
 
@@ -89,7 +89,7 @@ export class OwnItems {
     this.logs = reuseIfEqual(logsBefore, logs);
     this.files = reuseIfEqual(filesBefore, files);
     if (this.logs === logsBefore && this.files === filesBefore) return;
-    const { writer, platform } = this.#room.host;
+    const { writer, platform } = this.#room.deps;
     const row = {
       v: 1,
       ms: Math.floor(platform.clock.nowMs()),

@@ -26,7 +26,7 @@ export function addBoxes(
   room.addPart('box of the backup', backup);
   // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
   room.keeping.hasUnreadBox = () =>
-    room.isMember && !(room.isPassive && room.host.rooms.has(room.id)) && hasUnreadBox(room);
+    room.isMember && !(room.isPassive && room.deps.rooms.has(room.id)) && hasUnreadBox(room);
 }
 
 export function boxesOf(room: Room) {
@@ -52,7 +52,7 @@ export function readBoxes(room: Room): Promise<unknown> {
  * protects people, so this never takes long, and never fails.
  */
 export function catchUp(room: Room): Promise<unknown> {
-  const { platform } = room.host;
+  const { platform } = room.deps;
   const fetched = readBoxes(room).catch(
     logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
   );
@@ -65,7 +65,7 @@ export function catchUp(room: Room): Promise<unknown> {
 
 /** Whoever leaves can upload nothing afterwards. Like `catchUp`, this never takes long, and never fails. */
 export async function untilUploaded(room: Room): Promise<void> {
-  const { clock } = room.host.platform;
+  const { clock } = room.deps.platform;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += GATHER_MS) {
     await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
     if (Object.values(boxesOf(room)).every((box) => box.hasUnsent() === false)) return;
@@ -74,7 +74,7 @@ export async function untilUploaded(room: Room): Promise<void> {
 
 /** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
 export function mayLackRecords(room: PoolRoom, device: string): boolean {
-  const { logs, entries, peers, members, host } = room;
+  const { logs, entries, peers, members, deps } = room;
   const { mail, backup } = boxesOf(room);
   const isShort = entries.holders
     .lengthsElsewhere(device)
@@ -82,7 +82,7 @@ export function mayLackRecords(room: PoolRoom, device: string): boolean {
   const hasGap = logs.logsWithLoose().some((key) => deviceOf(key) === device);
   const [inMail, inBackup] = [mail.hasMoreOf(device), backup.hasMoreOf(device)];
   if (isShort || hasGap || inMail || inBackup) return true;
-  const isAlone = members.devicesInUse(host.session.nowMs()) <= 1;
+  const isAlone = members.devicesInUse(deps.session.nowMs()) <= 1;
   const hasHeardAll = peers.met.size > 0 && room.view().unheard === undefined;
   return !(isAlone || hasHeardAll || inMail === false);
 }

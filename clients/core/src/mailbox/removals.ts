@@ -44,20 +44,20 @@ export class Removals {
   saveListing(user: string): void {
     const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
     if (streams.length === 0) return;
-    this.#room.host.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
+    this.#room.deps.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
   }
 
   /** Deletes the listings whose items have all expired. */
   async forgetOldListings(): Promise<void> {
-    const { host, ref, members } = this.#room;
+    const { deps, ref, members } = this.#room;
     const prefix = this.#rowKey('');
-    for (const [key] of await host.platform.store.list(prefix)) {
+    for (const [key] of await deps.platform.store.list(prefix)) {
       const user = key.slice(prefix.length);
       const ended = members.state.former?.findLast((it) => toHex(it.user[1]) === user);
-      const endedMs = ended && host.chains.pool(ref)?.links[ended.endedSeq]?.time;
-      const isOld = host.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
+      const endedMs = ended && deps.chains.pool(ref)?.links[ended.endedSeq]?.time;
+      const isOld = deps.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
       // A member's listing may belong to a removal that is under way.
-      if (isOld && !members.all().has(user)) host.writer.putUnawaited(key, undefined);
+      if (isOld && !members.all().has(user)) deps.writer.putUnawaited(key, undefined);
     }
   }
 
@@ -118,8 +118,8 @@ export class Removals {
 
   /** The streams of a log that have not changed since this device removed its author. */
   async #listedBefore(logKey: string): Promise<readonly Source[]> {
-    const { host, authors } = this.#room;
-    const row = await host.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
+    const { deps, authors } = this.#room;
+    const row = await deps.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
     const listed = new Set(decoded(row, rowShape)?.streams.map(toHex));
     return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
   }

@@ -65,9 +65,9 @@ export class Scheduler {
     );
   }
 
-  async #wait({ id, host, scope, personKeys }: Room, isBusy: () => boolean): Promise<void> {
+  async #wait({ id, deps, scope, personKeys }: Room, isBusy: () => boolean): Promise<void> {
     const isHeld = () => !this.shown.includes(id) && isBusy();
-    const { clock } = host.platform;
+    const { clock } = deps.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
     while (clock.nowMs() < untilMs && !scope.isClosed && this.#pools.size >= MANY_POOLS && isHeld())
       await new Promise<void>((resolve) => clock.after(TURN_CHECK_MS, resolve));

@@ -52,7 +52,7 @@ import { Scheduler } from './scheduler.ts';
 import { NotNow, Task } from './task.ts';
 import { type PoolCounts, UploadCounts } from './upload-counts.ts';
 
-interface Host extends Pick<AccountContext, 'platform' | 'session' | 'account' | 'chains'> {
+interface Deps extends Pick<AccountContext, 'platform' | 'session' | 'account' | 'chains'> {
   readonly rooms: ReadonlyMap<string, Room>;
   readonly pools: { readonly size: number };
   readonly sleep: { outdate(pool: string): void };
@@ -105,7 +105,7 @@ export class MailboxService {
   hasReadChains = false;
   /** The pools (hex) whose backups were last found full for a limit, and not for a quota. */
   readonly backupsAtLimit = new Set<string>();
-  readonly engine: Host;
+  readonly engine: Deps;
   readonly scheduler: Scheduler;
   readonly #scope: Scope;
   readonly #pools = new Set<Watched>();
@@ -122,7 +122,7 @@ export class MailboxService {
   #unanswered = 0;
   #hasReadPools = false;
 
-  constructor(engine: Host, scope: Scope) {
+  constructor(engine: Deps, scope: Scope) {
     this.scheduler = new Scheduler(engine.rooms, engine.pools);
     this.engine = engine;
     this.#scope = scope;

@@ -129,11 +129,11 @@ export class Statuses {
   }
 
   async #add(stream: Stream, item: Item, wasSeen: boolean): Promise<DeviceStatus | undefined> {
-    const { members, host, ref, deviceId } = this.#room;
+    const { members, deps, ref, deviceId } = this.#room;
     const device = toHex(stream.name);
     const user = members.all().get(toHex(stream.account))?.entry.user;
     // In a large pool, this is how the others learn of a member's new device.
-    if (user && members.device(device) === undefined) await host.refreshChains(ref, user);
+    if (user && members.device(device) === undefined) await deps.refreshChains(ref, user);
     const { lacks = [], sealed } = decoded(item.data, statusItemShape) ?? {};
     const key = sealed && this.#keys.of(sealed[0]);
     this.#read.set(stream.id, {
@@ -150,7 +150,7 @@ export class Statuses {
       sig &&
       status &&
       equalBytes(status.pool, ref[1]) &&
-      (await host.platform.crypto.verifyP256(
+      (await deps.platform.crypto.verifyP256(
         author.sign,
         signInput('mailboxstatus', content),
         sig,
@@ -281,7 +281,7 @@ export class Statuses {
     news: OwnNews,
     { isOn: maySeal, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
   ): Promise<void> {
-    const { host, self } = this.#room;
+    const { deps, self } = this.#room;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
     const status = this.#compose(news);
     const needs =
@@ -301,7 +301,7 @@ export class Statuses {
     const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
     const key = maySeal ? await this.#keys.forSealing(FOR_ALL) : undefined;
     const encoded = encodeCbor(status);
-    const signed = encodeCbor([encoded, await host.sign(signInput('mailboxstatus', encoded))]);
+    const signed = encodeCbor([encoded, await deps.sign(signInput('mailboxstatus', encoded))]);
     const sealed = key && [key.id, await key.cipher.seal(place, [signed])];
     if (key !== undefined) this.#keys.checkSealing([key]);
     await this.#box.put([
@@ -311,8 +311,8 @@ export class Statuses {
   }
 
   #compose({ failed, has, wants, contradicting, lacksBackup }: OwnNews): Status {
-    const { ref, host } = this.#room;
-    const ms = Math.max(Math.floor(host.session.nowMs()), (this.#own?.ms ?? 0) + 1);
+    const { ref, deps } = this.#room;
+    const ms = Math.max(Math.floor(deps.session.nowMs()), (this.#own?.ms ?? 0) + 1);
     return {
       v: 1,
       pool: ref[1],

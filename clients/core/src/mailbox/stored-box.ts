@@ -64,8 +64,8 @@ export class StoredBox {
   }
 
   async #load() {
-    const { host, self } = this.#room;
-    const bytes = await host.platform.store.get(this.#rowKey);
+    const { deps, self } = this.#room;
+    const bytes = await deps.platform.store.get(this.#rowKey);
     const row = bytes && decodeCbor(bytes, listingShape, MAX);
     // Another person may sign in here after a sign-in has expired, and may be a late member.
     if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
@@ -121,11 +121,11 @@ export class StoredBox {
           ...(items && { items }),
         };
       });
-      const { host, self, scope } = this.#room;
+      const { deps, self, scope } = this.#room;
       // The pool may have been left and erased meanwhile.
       if (scope.isClosed) return;
       this.#isSaved = true;
-      host.writer.putUnawaited(
+      deps.writer.putUnawaited(
         this.#rowKey,
         encodeCbor({ v: 1, user: self.user[1], cursor, streams, keys }),
       );

@@ -68,8 +68,8 @@ export class Switch {
    * counting it gives them no right that they did not have.
    */
   get #ofLeaver(): Setting | undefined {
-    const { chainEnds, members, host, ref } = this.#room;
-    const [newest, chain] = [this.#settings.of(this.#key), host.chains.pool(ref)];
+    const { chainEnds, members, deps, ref } = this.#room;
+    const [newest, chain] = [this.#settings.of(this.#key), deps.chains.pool(ref)];
     const subject = newest && chainEnds.subjectOf(newest.position[0]);
     if (!newest || !subject || !chain) return undefined;
     const device = members.newestId(deviceOf(newest.position[0]));
@@ -117,7 +117,7 @@ export class Switch {
     const [setting, there] = [this.#confirmed, this.#box.switch];
     if (setting === undefined || !this.#room.isOwner) return;
     if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
-    const nowMs = this.#room.host.platform.clock.nowMs();
+    const nowMs = this.#room.deps.platform.clock.nowMs();
     if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
     await this.#box.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
     this.#sent = { setting, ms: nowMs };

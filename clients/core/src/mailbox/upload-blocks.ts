@@ -7,9 +7,9 @@ import { recordPlace } from '../records/logs/entry-id.ts';
 import type { NewItem } from './box.ts';
 import { cipherFor, type OfferedFile, type Pace, sealBlock } from './offers.ts';
 import { NotNow } from './task.ts';
-import { lifeOf, type UploadHost, writtenMsOf } from './upload-records.ts';
+import { lifeOf, type UploadDeps, writtenMsOf } from './upload-records.ts';
 
-type Host = Omit<UploadHost, 'needs'>;
+type Deps = Omit<UploadDeps, 'needs'>;
 
 interface DueFile {
   readonly offer: OfferedFile;
@@ -17,13 +17,13 @@ interface DueFile {
 }
 
 /** Makes one request with the first of the missing blocks of each file, or with its pointer. */
-export async function uploadBlocks(host: Host, due: readonly DueFile[], pace: Pace): Promise<void> {
-  const { room, box, keys, index, counts } = host;
+export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pace): Promise<void> {
+  const { room, box, keys, index, counts } = deps;
   const parts = [];
   // In turn, because the first may make the key for all.
   for (const { offer, missing } of due) {
     const [from, end] = missing[0] ?? [0, 0];
-    const part = await sealed(host, offer, [from, Math.min(end, from + pace.blocks)]);
+    const part = await sealed(deps, offer, [from, Math.min(end, from + pace.blocks)]);
     if (part !== undefined) parts.push(part);
   }
   if (parts.length === 0) return;
@@ -40,7 +40,7 @@ export async function uploadBlocks(host: Host, due: readonly DueFile[], pace: Pa
 }
 
 /** Undefined if this device may not upload the file. */
-async function sealed({ room, keys, counts }: Host, offer: OfferedFile, range: Range) {
+async function sealed({ room, keys, counts }: Deps, offer: OfferedFile, range: Range) {
   const [{ entry, file }, [from, to]] = [offer, range];
   const record = await room.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);
@@ -48,7 +48,7 @@ async function sealed({ room, keys, counts }: Host, offer: OfferedFile, range: R
   if (before === undefined || !keys.rules.admits(room.userId, before))
     return void counts.files.add(entry.id, [0, file.blocks + 1]);
   const isPointer = from === file.blocks;
-  if (!isPointer) await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+  if (!isPointer) await room.deps.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
   const key = await keys.forSealing(before);
   const [logKey, seq] = recordPlace(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
@@ -61,7 +61,7 @@ async function sealed({ room, keys, counts }: Host, offer: OfferedFile, range: R
       ? [new Uint8Array(0), []]
       : await Promise.all([file.readBlock(block), file.proof(block)]);
     if (data === undefined || proof === undefined) {
-      await room.host.swarm.checkOriginal(file.id);
+      await room.deps.swarm.checkOriginal(file.id);
       throw new NotNow('later');
     }
     const place = { kind: 'file', name, from: block, to: block + 1 } as const;

@@ -19,9 +19,9 @@ import type { DeviceStatus, Statuses } from './statuses.ts';
 import { NotNow } from './task.ts';
 import { uploadBlocks } from './upload-blocks.ts';
 import type { UploadCounts } from './upload-counts.ts';
-import { lifeOf, type UploadHost } from './upload-records.ts';
+import { lifeOf, type UploadDeps } from './upload-records.ts';
 
-export interface FileUploadHost extends UploadHost {
+export interface FileUploadDeps extends UploadDeps {
   readonly statuses: Statuses;
   readonly offers: Offers;
   fileBytesMax(): number;
@@ -44,7 +44,7 @@ export class FileUploader {
   uploading: ReadonlySet<string> = new Set();
   /** One of this device's files is not in the box, and will have to go there unless its recipients fetch it directly. */
   hasUndecided = false;
-  readonly #host: FileUploadHost;
+  readonly #deps: FileUploadDeps;
   readonly #counts: UploadCounts;
   readonly #pace: Pace;
   readonly #turns: HelperTurns;
@@ -53,24 +53,24 @@ export class FileUploader {
   /** Since when a file has been waiting for the first read of the backup. */
   #waitingSinceMs: number | undefined;
 
-  constructor(host: FileUploadHost) {
-    const { clock } = host.room.host.platform;
-    this.#host = host;
-    this.#counts = host.counts.files;
-    this.#turns = new HelperTurns(host.room);
+  constructor(deps: FileUploadDeps) {
+    const { clock } = deps.room.deps.platform;
+    this.#deps = deps;
+    this.#counts = deps.counts.files;
+    this.#turns = new HelperTurns(deps.room);
     this.#pace = new Pace(clock, PUT_BLOCKS_MAX);
   }
 
   onStatus({ failed }: DeviceStatus): void {
     if (failed.size === 0) return;
-    for (const { entry, tagHex } of this.#host.offers.all())
+    for (const { entry, tagHex } of this.#deps.offers.all())
       if (failed.has(tagHex)) this.#counts.distrust(entry.id);
   }
 
   /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
   async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
-    const { left, room, backup } = this.#host;
-    const offers = this.#host.offers.all();
+    const { left, room, backup } = this.#deps;
+    const offers = this.#deps.offers.all();
     this.#countReceipts(offers);
     this.#noteEvictions(offers);
     const plans = this.#plan(offers);
@@ -103,7 +103,7 @@ export class FileUploader {
     if (next.length === 0) return due.length + undecided.length > 0 ? 'waiting' : 'done';
     await this.#upload(next).catch((cause: unknown) => {
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
-      const nowMs = room.host.platform.clock.nowMs();
+      const nowMs = room.deps.platform.clock.nowMs();
       for (const { offer } of next) this.#refusedMs.set(offer.entry.id, nowMs);
     });
     // Another pass would find one more pointer, and so go over all offers for each file that the backup gets.
@@ -113,13 +113,13 @@ export class FileUploader {
 
   /** Leaves out the files of others that nobody lacks. */
   #plan(offers: readonly OfferedFile[]): readonly Plan[] {
-    const backup = this.#host.backup();
-    const nowMs = this.#host.room.host.platform.clock.nowMs();
+    const backup = this.#deps.backup();
+    const nowMs = this.#deps.room.deps.platform.clock.nowMs();
     const sinceMs = this.#waitingSinceMs ?? nowMs;
     this.#waitingSinceMs = undefined;
     const routeOf = (offer: OfferedFile, demand: Demand): Plan['route'] => {
       // The mailbox refuses an item beyond its limit for files, and so the pointer of a file that reaches it.
-      const hasPointer = offer.file.size + BLOCK_BYTES <= this.#host.fileBytesMax();
+      const hasPointer = offer.file.size + BLOCK_BYTES <= this.#deps.fileBytesMax();
       const state = hasPointer && !this.#isAskedOfMail(offer) ? backup.stateOf(offer) : 'absent';
       if (state === 'absent' || covers(this.#listed(offer), [0, offer.file.blocks]))
         return 'blocks';
@@ -128,7 +128,7 @@ export class FileUploader {
       if (demand === 'away') this.#waitingSinceMs = sinceMs;
       return backup.isTooSlowFor(offer) || nowMs >= sinceMs + BACKUP_WAIT_MS ? 'blocks' : 'backup';
     };
-    const recipients = new FileRecipients(this.#host, offers);
+    const recipients = new FileRecipients(this.#deps, offers);
     return offers.flatMap((offer) => {
       const demand = this.#demandFor(offer, recipients);
       const isListed =
@@ -139,7 +139,7 @@ export class FileUploader {
 
   /** [BOX-25] */
   #isAskedOfMail({ tagHex }: OfferedFile): boolean {
-    const { room, statuses } = this.#host;
+    const { room, statuses } = this.#deps;
     return [...statuses.all].some(
       ([device, { lacksBackup, wants }]) => lacksBackup && wants.has(tagHex) && room.device(device),
     );
@@ -147,12 +147,12 @@ export class FileUploader {
 
   /** A status that has one of this person's files is its receipt. */
   #countReceipts(offers: readonly OfferedFile[]): void {
-    const { room, statuses } = this.#host;
+    const { room, statuses } = this.#deps;
     for (const [device, { has }] of statuses.all) {
       if (has.size === 0 || room.device(device) === undefined) continue;
       for (const it of offers) {
         if (it.entry.mine && has.has(it.tagHex))
-          room.host.swarm.exchange.addHolder(it.file.id, device);
+          room.deps.swarm.exchange.addHolder(it.file.id, device);
       }
     }
   }
@@ -162,7 +162,7 @@ export class FileUploader {
    * keep evicting each other.
    */
   #noteEvictions(offers: readonly OfferedFile[]): void {
-    const { left } = this.#host;
+    const { left } = this.#deps;
     const isListed = (offer: OfferedFile) =>
       covers(this.#listed(offer), [0, offer.file.blocks]) ||
       covers(this.#listed(offer), pointerOf(offer));
@@ -178,11 +178,11 @@ export class FileUploader {
   }
 
   #demandFor(offer: OfferedFile, recipients: FileRecipients): Demand {
-    const { room, statuses } = this.#host;
+    const { room, statuses } = this.#deps;
     const { entry, file } = offer;
     if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
     // Any member can ask for any file, which must not cost this person money.
-    const helps = !room.host.platform.network.isMetered?.();
+    const helps = !room.deps.platform.network.isMetered?.();
     const wanting = (helps ? [...statuses.all] : []).filter(
       ([device, { wants }]) => wants.size > 0 && wants.has(offer.tagHex) && room.device(device),
     );
@@ -205,16 +205,16 @@ export class FileUploader {
     return (
       !offer.entry.whisperTo &&
       covers(this.#listed(offer), pointerOf(offer)) &&
-      this.#host.backup().stateOf(offer) === 'absent'
+      this.#deps.backup().stateOf(offer) === 'absent'
     );
   }
 
   #fits({ file }: OfferedFile): boolean {
-    return file.size <= this.#host.fileBytesMax();
+    return file.size <= this.#deps.fileBytesMax();
   }
 
   #staysEvicted({ entry, tagHex }: OfferedFile): boolean {
-    const { left, statuses } = this.#host;
+    const { left, statuses } = this.#deps;
     return (
       left.evicted.has(entry.id) &&
       ![...statuses.all.values()].some(({ wants }) => wants.has(tagHex))
@@ -222,13 +222,13 @@ export class FileUploader {
   }
 
   #wasRefused({ entry }: OfferedFile): boolean {
-    const nowMs = this.#host.room.host.platform.clock.nowMs();
+    const nowMs = this.#deps.room.deps.platform.clock.nowMs();
     return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + TROUBLE_SHOWN_MS;
   }
 
   /** The blocks that the box lists. For this person's files, only the streams of their own account count. */
   #listed({ entry }: OfferedFile): readonly Range[] {
-    const { index, room } = this.#host;
+    const { index, room } = this.#deps;
     const sources = index
       .ofFile(entry.id)
       .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId);
@@ -258,7 +258,7 @@ export class FileUploader {
     // Without a pointer, the recipients find the file in the backup when they next open the pool.
     if (route !== 'backup' && (isStuck || this.#missing(plan).length === 0))
       return [[entry.id, { state: route === 'pointer' ? 'left' : 'noRoom' }]];
-    const uploaded = route === 'blocks' ? listed : this.#host.backup().blocksOf(offer);
+    const uploaded = route === 'blocks' ? listed : this.#deps.backup().blocksOf(offer);
     const unlisted = rangesWithout([0, file.blocks], uploaded);
     const blocks = file.blocks - blocksIn(unlisted);
     return [[entry.id, { state: 'uploading', bytes: Math.min(file.size, blocks * BLOCK_BYTES) }]];
@@ -266,7 +266,7 @@ export class FileUploader {
 
   async #upload(plans: readonly Plan[]): Promise<void> {
     const parts = plans.map((plan) => ({ offer: plan.offer, missing: this.#missing(plan) }));
-    await uploadBlocks(this.#host, parts, this.#pace);
+    await uploadBlocks(this.#deps, parts, this.#pace);
     for (const { offer } of plans) this.#refusedMs.delete(offer.entry.id);
   }
 }

@@ -22,7 +22,7 @@ import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import type { PoolCounts, UploadCounts } from './upload-counts.ts';
 
-export interface UploadHost {
+export interface UploadDeps {
   readonly room: Room;
   readonly box: Box;
   readonly keys: Keys;
@@ -31,7 +31,7 @@ export interface UploadHost {
   readonly counts: PoolCounts;
 }
 
-type RecordHost = Omit<UploadHost, 'needs'> & { readonly needs: Pick<Needs, 'of' | 'isOwn'> };
+type RecordDeps = Omit<UploadDeps, 'needs'> & { readonly needs: Pick<Needs, 'of' | 'isOwn'> };
 
 /** Consecutive records that become one item. */
 interface Run {
@@ -47,12 +47,12 @@ const HOUR_MS = 3_600_000;
 
 /** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
 export function lifeOf(
-  { rules, host }: Room,
+  { rules, deps }: Room,
   writtenMs: number,
   maxMs = MAILBOX_ITEM_LIFE_MAX_MS,
 ): number {
   const { keptDays } = rules.current;
-  const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - host.session.nowMs();
+  const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - deps.session.nowMs();
   return Math.floor(Math.min(maxMs, leftMs));
 }
 
@@ -65,14 +65,14 @@ export async function writtenMsOf(room: Room, records: readonly HeldRecord[]): P
 }
 
 export class RecordUploader {
-  readonly #host: RecordHost;
+  readonly #deps: RecordDeps;
   readonly #counts: UploadCounts;
   /** By log: the records that this device cannot or need not upload with their bodies. */
   readonly #skipped = new Map<string, readonly Range[]>();
 
-  constructor(host: RecordHost) {
-    this.#host = host;
-    this.#counts = host.counts.records;
+  constructor(deps: RecordDeps) {
+    this.#deps = deps;
+    this.#counts = deps.counts.records;
   }
 
   /** To be called when a status or the members have changed, so that other records may be needed. */
@@ -94,7 +94,7 @@ export class RecordUploader {
   async uploadSome(
     isAmong: (logKey: string) => boolean,
   ): Promise<readonly HeldRecord[] | undefined> {
-    const { room, box, keys, index } = this.#host;
+    const { room, box, keys, index } = this.#deps;
     const held = [...room.logs.logs()].map(({ key }) => key);
     const logKeys = [...new Set([...held, ...room.logs.logsWithLoose()])].filter(isAmong);
     const runs: Run[] = [];
@@ -116,7 +116,7 @@ export class RecordUploader {
 
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
-    const { room, box, needs } = this.#host;
+    const { room, box, needs } = this.#deps;
     const { logs } = room;
     // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
@@ -154,16 +154,16 @@ export class RecordUploader {
 
   /** [BKP-9] Each late member needs all headers under a new key. In a backup, those who join within a day share one copy. */
   #awaitsMoreJoins(logKey: string): boolean {
-    const { room, box, keys, needs } = this.#host;
+    const { room, box, keys, needs } = this.#deps;
     if (!box.isBackup || needs.isOwn(logKey) || room.members.all().size <= FEW_MEMBERS)
       return false;
     // The limit that an owner writes hides the items that have the headers.
     if (room.isOwner && this.#hasTimeLimit) return false;
-    return room.host.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
+    return room.deps.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
   }
 
   #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {
-    const { room, index, keys, needs } = this.#host;
+    const { room, index, keys, needs } = this.#deps;
     // Another member's stream may be junk, and the author must be able to say that a message is there.
     const isTrusted = ({ stream }: Source) =>
       !needs.isOwn(logKey) || toHex(stream.account) === room.userId;
@@ -179,14 +179,14 @@ export class RecordUploader {
   }
 
   get #hasTimeLimit(): boolean {
-    return this.#host.room.rules.current.keptDays > 0;
+    return this.#deps.room.rules.current.keptDays > 0;
   }
 
   /** As many records from the end of these ranges as fit into an item. */
   async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly HeldRecord[]> {
     const [from, to] = ranges.at(-1) ?? [0, 0];
     if (from === to) return [];
-    const { logs } = this.#host.room;
+    const { logs } = this.#deps.room;
     const start = Math.max(from, to - MAILBOX_ITEM_SPAN_MAX);
     const records = logs.looseAt([logKey, start])
       ? await logs.reader.readAt(positionsIn(logKey, start, to))
@@ -215,14 +215,14 @@ export class RecordUploader {
   /** Undefined if the record has no body that a time limit deletes. */
   async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
-    const { room, box } = this.#host;
+    const { room, box } = this.#deps;
     const { ms } = (await editedBy(room, record)).header;
     return Math.max(1, lifeOf(room, ms, box.isBackup ? Infinity : undefined));
   }
 
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
   async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
-    const { room, box, keys, needs } = this.#host;
+    const { room, box, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
     // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
     const isGone =
@@ -243,7 +243,7 @@ export class RecordUploader {
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
     const { logKey, layer, before, records } = run;
-    const { room, box, keys } = this.#host;
+    const { room, box, keys } = this.#deps;
     const key = await keys.forSealing(before);
     const [from, to] = rangeOf(run);
     const place = {

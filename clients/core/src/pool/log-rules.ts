@@ -3,15 +3,15 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import { headOf, type PoolChain } from '../identity/chains/held-chain.ts';
-import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
+import type { PoolLogsDeps } from '../records/logs/pool-logs.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { ChainEnds } from './removal/chain-ends.ts';
 import { mayRule } from './removal/rulers.ts';
 
 export interface RoomWithChains {
-  readonly host: Pick<PoolRoomHost, 'chains' | 'session'>;
+  readonly deps: Pick<PoolRoomDeps, 'chains' | 'session'>;
   readonly ref: Ref;
   readonly userId: string;
   readonly deviceId: string;
@@ -22,7 +22,7 @@ export interface RoomWithChains {
 
 export function logRules(room: RoomWithChains) {
   const { ref: pool, members, authors, chainEnds } = room;
-  const { chains, session } = room.host;
+  const { chains, session } = room.deps;
   return {
     citedHead: (which) => {
       const isByJoin = which === 'first' && !members.isOwn;
@@ -51,7 +51,7 @@ export function logRules(room: RoomWithChains) {
     signingPoint: (device) => members.device(toHex(device))?.sign,
     userOf: (device) => authors.userOf(toHex(device)),
     isByOwner: authors.isByOwner,
-  } satisfies Partial<PoolLogsHost>;
+  } satisfies Partial<PoolLogsDeps>;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
-import type { RecordsResult } from '../records/logs/pool-log-host.ts';
+import type { RecordsResult } from '../records/logs/pool-log-deps.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';

@@ -11,7 +11,7 @@ import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
-import type { MeshDevice } from '../net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../net/mesh/mesh-deps.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
@@ -38,7 +38,7 @@ import { deviceNameIn } from './members/pool-names.ts';
 import { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolRoomDeps } from './pool-room-deps.ts';
 import { PoolValues } from './pool-values.ts';
 import { ChainEnds } from './removal/chain-ends.ts';
 import { RemovalExchange } from './removal/removal-exchange.ts';
@@ -54,10 +54,10 @@ import { Rules } from './rules/rules.ts';
 import { say } from './texts.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
-type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
+type Deps = PoolRoomDeps & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
 export class PoolRoom {
-  readonly host: Host;
+  readonly deps: Deps;
   readonly scope: OwnScope;
   readonly ref: Ref;
   /** This and the next two are hex. */
@@ -102,21 +102,21 @@ export class PoolRoom {
   #hasAllEntries = false;
 
   constructor(
-    host: Host,
+    deps: Deps,
     pool: Ref,
     self: Account,
     { values: shared, personKeys }: { values: SharedValues; personKeys: PersonKeys },
     suspensions: Suspensions,
   ) {
-    const scope = new OwnScope(host.platform);
+    const scope = new OwnScope(deps.platform);
     const { platform } = scope;
-    const { writer, chains, session, swarm, entriesShown } = host;
+    const { writer, chains, session, swarm, entriesShown } = deps;
     const chain = chains.pool(pool);
     if (chain === undefined) throw new Error('the chain of this pool is not stored here');
     const { changed } = this;
     const nowMs = () => session.nowMs();
     const logs = () => this.logs;
-    this.host = host;
+    this.deps = deps;
     this.scope = scope;
     this.#stateReads = scope.turns();
     this.ref = pool;
@@ -167,7 +167,7 @@ export class PoolRoom {
       memberChanged: (user) => this.memberChanged(user),
       onPrivateMessage: (entry) => this.unread.add(entry),
       onRequested: (id, root) => this.history.unsettle({ position: recordPlace(id), root }),
-      onAwaited: () => host.mesh.updateConnections(pool),
+      onAwaited: () => deps.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });
     this.#readers.push({
@@ -187,7 +187,7 @@ export class PoolRoom {
 
   /** A conversation opens at its first unread message. */
   get #entriesUnshown(): number {
-    const { entriesUnshown, entriesShown } = this.host;
+    const { entriesUnshown, entriesShown } = this.deps;
     return entriesUnshown + (entriesUnshown < entriesShown ? this.unread.view().unread : 0);
   }
 
@@ -229,7 +229,7 @@ export class PoolRoom {
         this.changed();
       },
       onWithdrawn: (device, beforeMs) =>
-        void this.host.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
+        void this.deps.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
       onNewWithdrawal: (device) => {
         this.entries.forgetHolder(device);
         this.peers.sync.repeatHeld(device);
@@ -240,8 +240,8 @@ export class PoolRoom {
   #createHistory(): StoredHistory {
     return new StoredHistory({
       // [CHAT-7] Only its offers tell which files of an opened chat are private.
-      needsAllFiles: () => !!(this.host.platform.readsAllFiles || this.authors.openedChat),
-      swarm: this.host.swarm,
+      needsAllFiles: () => !!(this.deps.platform.readsAllFiles || this.authors.openedChat),
+      swarm: this.deps.swarm,
       scope: this.scope,
       logs: this.logs,
       window: this.entries.window,
@@ -260,7 +260,7 @@ export class PoolRoom {
     // Bodies that were refused as too old may be wanted now.
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
-    this.host.onDeleted();
+    this.deps.onDeleted();
   }
 
   #onRulesChanged(sinceMs: number): void {
@@ -275,7 +275,7 @@ export class PoolRoom {
   readonly onReadFailed = (cause: unknown): void => {
     const { name: pool } = this;
     this.#log.error('Stored records could not be read.', cause);
-    this.host.notify('bad', pool === undefined ? say('notReadUnnamed') : say('notRead', { pool }));
+    this.deps.notify('bad', pool === undefined ? say('notReadUnnamed') : say('notRead', { pool }));
   };
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
@@ -284,7 +284,7 @@ export class PoolRoom {
     await Promise.all(
       [peers.deliveries, known, keeping, entries.holders, unread].map((it) => it.load()),
     );
-    const chain = this.host.chains.pool(this.ref);
+    const chain = this.deps.chains.pool(this.ref);
     if (chain !== undefined) this.entries.addChainLinks(chain, true);
     await this.history.load();
     this.keeping.start(this.allEntries());
@@ -331,7 +331,7 @@ export class PoolRoom {
     this.peers.deliveries.save();
     this.#save();
     // The pool's next room reads these rows first.
-    await this.host.writer.settled();
+    await this.deps.writer.settled();
   }
 
   #save(): void {
@@ -342,7 +342,7 @@ export class PoolRoom {
 
   /** Whether this device may be stopped at any moment, so that no work should wait. */
   get isHidden(): boolean {
-    return this.host.platform.visibility?.isHidden() === true;
+    return this.deps.platform.visibility?.isHidden() === true;
   }
 
   onVisibilityChanged(): void {
@@ -403,12 +403,12 @@ export class PoolRoom {
 
   /** An unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined {
-    return this.members.activeDevice(device, this.host.session.nowMs());
+    return this.members.activeDevice(device, this.deps.session.nowMs());
   }
 
   /** Handles a pool chain that grew or forked. */
   chainChanged(): void {
-    const chain = this.host.chains.pool(this.ref);
+    const chain = this.deps.chains.pool(this.ref);
     if (chain === undefined) return;
     const before = this.members.state;
     const members = this.members.poolChanged(newestState(chain));
@@ -443,7 +443,7 @@ export class PoolRoom {
     const devices = members.flatMap((id) => [
       ...(this.members.all().get(id)?.devices.keys() ?? []),
     ]);
-    this.host.mesh.updateConnections(this.ref, devices);
+    this.deps.mesh.updateConnections(this.ref, devices);
     this.removals.onMembersChanged();
     this.review.update();
     for (const part of this.parts.values()) part.onMembersChanged?.();
@@ -478,9 +478,9 @@ export class PoolRoom {
 
   /** The pool's current room. This one may have been closed, by sleep or for new keys, and must then write nothing. */
   async current(): Promise<PoolRoom> {
-    await this.host.replacing;
-    if (this.host.platform.poolsSleep) await this.host.wake(this.id);
-    return this.host.rooms.get(this.id) ?? this;
+    await this.deps.replacing;
+    if (this.deps.platform.poolsSleep) await this.deps.wake(this.id);
+    return this.deps.rooms.get(this.id) ?? this;
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */
@@ -542,7 +542,7 @@ export class PoolRoom {
   async allEntries(): Promise<PoolEntries> {
     await this.history.read;
     await this.privateMessages?.opened;
-    if (this.host.swarm.stored.hasUnread) await this.host.swarm.offersProcessed();
+    if (this.deps.swarm.stored.hasUnread) await this.deps.swarm.offersProcessed();
     return this.entries;
   }
 
@@ -581,6 +581,6 @@ export class PoolRoom {
   /** The view must be built again. */
   readonly changed = (): void => {
     this.#view.invalidate();
-    if (this.#state !== 'loading') this.host.changed(this.id);
+    if (this.#state !== 'loading') this.deps.changed(this.id);
   };
 }

@@ -4,13 +4,13 @@ import { toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import type { Account } from '../identity/account.ts';
 import { deviceOf, type HeldRecord, positionOf } from '../records/logs/device-log.ts';
-import { PoolLogs, type PoolLogsHost } from '../records/logs/pool-logs.ts';
+import { PoolLogs, type PoolLogsDeps } from '../records/logs/pool-logs.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';
 import type { StoredHistory } from './entries/stored-history.ts';
 import { logRules, type RoomWithChains } from './log-rules.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { Review } from './removal/review.ts';
 import type { RoomPeers } from './room-peers.ts';
 import type { Keeping } from './rules/keeping.ts';
@@ -18,7 +18,7 @@ import type { Rules } from './rules/rules.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
 interface Room extends RoomWithChains {
-  readonly host: PoolRoomHost;
+  readonly deps: PoolRoomDeps;
   readonly self: Account;
   readonly rules: Rules;
   readonly keeping: Keeping;
@@ -35,13 +35,13 @@ interface Room extends RoomWithChains {
 }
 
 export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLogs {
-  const { host, ref: pool, self, keeping } = room;
-  const { platform, writer, session } = host;
+  const { deps, ref: pool, self, keeping } = room;
+  const { platform, writer, session } = deps;
   return new PoolLogs({
     ...recordEvents(room, readers),
     ...logRules(room),
     ...{ platform, writer, pool: pool[1], self: self.device },
-    sign: (message) => host.sign(message),
+    sign: (message) => deps.sign(message),
     hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),
@@ -57,14 +57,14 @@ export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLo
     },
     onEndsChanged: (isShownChanged) => onEndsChanged(room, isShownChanged),
     onEndsFailed: room.onReadFailed,
-    onWriteFailed: (cause) => host.fail('A record could not be stored.', cause),
+    onWriteFailed: (cause) => deps.fail('A record could not be stored.', cause),
   });
 }
 
 /** Passes the records on to the readers, the entries and the count of unread messages. */
 function recordEvents(room: Room, readers: readonly RecordReader[]) {
-  const { host, entries, unread } = room;
-  const log = logOf(host.platform, 'pool');
+  const { deps, entries, unread } = room;
+  const log = logOf(deps.platform, 'pool');
   const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
   const isHistory = ({ header }: HeldRecord) =>
     room.keeping.isHistoryFor(toHex(room.self.device), header);
@@ -85,9 +85,9 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly), isHistory(record));
       if (record.header.kind === 'moved') unread.judgeVacated();
-      if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
+      if (!room.members.mayWrite(deviceOf(record.logKey))) deps.followUpRemovalsSoon();
       if (record.wire.body === undefined || ['retract', 'moved'].includes(record.header.kind))
-        host.onDeleted();
+        deps.onDeleted();
     },
     onRead: (records) => {
       for (const reader of readers) for (const record of records) reader.add(record, false);
@@ -114,7 +114,7 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       const firstLoose = room.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
       unread.remove(logKey, [held, firstLoose]);
     },
-  } satisfies Partial<PoolLogsHost>;
+  } satisfies Partial<PoolLogsDeps>;
 }
 
 /** A whisper is opened after it has been stored. */
@@ -126,10 +126,10 @@ function onEndsChanged(room: Room, isShownChanged: boolean): void {
   room.rules.update();
   room.peers.sync.onEndsChanged();
   room.review.update();
-  room.host.followUpRemovalsSoon();
+  room.deps.followUpRemovalsSoon();
   if (isShownChanged) {
     room.entries.marks.outdateAll();
-    room.host.mesh.updateConnections(room.ref);
+    room.deps.mesh.updateConnections(room.ref);
   }
   room.changed();
 }

@@ -19,13 +19,13 @@ import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { Review } from './removal/review.ts';
 import type { Keeping } from './rules/keeping.ts';
 import { say } from './texts.ts';
 
 export interface PeersRoom {
-  readonly host: PoolRoomHost;
+  readonly deps: PoolRoomDeps;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly userId: string;
@@ -60,13 +60,13 @@ export class RoomPeers {
   #hasCaughtUp = false;
 
   constructor(room: PeersRoom) {
-    const { host, ref: pool, logs: log, entries, recipients, changed } = room;
+    const { deps, ref: pool, logs: log, entries, recipients, changed } = room;
     const { platform } = room.scope;
     const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
     this.#room = room;
     this.deliveries = new Deliveries({
       platform,
-      writer: host.writer,
+      writer: deps.writer,
       pool,
       device: room.deviceId,
       recipients,
@@ -86,15 +86,15 @@ export class RoomPeers {
     this.sync = new PoolSync({
       scope: room.scope,
       clock: {
-        nowMs: () => host.session.nowMs(),
+        nowMs: () => deps.session.nowMs(),
         after: (delayMs, run) => platform.clock.after(delayMs, run),
       },
       log,
       sentTo: (device, records) => room.keeping.sentTo(device, records),
       isAuthor: (device, key) => speaksFor(room, device, deviceOf(key)),
-      refreshChains: () => host.refreshChains(pool),
+      refreshChains: () => deps.refreshChains(pool),
       onHeld: (device, held) => {
-        entries.heardOf(device, host.session.nowMs());
+        entries.heardOf(device, deps.session.nowMs());
         entries.updateHolders(device, held);
         this.deliveries.onHeld(device, held);
       },
@@ -104,7 +104,7 @@ export class RoomPeers {
         for (const part of room.parts.values()) part.onRefused?.(device, result);
       },
       onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
-      onStoreFailed: () => host.notify('bad', joined(say('notStored'), FREE_SPACE)),
+      onStoreFailed: () => deps.notify('bad', joined(say('notStored'), FREE_SPACE)),
     });
   }
 
@@ -118,8 +118,8 @@ export class RoomPeers {
   }
 
   #isOnline(device: string): boolean {
-    const { host, ref, deviceId } = this.#room;
-    return host.mesh.path(toHex(ref[1]), device).path !== 'offline' || device === deviceId;
+    const { deps, ref, deviceId } = this.#room;
+    return deps.mesh.path(toHex(ref[1]), device).path !== 'offline' || device === deviceId;
   }
 
   /** Acts only if the device (hex) came online or went offline. Most changes of a path are just new round-trip times. */
@@ -164,7 +164,7 @@ export class RoomPeers {
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
     const { review, topics } = this.#room;
-    const { exchange } = this.#room.host.swarm;
+    const { exchange } = this.#room.deps.swarm;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
@@ -179,7 +179,7 @@ export class RoomPeers {
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
           this.met = new Set(this.met).add(peer.device);
-          this.#room.host.followUpRemovalsSoon();
+          this.#room.deps.followUpRemovalsSoon();
           this.#room.changed();
         }
         if (frame.type === 'draft' && this.#room.ignored.isBlocked(peer.user)) return;
@@ -209,7 +209,7 @@ export class RoomPeers {
         for (const part of ofParts) part.onClosed?.();
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
-        if (!this.#room.host.session.online) this.met = new Set();
+        if (!this.#room.deps.session.online) this.met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         review.removePeer(peer);
@@ -221,7 +221,7 @@ export class RoomPeers {
 }
 
 /** Whether a device is the author (both hex), maybe with new keys. Once the author has ended, its person's other devices count. */
-function speaksFor({ members, authors, host }: PeersRoom, device: string, author: string): boolean {
-  const inUse = members.deviceInUse(author, host.session.nowMs());
+function speaksFor({ members, authors, deps }: PeersRoom, device: string, author: string): boolean {
+  const inUse = members.deviceInUse(author, deps.session.nowMs());
   return inUse === undefined ? authors.userOf(device) === authors.userOf(author) : inUse === device;
 }

@@ -11,12 +11,12 @@ import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { PoolValues } from './pool-values.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
 interface Room {
-  readonly host: Pick<PoolRoomHost, 'writer'>;
+  readonly deps: Pick<PoolRoomDeps, 'writer'>;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
@@ -32,9 +32,9 @@ interface Room {
 }
 
 export function createUnread(room: Room): UnreadMessages {
-  const { host, scope, values, members, ignored } = room;
+  const { deps, scope, values, members, ignored } = room;
   return new UnreadMessages({
-    ...{ platform: scope.platform, writer: host.writer, pool: room.ref, changed: room.changed },
+    ...{ platform: scope.platform, writer: deps.writer, pool: room.ref, changed: room.changed },
     values,
     // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>

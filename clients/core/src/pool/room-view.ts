@@ -46,10 +46,10 @@ export class RoomView {
   #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
 
   constructor(room: ViewedRoom) {
-    const { host, ref: pool, members, entries } = room;
+    const { deps, ref: pool, members, entries } = room;
     this.#room = room;
     this.members = new MemberViews({
-      isDeleted: (user) => host.chains.isDeleted(user),
+      isDeleted: (user) => deps.chains.isDeleted(user),
       pool,
       members,
       people: entries.people,
@@ -57,16 +57,16 @@ export class RoomView {
       programs: room.programs,
       additions: (user) =>
         Object.assign({}, ...[...room.parts.values()].map((part) => part.memberView?.(user))),
-      mesh: host.mesh,
+      mesh: deps.mesh,
       selfUser: room.userId,
       selfDevice: room.deviceId,
       inviteAt(seq) {
-        const chain = host.chains.pool(pool);
+        const chain = deps.chains.pool(pool);
         const change = chain && membershipChange(chain, seq);
         return change?.kind === 'joined' ? change.inviteId : undefined;
       },
-      nowMs: () => host.session.nowMs(),
-      selfOnline: () => host.session.online,
+      nowMs: () => deps.session.nowMs(),
+      selfOnline: () => deps.session.online,
     });
   }
 
@@ -121,8 +121,8 @@ export class RoomView {
 
   /** Returns the open invites, and sets a timer that rebuilds the view when the first one expires. */
   #invites(): PoolView['invites'] {
-    const { host, members, changed } = this.#room;
-    const nowMs = host.session.nowMs();
+    const { deps, members, changed } = this.#room;
+    const nowMs = deps.session.nowMs();
     const invites = members.openInvites(nowMs);
     this.#cancelExpiry?.();
     if (invites.length > 0) {
@@ -133,7 +133,7 @@ export class RoomView {
   }
 
   #build(): PoolView {
-    const { host, ref: pool, members, values, entries, history, recipients, peers } = this.#room;
+    const { deps, ref: pool, members, values, entries, history, recipients, peers } = this.#room;
     const people = this.members.list();
     if (people !== this.#last?.members || entries.holders.isOutdated) entries.devicesChanged();
     entries.marks.refresh();
@@ -155,7 +155,7 @@ export class RoomView {
       ...(name === undefined ? { hasInventedName: true } : {}),
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),
-      createdMs: host.chains.pool(pool)?.states[0]?.timeMs ?? 0,
+      createdMs: deps.chains.pool(pool)?.states[0]?.timeMs ?? 0,
       joinedMs: this.#room.authors.joiningOf(this.#room.userId)?.timeMs ?? 0,
       role: this.#room.isOwner ? 'owner' : 'member',
       ...(questions.length > 0 && {

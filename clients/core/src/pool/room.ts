@@ -23,8 +23,8 @@ type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' |
 
 export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
   readonly scope: Scope;
-  readonly host: Pick<
-    PoolRoom['host'],
+  readonly deps: Pick<
+    PoolRoom['deps'],
     Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
   readonly topics: Pick<PoolRoom['topics'], 'add'>;

@@ -19,7 +19,7 @@ import type { Room } from './room.ts';
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
 export type SendingRoom = Pick<
   Room,
-  Writing | 'host' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
+  Writing | 'deps' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
 >;
 
 export interface SendOptions {
@@ -56,7 +56,7 @@ export async function prepareMessage(
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   // This comes first, because the rules may have changed since the message was stored.
-  const earlier = await room.host.sent.find(sendId);
+  const earlier = await room.deps.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
@@ -96,7 +96,7 @@ export async function prepareMessage(
         for (const part of room.parts.values()) part.onSent?.(entryId, hasNoPush);
       return entryId;
     };
-    const entryId = await room.host.sent.once(sendId, writeAndTell);
+    const entryId = await room.deps.sent.once(sendId, writeAndTell);
     return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
   };
   return succeeded<WriteMessage>((content, notesOf) => {

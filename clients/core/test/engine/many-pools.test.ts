@@ -18,10 +18,10 @@ const REF: Ref = [0, new Uint8Array(32)];
 
 t.test('a device that opens 500 pools one after another sends few watch lists', async (t) => {
   const world = new TestWorld();
-  const host = { ...world.device().platform(), isOnline: () => true, background: () => {} };
+  const deps = { ...world.device().platform(), isOnline: () => true, background: () => {} };
   const [pools, sent]: [Ref[], number[]] = [[], []];
   const session = { sendOnce: async () => void sent.push(pools.length) };
-  const list = new WatchList({ ...host, session, retries: new Retries(host), pools: () => pools });
+  const list = new WatchList({ ...deps, session, retries: new Retries(deps), pools: () => pools });
   while (pools.length < 500) {
     pools.push(REF);
     list.sendSoon();

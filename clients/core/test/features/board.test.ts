@@ -11,7 +11,7 @@ import { BOARD_RECORDS_MAX } from '../../src/features/board/limits.ts';
 import type { BoardEnd, BoardEvents, BoardUpdate, BoardViewer } from '../../src/index.ts';
 import { Drops, DueDrops } from '../../src/mailbox/drops.ts';
 import { DUE_DROPS_MAX } from '../../src/mailbox/limits.ts';
-import type { UploadHost } from '../../src/mailbox/upload-records.ts';
+import type { UploadDeps } from '../../src/mailbox/upload-records.ts';
 import { EXPIRY_CHECK_MS } from '../../src/pool/limits.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';
@@ -276,7 +276,7 @@ t.test(
     await draw(a, 1);
     const drawn = await a.room.record((await open(a)).updates[0]?.id ?? '');
     const [retraction] = await world.time.settled(a.room.logs.retract(drawn!));
-    const lists = [new Drops({ room: a.room } as unknown as UploadHost), new DueDrops(a.room)];
+    const lists = [new Drops({ room: a.room } as unknown as UploadDeps), new DueDrops(a.room)];
     for (let count = 0; count <= DUE_DROPS_MAX; count++)
       for (const list of lists) list.onRecord(retraction!);
     t.same(

@@ -106,8 +106,8 @@ t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', as
     screen: 0,
     beat: 0,
   };
-  intruder.room.topics.add('call', (host) => {
-    host.announce(encodeCbor(claim));
+  intruder.room.topics.add('call', (deps) => {
+    deps.announce(encodeCbor(claim));
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });
   await world.time.pass(2_000);

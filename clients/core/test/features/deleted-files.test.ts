@@ -4,7 +4,7 @@ import t from 'tap';
 import { DELETED } from '../../src/features/shared-folders/folder-index/folder-index.ts';
 import {
   GuestIndex,
-  type GuestIndexHost,
+  type GuestIndexDeps,
 } from '../../src/features/shared-folders/guest/guest-index.ts';
 import { DELETED_KEPT_MAX } from '../../src/features/shared-folders/limits.ts';
 
@@ -18,8 +18,8 @@ const change = (path: string, ms: number, data?: string): FolderChange => ({
 
 function guestWith(batches: readonly (readonly [string, readonly FolderChange[]])[]) {
   const stored = new Set(batches.map(([id]) => id));
-  const host = { onBatch: (id: string) => stored.delete(id) } as unknown as GuestIndexHost;
-  const guest = new GuestIndex('', { name: 'Club', nonce: new Uint8Array(16) }, host);
+  const deps = { onBatch: (id: string) => stored.delete(id) } as unknown as GuestIndexDeps;
+  const guest = new GuestIndex('', { name: 'Club', nonce: new Uint8Array(16) }, deps);
   for (const [id, changes] of batches) guest.add(new Uint8Array(), changes, id);
   return { deleted: guest.deleted.all(), stored: [...stored].sort() };
 }

@@ -26,7 +26,7 @@ async function planned(changes: Partial<EventPlan> = {}) {
     [c, 'Cy'],
   ] as const)
     await client.succeeds(client.rockpool.renameMe(name, 0));
-  const todayMs = a.room.host.session.nowMs();
+  const todayMs = a.room.deps.session.nowMs();
   const day = (days: number) => clockAt(todayMs + days * DAY_MS).slice(0, 10);
   const plan: EventPlan = {
     ...{ title: 'Training', start: `${day(1)}T19:00`, end: `${day(1)}T20:30`, zone: 'UTC' },

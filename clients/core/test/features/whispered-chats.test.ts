@@ -7,7 +7,7 @@ import { createPool, signInvite } from '../../src/features/pools/create.ts';
 import type {
   PlatformWithTopics,
   ProgramTopic,
-  ProgramTopicHost,
+  ProgramTopicDeps,
 } from '../../src/features/program-topics/api.ts';
 import { createRockpool, deliveryMark, type Id } from '../../src/index.ts';
 import { chatSalt, SALT_RANDOM_BYTES } from '../../src/pool/members/chat-chain.ts';
@@ -405,10 +405,10 @@ t.test('[CHAT-7] the topics of an agent learn who is the third person', async (t
   await a.succeeds(a.rockpool.acceptInvite(await inviteToChat(b, id)));
   await world.time.pass(10_000);
   await b.stop();
-  const hosts = new Map<string, ProgramTopicHost>();
+  const deps = new Map<string, ProgramTopicDeps>();
   const nothing = () => {};
-  const folders = (host: ProgramTopicHost): ProgramTopic => {
-    hosts.set(toHex(host.pool), host);
+  const folders = (host: ProgramTopicDeps): ProgramTopic => {
+    deps.set(toHex(host.pool), host);
     const events = { onFrame: nothing, onAnnounced: nothing, onBulkReady: nothing };
     return {
       ...events,
@@ -422,7 +422,7 @@ t.test('[CHAT-7] the topics of an agent learn who is the third person', async (t
   const agent = createRockpool(platform);
   await world.time.pass(5_000);
   const newIn = (pool: Id) =>
-    [a, c].map((it) => hosts.get(pool)?.isNewToChat?.(it.view.me?.deviceId ?? ''));
+    [a, c].map((it) => deps.get(pool)?.isNewToChat?.(it.view.me?.deviceId ?? ''));
   t.same(newIn(id), [true, false]);
   t.same(newIn(groupOf(c).id), [false, false]);
   await world.time.settled(agent.stop());

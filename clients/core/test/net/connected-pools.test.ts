@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { ALWAYS_ON_CONNECTIONS_MAX, CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import { Mesh } from '../../src/net/mesh/mesh.ts';
-import type { MeshHost } from '../../src/net/mesh/mesh-host.ts';
+import type { MeshDeps } from '../../src/net/mesh/mesh-deps.ts';
 import {
   fileOf,
   furtherDevice,
@@ -162,7 +162,7 @@ t.test('an always-on device has room for more connections than others', async (t
       device: () => ({ user, device }),
       paths: () => undefined,
       onChanged: () => {},
-    } as unknown as MeshHost);
+    } as unknown as MeshDeps);
     const pools = Array.from({ length: 300 }, () => [0, randomBytes(32)] as const);
     for (const pool of pools) mesh.onOnlineList(pool, [{ user, device }]);
     return pools.filter(([, id]) => mesh.path(toHex(id), toHex(device)).path === 'connecting');

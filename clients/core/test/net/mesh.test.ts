@@ -294,13 +294,13 @@ t.test('a peer that reads nothing is disconnected before it fills the memory', (
     connection: randomBytes(16),
     initiator: true,
   };
-  const host = {
+  const deps = {
     platform: { clock: IDLE_CLOCK, peers: { create: () => rtc } },
     answerTimeoutMs: 4_000,
     paths: () => NO_PATHS,
     onClosed: () => {},
   } as unknown as ConstructorParameters<typeof DeviceConnection>[1];
-  const connection = new DeviceConnection(parties, host, NO_PATHS);
+  const connection = new DeviceConnection(parties, deps, NO_PATHS);
   t.equal(connection.send({ type: 'pong', time: 1 }), true);
   channel.bufferedBytes = CONTROL_BUFFER_MAX_BYTES + 1;
   t.equal(connection.send({ type: 'pong', time: 2 }), false);

@@ -5,7 +5,7 @@ import { isPublicAddress, parseCandidate } from '../../src/base/network/candidat
 import { SeenCandidates } from '../../src/base/network/seen-candidates.ts';
 import { explainTrouble, relayFaultOf } from '../../src/net/paths/path-trouble.ts';
 
-const host = (address: string, port = 5000) =>
+const deps = (address: string, port = 5000) =>
   `candidate:1 1 UDP 2122252543 ${address} ${port} typ host`;
 const outside = (port: number, base = '10.0.1.2 rport 5000', foundation = '2') =>
   `candidate:${foundation} 1 udp 1686052607 203.0.113.9 ${port} typ srflx raddr ${base}`;
@@ -28,7 +28,7 @@ t.test('candidates are parsed as browsers and libraries write them', async (t) =
     base: '10.0.1.2 46154',
     foundation: '842163049',
   });
-  t.match(parseCandidate(`a=${host('2001:db8::7')}`), { kind: 'host', ipv6: true, base: '' });
+  t.match(parseCandidate(`a=${deps('2001:db8::7')}`), { kind: 'host', ipv6: true, base: '' });
   t.match(parseCandidate(outside(1, HIDDEN)), { base: '' });
   t.equal(
     parseCandidate('candidate:1 1 tcp 1518280447 10.0.1.2 9 typ host tcptype active'),
@@ -70,12 +70,12 @@ t.test('two public ports for one socket mean a changing mapping', async (t) => {
   t.equal(seen(...twoSockets).mapping(2), 'steady', 'two sockets have two ports by right');
   const twoNetworks = [outside(1, HIDDEN, '2'), outside(2, HIDDEN, '3')];
   t.equal(seen(...twoNetworks).mapping(2), 'steady');
-  t.equal(seen(host('10.0.1.2')).mapping(2), 'unknown');
+  t.equal(seen(deps('10.0.1.2')).mapping(2), 'unknown');
 });
 
 t.test('the reason follows from what this side observed', async (t) => {
-  const inside = seen(host('10.0.1.2'), host('b5f6.local'));
-  const open = seen(host('10.0.1.2'), outside(1));
+  const inside = seen(deps('10.0.1.2'), deps('b5f6.local'));
+  const open = seen(deps('10.0.1.2'), outside(1));
   const changing = seen(outside(1), outside(2));
   const none = seen();
   const code = (own: SeenCandidates, other: SeenCandidates, answered = true, relayOnly = false) =>
@@ -93,7 +93,7 @@ t.test('the reason follows from what this side observed', async (t) => {
   t.equal(code(open, changing), 'strictRouters');
   t.equal(code(changing, open), 'strictRouters');
   t.equal(code(open, open), 'noPath');
-  t.equal(code(seen(host('198.51.100.2')), open), 'noPath', 'a public address needs no server');
+  t.equal(code(seen(deps('198.51.100.2')), open), 'noPath', 'a public address needs no server');
 });
 
 t.test('the number of recorded candidates is limited', async (t) => {

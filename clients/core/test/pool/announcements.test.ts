@@ -4,7 +4,7 @@ import type { ChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { Log } from '../../src/base/log.ts';
 import { Announcements } from '../../src/pool/live/announcements.ts';
-import type { LiveHost, LivePeer } from '../../src/pool/live/topic.ts';
+import type { LiveDeps, LivePeer } from '../../src/pool/live/topic.ts';
 import { VirtualTime } from '../../testing/index.ts';
 import { scopeOn } from '../../testing/scope-on.ts';
 
@@ -17,7 +17,7 @@ function twoDevices() {
   const offline = new Set<string>();
   const [a, b] = ['aa', 'bb'].map((digits) => {
     const scope = scopeOn(time);
-    const host = {
+    const deps = {
       ...{ scope, clock: time, pool: new Uint8Array(32), self: digits.repeat(32) },
       crypto: { verifyP256: async () => true },
       sign: async () => new Uint8Array(64),
@@ -26,13 +26,13 @@ function twoDevices() {
       device: () => ({ sign: new Uint8Array(65) }),
       isReachable: (id: string) => !offline.has(id),
       changed: () => {},
-    } as unknown as LiveHost;
+    } as unknown as LiveDeps;
     const peers = new Map<string, LivePeer>();
     const changes: boolean[] = [];
-    const all: Announcements = new Announcements(host, peers, (topic) => {
+    const all: Announcements = new Announcements(deps, peers, (topic) => {
       changes.push(all.of(topic).size > 0);
     });
-    return { id: host.self, scope, all, peers, changes };
+    return { id: deps.self, scope, all, peers, changes };
   });
   if (a === undefined || b === undefined) throw new Error('there are no devices');
   const link = { sentAtSeconds: [] as number[], isLost: (_count: number) => false };

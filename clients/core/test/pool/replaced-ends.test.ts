@@ -44,13 +44,13 @@ const farEnd = ({ device, incarnation }: Place): DeviceLogEnd => [device, incarn
 /** The next record of a log, which the member `b` will be handed. */
 async function nextRecord(author: TestClient, log: Place, text = 'still here') {
   const { room, engine, world } = author;
-  const host = {
-    ...{ platform: room.host.platform, pool: room.ref[1], citedHead: () => room.head },
+  const deps = {
+    ...{ platform: room.deps.platform, pool: room.ref[1], citedHead: () => room.head },
     clock: { tick: (ms: number) => ({ ms, counter: 0 }) },
     sign: engine.sign.bind(engine),
   } as unknown as Parameters<typeof composeRecords>[0];
   const content = { kind: 'text', body: encodeCbor({ v: 1, text }) } as const;
-  const records = composeRecords(host, { ...log, poolSeq: 0 } as DeviceLog, [content]);
+  const records = composeRecords(deps, { ...log, poolSeq: 0 } as DeviceLog, [content]);
   return (await world.time.settled(records)).map(({ wire }) => wire);
 }
 

@@ -4,7 +4,7 @@ import { type ChannelFrame, NO_RECORD, type WireRecord } from '@rockpool/protoco
 import t from 'tap';
 import type { Peer } from '../../src/net/mesh/peer.ts';
 import type { PoolRoom } from '../../src/pool/pool-room.ts';
-import { readTail, type TailHost } from '../../src/pool/removal/read-tail.ts';
+import { readTail, type TailDeps } from '../../src/pool/removal/read-tail.ts';
 import { mayRule } from '../../src/pool/removal/rulers.ts';
 import { type HeldRecord, logIdOf } from '../../src/records/logs/device-log.ts';
 import { act, say, threeInAPool, userOf } from '../../testing/conversation.ts';
@@ -63,13 +63,13 @@ t.test('[REC-16] only the signed continuation of a log is shown to who rules', a
   const { world, a, b } = await twoInAPool();
   for (const client of [a, a, b, b]) await say(client, 'text');
   await world.time.settled(b.room.writeSecond('setting', { v: 1, key: 'keptDays', value: '1' }));
-  const [[first, second], { members, host }] = [logsOf(b), a.room];
+  const [[first, second], { members, deps }] = [logsOf(b), a.room];
   const wires = await wiresOf(b, first);
   const tailOf = (
     given: readonly WireRecord[],
     more = {},
     key = first,
-    also: Partial<TailHost> = {},
+    also: Partial<TailDeps> = {},
   ) => {
     const signingPoint = () => members.device(b.room.deviceId)?.sign;
     const rest = {
@@ -79,9 +79,9 @@ t.test('[REC-16] only the signed continuation of a log is shown to who rules', a
     };
     const read = async (_: string, from: number) => (from === end.count ? given : []);
     const end = { count: 0, id: NO_RECORD, ...more };
-    const tailHost = { platform: host.platform, signingPoint, ...rest, ...also };
+    const tailDeps = { platform: deps.platform, signingPoint, ...rest, ...also };
     return world.time.settled(
-      readTail(tailHost, { user: undefined, read }, { logKey: key, end, length: 99 }),
+      readTail(tailDeps, { user: undefined, read }, { logKey: key, end, length: 99 }),
     );
   };
   const isRefused = async (...args: Parameters<typeof tailOf>) => {

@@ -24,7 +24,7 @@ import type { Peer, PeerHandlers } from '../../src/net/mesh/peer.ts';
 import { ChainEnds } from '../../src/pool/removal/chain-ends.ts';
 import { RemovalExchange } from '../../src/pool/removal/removal-exchange.ts';
 import { checksOf, readRemoval } from '../../src/pool/removal/signed-removal.ts';
-import { Suspensions, type SuspensionsHost } from '../../src/pool/removal/suspensions.ts';
+import { Suspensions, type SuspensionsDeps } from '../../src/pool/removal/suspensions.ts';
 import { MemoryStore } from '../../testing/memory-store.ts';
 
 const idOf = ({ id }: { readonly id: Bytes }) => toHex(id);
@@ -55,14 +55,14 @@ function offlineDevice() {
     user: chainOf(people, ({ links }) => replayUser(links)),
     pool: chainOf(pools, ({ links }) => replayPool(links, authorsAmong(...people))),
     verify: async (checks) => verifyChecks(checks),
-  } as SuspensionsHost['chains'];
+  } as SuspensionsDeps['chains'];
   const store = new MemoryStore();
   const session = { online: false, nowMs: () => pool.state.timeMs };
-  const host = { platform: { store }, writer: new RowWriter(store), chains, session };
-  const suspensions = new Suspensions(host, () => {});
+  const deps = { platform: { store }, writer: new RowWriter(store), chains, session };
+  const suspensions = new Suspensions(deps, () => {});
   const isOut = ({ ref, device }: TestPerson, where = pool) =>
     suspensions.has(where.ref, ref, idOf(device));
-  return { ada, ben, cem, stranger, phone: added.device, pool, other, host, suspensions, isOut };
+  return { ada, ben, cem, stranger, phone: added.device, pool, other, deps, suspensions, isOut };
 }
 
 t.test('[CLI-20] a removal suspends only whom it names, and only there', async (t) => {
@@ -74,7 +74,7 @@ t.test('[CLI-20] a removal suspends only whom it names, and only there', async (
 });
 
 t.test('[CLI-20] it needs a right and a signature', async (t) => {
-  const { ada, ben, cem, phone, pool, host, suspensions } = offlineDevice();
+  const { ada, ben, cem, phone, pool, deps, suspensions } = offlineDevice();
   const unknown = createTestDevice();
   const change = { kind: 'pool.end', user: cem.ref, logs: [] } as const;
   const forged = pool.change(ada, change, { ...unknown, id: ada.device.id });
@@ -84,8 +84,8 @@ t.test('[CLI-20] it needs a right and a signature', async (t) => {
   t.equal(suspensions.add(pool.change(ben, ofLogs)), undefined, 'it only ends logs');
   // It would be checked against the key of Ben's first device.
   const signer = { ...ben.device, id: unknown.id };
-  const signedOut = readRemoval(host.chains, ben.change({ devices: [unknown.id] }, signer));
-  t.equal(checksOf(host.chains, signedOut!, host.session.nowMs()), undefined);
+  const signedOut = readRemoval(deps.chains, ben.change({ devices: [unknown.id] }, signer));
+  t.equal(checksOf(deps.chains, signedOut!, deps.session.nowMs()), undefined);
   t.same(suspensions.all(), []);
 });
 
@@ -126,21 +126,21 @@ t.test("[CLI-20] a node's link at its place counts instead", async (t) => {
 });
 
 t.test('[USR-23] a removal of a device names its former keys too', async (t) => {
-  const { ben, host } = offlineDevice();
+  const { ben, deps } = offlineDevice();
   const { envelope, device: phone } = ben.deviceAdd({ expiry: ben.state.timeMs + 86_400_000 });
   ben.append(envelope);
   const renewed = ben.deviceAdd({ by: phone });
   ben.append(renewed.envelope);
-  const removal = readRemoval(host.chains, ben.change({ devices: [renewed.device.id] }));
+  const removal = readRemoval(deps.chains, ben.change({ devices: [renewed.device.id] }));
   t.same(removal?.devices?.toSorted(), [renewed.device, phone].map(idOf).sort());
 });
 
 /** Connects a device that has only the pool's first link. `events` has what it is sent, and what reaches the pool. */
-function connect({ host, suspensions, pool }: ReturnType<typeof offlineDevice>) {
+function connect({ deps, suspensions, pool }: ReturnType<typeof offlineDevice>) {
   const events: unknown[] = [];
   const send = (frame: ChannelFrame) => events.push('envelope' in frame && frame.envelope);
   const peer = { level: 2, send, close: () => events.push('closed') } as unknown as Peer;
-  const { chains, session } = host;
+  const { chains, session } = deps;
   const exchange = new RemovalExchange({ chains, suspensions, pool: pool.ref, ...session });
   const handlers = exchange.addPeer(peer, 0, () => {
     events.push('connected');
@@ -191,8 +191,8 @@ t.test(
     const [sinceSeq] = pool.head;
     pool.append(end(pool, ada, ben, logs(6)), ada);
     const endsIf = (isMember: boolean) => {
-      const host = { userOf: () => user, isMember: () => isMember, isReplaced: () => false };
-      const ends = new ChainEnds(host, () => undefined);
+      const deps = { userOf: () => user, isMember: () => isMember, isReplaced: () => false };
+      const ends = new ChainEnds(deps, () => undefined);
       ends.read(pool.links);
       return ends;
     };

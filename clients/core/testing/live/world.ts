@@ -6,10 +6,10 @@ import { Log } from '../../src/base/log.ts';
 import type { OwnScope } from '../../src/base/scope.ts';
 import { Broadcasts } from '../../src/features/broadcasts/broadcasts.ts';
 import { CONNECTIONS_MAX } from '../../src/net/limits.ts';
-import type { MeshDevice } from '../../src/net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../../src/net/mesh/mesh-deps.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import { Scores } from '../../src/net/mesh/scores.ts';
-import type { LivePeer, TopicHost } from '../../src/pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../src/pool/live/topic.ts';
 import { Topics } from '../../src/pool/live/topics.ts';
 import { cheapCrypto, createPoint, sign } from '../mesh/cheap-crypto.ts';
 import { SimClock } from '../mesh/clock.ts';
@@ -36,7 +36,7 @@ export interface DeviceOptions {
   readonly weakBitsPerSecond?: number;
   /** The topic's code of another version. */
   readonly Broadcasts?: new (
-    host: TopicHost,
+    deps: TopicDeps,
   ) => Broadcasts;
 }
 
@@ -93,7 +93,7 @@ export class LiveDevice {
       changed: () => {},
     });
     const Version = options.Broadcasts ?? Broadcasts;
-    this.broadcasts = this.topics.add('broadcast', (host) => new Version(host));
+    this.broadcasts = this.topics.add('broadcast', (deps) => new Version(deps));
   }
 }
 

@@ -16,14 +16,14 @@ import {
   hex,
 } from '../../../../server/src/mailbox/requests.ts';
 import { decoded } from '../../src/mailbox/forms.ts';
-import { type MailboxDisk, type StoredItem, type StoreHost, told } from './store.ts';
+import { type MailboxDisk, type StoreDeps, type StoredItem, told } from './store.ts';
 
 export { POOL_LIMITS as BACKUP_POOL_LIMITS } from '../../../../server/src/mailbox/backup/usage.ts';
 
 const SWEEP_EVERY_MS = 60_000;
 
 export class MemoryBackups {
-  readonly #host: StoreHost;
+  readonly #deps: StoreDeps;
   readonly #objects = new Map<string, ReturnType<typeof objectOf>>();
   readonly #pools = new Map<string, PoolBackup>();
   #usage: Usage;
@@ -33,9 +33,9 @@ export class MemoryBackups {
   #lastOrder = 0;
   #sweepAtMs = 0;
 
-  constructor(host: StoreHost) {
-    this.#host = host;
-    this.#usage = new Usage(host.quotas);
+  constructor(deps: StoreDeps) {
+    this.#deps = deps;
+    this.#usage = new Usage(deps.quotas);
   }
 
   get usedBytes(): number {
@@ -51,8 +51,8 @@ export class MemoryBackups {
     this.#objects.clear();
     this.#pools.clear();
     this.#disk = undefined;
-    this.#usage = new Usage(this.#host.quotas);
-    let order = Math.max(this.#lastOrder, Math.floor(this.#host.nowMs()) * 1000);
+    this.#usage = new Usage(this.#deps.quotas);
+    let order = Math.max(this.#lastOrder, Math.floor(this.#deps.nowMs()) * 1000);
     const add = (pool: string, name: string, data: Bytes) =>
       this.#of(pool).found(this.#put(`${ROOT}${pool}/${name}`, data).parsed);
     for (const { pool, account, reader, name, data, writtenMs = 0, ...item } of items) {
@@ -79,7 +79,7 @@ export class MemoryBackups {
   restart(isLost = (_name: string) => false): void {
     this.#pools.clear();
     this.#disk = undefined;
-    this.#usage = new Usage(this.#host.quotas);
+    this.#usage = new Usage(this.#deps.quotas);
     for (const [name, { parsed }] of [...this.#objects].sort(([a], [b]) => (a < b ? -1 : 1)))
       if (isLost(name)) this.#objects.delete(name);
       else this.#of(parsed.pool).found(parsed);
@@ -108,7 +108,7 @@ export class MemoryBackups {
           backup.find(user, part),
         );
         return {
-          items: chosen.flatMap(([at, it]) => told(this.#host, at, stored(pool, it))),
+          items: chosen.flatMap(([at, it]) => told(this.#deps, at, stored(pool, it))),
           more,
         };
       },
@@ -131,8 +131,8 @@ export class MemoryBackups {
 
   /** A timer would cost a simulated month more than its requests do. */
   async #sweepIfDue(): Promise<void> {
-    if (this.#host.nowMs() < this.#sweepAtMs) return;
-    this.#sweepAtMs = this.#host.nowMs() + SWEEP_EVERY_MS;
+    if (this.#deps.nowMs() < this.#sweepAtMs) return;
+    this.#sweepAtMs = this.#deps.nowMs() + SWEEP_EVERY_MS;
     for (const backup of this.#pools.values())
       for (let hasMore = true; hasMore; ) hasMore = await backup.sweep();
   }
@@ -148,8 +148,8 @@ export class MemoryBackups {
         this.#disk = undefined;
       },
     };
-    const host = { ...this.#host, objects, usage: this.#usage };
-    const made = new PoolBackup(host, pool);
+    const deps = { ...this.#deps, objects, usage: this.#usage };
+    const made = new PoolBackup(deps, pool);
     this.#pools.set(pool, made);
     return made;
   }

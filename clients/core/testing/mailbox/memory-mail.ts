@@ -18,19 +18,19 @@ import {
   rowOf,
 } from '../../../../server/src/mailbox/requests.ts';
 import type { NewItem } from '../../src/mailbox/box.ts';
-import { type MailboxDisk, type StoredItem, type StoreHost, told } from './store.ts';
+import { type MailboxDisk, type StoreDeps, type StoredItem, told } from './store.ts';
 
 export class MemoryMail {
-  readonly #host: StoreHost;
+  readonly #deps: StoreDeps;
   readonly #quotas = { ...COUNTS_MAX, diskBytes: 0, boxBytes: 0, accountBytes: 0 };
   /** By their ids in the catalog. */
   readonly #items = new Map<number, StoredItem>();
   #catalog: Catalog;
   #order = 0;
 
-  constructor(host: StoreHost) {
-    this.#host = host;
-    this.#catalog = new Catalog(this.#quotas, host.newId);
+  constructor(deps: StoreDeps) {
+    this.#deps = deps;
+    this.#catalog = new Catalog(this.#quotas, deps.newId);
   }
 
   get usedBytes(): number {
@@ -45,12 +45,12 @@ export class MemoryMail {
   }
 
   restore({ items, switches }: MailboxDisk): void {
-    this.#catalog = new Catalog(this.#quotas, this.#host.newId);
+    this.#catalog = new Catalog(this.#quotas, this.#deps.newId);
     this.#items.clear();
     for (const [pool, value] of switches) this.#catalog.setSwitch(pool, value);
     for (const item of items) {
       const asker = { pool: Buffer.from(item.pool, 'hex'), user: item.account, owner: 0 } as const;
-      const row = rowOf(asker, item as MailboxItem, this.#host.newId(), 0);
+      const row = rowOf(asker, item as MailboxItem, this.#deps.newId(), 0);
       this.#add({ ...row, expiryMs: item.endMs }, item, item.account);
     }
   }
@@ -70,7 +70,7 @@ export class MemoryMail {
         const { chosen, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
           catalog.find(pool, user, partOf(part)),
         );
-        const items = chosen.flatMap(([at, { id }]) => told(this.#host, at, this.#items.get(id)));
+        const items = chosen.flatMap(([at, { id }]) => told(this.#deps, at, this.#items.get(id)));
         return { items, more };
       },
       put: ({ items }: MailboxRequest<'put'>) => this.#put(asker, items),
@@ -85,7 +85,7 @@ export class MemoryMail {
   }
 
   #put(asker: Asker, items: readonly MailboxItem[]): void {
-    const { quotas, newId, nowMs } = this.#host;
+    const { quotas, newId, nowMs } = this.#deps;
     const { quotaBytes: diskBytes, poolBytes: boxBytes, accountBytes } = quotas;
     Object.assign(this.#quotas, { diskBytes, boxBytes, accountBytes });
     // This stands for the server's sweep, since other boxes count in the quotas.
@@ -115,7 +115,7 @@ export class MemoryMail {
   }
 
   #expire(pool: string): string {
-    for (const { id } of this.#catalog.expire(pool, this.#host.nowMs())) this.#items.delete(id);
+    for (const { id } of this.#catalog.expire(pool, this.#deps.nowMs())) this.#items.delete(id);
     return pool;
   }
 }

@@ -21,7 +21,7 @@ export interface MailboxDisk {
   readonly limits?: ReadonlyMap<string, BackupRequest<'limit'>>;
 }
 
-export interface StoreHost {
+export interface StoreDeps {
   readonly quotas: Readonly<Record<'quotaBytes' | 'poolBytes' | 'accountBytes', number>>;
   nowMs(): number;
   newId(): number;
@@ -29,7 +29,7 @@ export interface StoreHost {
 }
 
 /** The entries for one item in the answer to a `read`. */
-export function told({ lie }: StoreHost, place: number, item: StoredItem | undefined) {
+export function told({ lie }: StoreDeps, place: number, item: StoredItem | undefined) {
   if (item === undefined) throw new Error('a listed item is not stored');
   return lie(item).map(({ from, to, data }) => [place, from, to, data]);
 }

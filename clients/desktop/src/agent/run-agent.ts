@@ -20,7 +20,7 @@ import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { pairDevice } from './pair-device.ts';
 import { type PoolWarning, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
-import type { AgentHost, LoadedFeatures, Notice, Service } from './running-features.ts';
+import type { AgentDeps, LoadedFeatures, Notice, Service } from './running-features.ts';
 import { RunningFeatures } from './running-features.ts';
 import { throwIfRefused, waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
@@ -59,10 +59,10 @@ export interface RunAgentOptions {
   readonly mode?: AgentMode;
   /** The platform must have its fragment as `arrivalFragment`. */
   readonly invite?: AgentInvite | undefined;
-  readonly receiveInto?: AgentHost['receiveInto'];
+  readonly receiveInto?: AgentDeps['receiveInto'];
   /** Aborts when the agent should stop. */
   readonly stop: AbortSignal;
-  readonly signOut?: AgentHost['signOut'];
+  readonly signOut?: AgentDeps['signOut'];
 }
 
 /** Resolves after `stop` has aborted and the agent has stopped. Rejects with an error that failureOf() knows. */

@@ -22,7 +22,7 @@ export interface Notice {
   readonly text: string;
 }
 
-export interface AgentHost {
+export interface AgentDeps {
   readonly platform: Platform;
   readonly dataDirectory: string;
   /** Set on an always-on device. */
@@ -37,7 +37,7 @@ export interface AgentHost {
 }
 
 /** What a service gets when the engine runs. */
-export interface RunningHost extends AgentHost {
+export interface RunningDeps extends AgentDeps {
   /** Handles the features' `windowRequests`. */
   readonly answerWindow: RequestHandler;
   readonly events: readonly MessageEvents[];
@@ -67,8 +67,8 @@ export interface Service {
 /** The exports of a feature's service.ts. */
 interface ServiceModule {
   /** For a service that adds ports to the platform, which the engine and later services then find there. */
-  beforeEngine?(host: AgentHost): Promise<Service & { readonly ports: object }>;
-  start?(host: RunningHost, rockpool: Rockpool): Service | Promise<Service>;
+  beforeEngine?(deps: AgentDeps): Promise<Service & { readonly ports: object }>;
+  start?(deps: RunningDeps, rockpool: Rockpool): Service | Promise<Service>;
 }
 
 /** Each part is loaded on use, so that a command starts without the code of the others. */
@@ -111,20 +111,20 @@ export class RunningFeatures {
   /** They are listed in the order in which they have started. */
   readonly services: Service[] = [];
   readonly #features: LoadedFeatures;
-  readonly #host: AgentHost;
+  readonly #deps: AgentDeps;
 
-  constructor(features: LoadedFeatures, host: AgentHost) {
+  constructor(features: LoadedFeatures, deps: AgentDeps) {
     this.#features = features;
-    this.#host = host;
+    this.#deps = deps;
   }
 
   async beforeEngine(): Promise<void> {
     for (const { beforeEngine } of this.#features.services) {
       if (beforeEngine === undefined) continue;
-      const service = await beforeEngine(this.#host);
+      const service = await beforeEngine(this.#deps);
       this.services.push(service);
       // The platform is not copied, because its `arrivalFragment` changes.
-      Object.assign(this.#host.platform, service.ports);
+      Object.assign(this.#deps.platform, service.ports);
     }
   }
 
@@ -136,9 +136,9 @@ export class RunningFeatures {
       return (await forWindows)(...asked);
     };
     const { events } = this.#features;
-    const host = { ...this.#host, answerWindow, events, provided: () => this.#provided() };
+    const deps = { ...this.#deps, answerWindow, events, provided: () => this.#provided() };
     for (const { start } of this.#features.services) {
-      if (start !== undefined) this.services.push(await start(host, rockpool));
+      if (start !== undefined) this.services.push(await start(deps, rockpool));
     }
     return this.#handlerOf(this.#features.requests, rockpool);
   }
@@ -148,14 +148,14 @@ export class RunningFeatures {
   }
 
   #handlerOf(requests: ReadonlyMap<string, Request>, rockpool: Rockpool): RequestHandler {
-    const { clock, blobs, http, sockets } = this.#host.platform;
-    const log = new Log(this.#host.platform.log, 'agent');
+    const { clock, blobs, http, sockets } = this.#deps.platform;
+    const log = new Log(this.#deps.platform.log, 'agent');
     const { events } = this.#features;
     const warnings = () => this.warnings(rockpool.view());
     const shared = {
       ...this.#provided(),
       rockpool,
-      dataDirectory: this.#host.dataDirectory,
+      dataDirectory: this.#deps.dataDirectory,
       clock,
       blobs,
       http,
@@ -191,7 +191,7 @@ export class RunningFeatures {
   }
 
   async beforeStop(rockpool: Rockpool): Promise<readonly PoolWarning[]> {
-    const log = new Log(this.#host.platform.log, 'agent');
+    const log = new Log(this.#deps.platform.log, 'agent');
     const finishing = this.services.map((it) =>
       it.beforeStop?.(rockpool).catch((cause) => log.error('A service did not finish.', cause)),
     );
@@ -202,7 +202,7 @@ export class RunningFeatures {
    * All services are stopped in parallel, so that none serves requests while another closes, and none waits for one that fails.
    */
   async stop(): Promise<void> {
-    const log = new Log(this.#host.platform.log, 'agent');
+    const log = new Log(this.#deps.platform.log, 'agent');
     const stop = async (service: Service) => service.stop?.();
     await Promise.all(
       this.services.map((it) =>

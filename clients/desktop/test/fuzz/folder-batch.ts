@@ -41,7 +41,7 @@ const CHANGES: readonly FolderChange[] = [
 type Arguments = Parameters<typeof acceptedChanges>;
 const writer = { user: [0, new Uint8Array(32)], sign: new Uint8Array(65) };
 /** A member can sign anything, so every signature holds. */
-const host = {
+const deps = {
   pool: new Uint8Array(32),
   device: () => writer,
   knownDevice: () => writer,
@@ -58,7 +58,7 @@ export const target: FuzzTarget = {
   shortRuns: 300,
   async accepts(changes) {
     const batch = encodeCbor({ author: new Uint8Array(32), changes, sig: new Uint8Array(64) });
-    const accepted = await acceptedChanges(host, settings, 'sender', batch);
+    const accepted = await acceptedChanges(deps, settings, 'sender', batch);
     if (accepted === undefined || typeof accepted === 'string') return false;
     const index = new FolderIndex();
     index.add('first', CHANGES);

@@ -20,7 +20,7 @@ import {
   MemoryStore,
   type NetworkPort,
   type ProgramTopic,
-  type ProgramTopicHost,
+  type ProgramTopicDeps,
   type StorePort,
 } from '@rockpool/client-core';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
@@ -260,7 +260,7 @@ export class TestDevice {
     return privateKey;
   }
 
-  #host(): ProgramTopicHost {
+  #host(): ProgramTopicDeps {
     const network = this.#network;
     const find = (id: string) => network.deviceWith(id);
     const knownDevice = (id: string) => {
@@ -328,8 +328,8 @@ export class TestDevice {
             it !== this && it.announcement ? [[it.id, it.announcement]] : [],
           ),
         ),
-    } satisfies Partial<ProgramTopicHost>;
-    return host as unknown as ProgramTopicHost;
+    } satisfies Partial<ProgramTopicDeps>;
+    return host as unknown as ProgramTopicDeps;
   }
 }
 

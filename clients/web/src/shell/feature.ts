@@ -138,7 +138,7 @@ export interface SettingsRow {
   isOffered?(view: ClientView): boolean;
 }
 
-export interface ListProps extends PoolProps, Pick<ActionHost, 'tell'> {
+export interface ListProps extends PoolProps, Pick<ActionDeps, 'tell'> {
   /** The messages that the list has, oldest first, without hidden ones. */
   readonly messages: readonly Message[];
 }
@@ -188,7 +188,7 @@ export interface MessageAction {
   label(entry: Message): string;
   /** The engine checks it again. */
   isAllowed(entry: Message, rights: MessageRights): boolean;
-  run(entry: Message, host: ActionHost): void;
+  run(entry: Message, deps: ActionDeps): void;
   /** It also has a button at the message under the pointer. */
   readonly isInBar?: boolean;
   /** It is seldom needed, so the menu has it behind "More". */
@@ -211,7 +211,7 @@ export interface PopupProps {
 }
 
 /** What an action at a message can use. */
-export interface ActionHost {
+export interface ActionDeps {
   readonly rockpool: Rockpool;
   readonly blobs: AppServices['blobs'];
   readonly poolId: Id;

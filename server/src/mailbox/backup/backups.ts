@@ -16,7 +16,7 @@ import type { Item } from './listings.ts';
 import type { Mirror } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
-import { PoolBackup, type PoolHost } from './pool-backup.ts';
+import { PoolBackup, type PoolDeps } from './pool-backup.ts';
 import { readScrubFile, Scrub } from './scrub.ts';
 import { isPersonal, Usage } from './usage.ts';
 
@@ -47,7 +47,7 @@ export class Backups {
   readonly scrub: Scrub;
   keepsVersions = false;
   readonly #options: Options;
-  readonly #host: PoolHost & { readonly objects: Objects };
+  readonly #deps: PoolDeps & { readonly objects: Objects };
   readonly #store: Objects;
   readonly #checked: CheckedObjects;
   readonly #pools = new Map<string, PoolBackup>();
@@ -76,7 +76,7 @@ export class Backups {
       hasStandbys && directory ? new Journal(checked, directory, freeMin.all) : undefined;
     this.usage = new Usage(options);
     const objects = this.journal ?? checked;
-    this.#host = { objects, usage: this.usage, nowMs, newId: () => randomInt(2 ** 47) };
+    this.#deps = { objects, usage: this.usage, nowMs, newId: () => randomInt(2 ** 47) };
     this.scrub = new Scrub(saved, {
       ...{ ...options, checked, directory },
       mend: () => this.#mend(),
@@ -252,7 +252,7 @@ export class Backups {
   }
 
   async #sweep(): Promise<void> {
-    this.#freeBytes = await this.#host.objects.freeBytes();
+    this.#freeBytes = await this.#deps.objects.freeBytes();
     // The probe of a directory stands in for the next upload, which may never come.
     if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksRoom)
       this.#failing.delete('write');
@@ -317,14 +317,14 @@ export class Backups {
 
   /** Reads the index of one pool, or of all. Resolves with the number of objects that it does not know. */
   async #load(only?: string): Promise<number> {
-    const found = new Map(only ? [[only, new PoolBackup(this.#host, only)]] : []);
+    const found = new Map(only ? [[only, new PoolBackup(this.#deps, only)]] : []);
     const [prefix, listed] = [only ? `${ROOT}${only}/` : ROOT, new Set<string>()];
     let unknown = 0;
     const add = (name: string, isDamaged: boolean) => {
       const object = parseName(name);
       unknown += Number(object === undefined);
       if (object === undefined) return;
-      const backup = found.get(object.pool) ?? new PoolBackup(this.#host, object.pool);
+      const backup = found.get(object.pool) ?? new PoolBackup(this.#deps, object.pool);
       found.set(object.pool, backup);
       backup.found(object, isDamaged);
     };
@@ -371,7 +371,7 @@ export class Backups {
 
   #of(pool: string): PoolBackup {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    return this.#pools.get(pool) ?? new PoolBackup(this.#host, pool);
+    return this.#pools.get(pool) ?? new PoolBackup(this.#deps, pool);
   }
 
   #inTurn<T>(pool: string, work: () => Promise<T>): Promise<T> {

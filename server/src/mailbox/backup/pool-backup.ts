@@ -33,7 +33,7 @@ import {
   type Usage,
 } from './usage.ts';
 
-export interface PoolHost {
+export interface PoolDeps {
   /** `get` resolves only with what is intact. */
   readonly objects: Pick<Objects, 'get' | 'put' | 'remove'>;
   readonly usage: Usage;
@@ -50,7 +50,7 @@ const UNCONFIRMED_KEPT_MS = 120_000;
 const ENDED = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
 
 export class PoolBackup {
-  readonly #host: PoolHost;
+  readonly #deps: PoolDeps;
   readonly #pool: string;
   readonly #streams = new Map<string, Stream>();
   /** The names of the objects of these two kinds, by their orders. Of the states, the newest one counts. */
@@ -65,10 +65,10 @@ export class PoolBackup {
   #sinceMs = 0;
   readonly #listings: Listings;
 
-  constructor(host: PoolHost, pool: string) {
-    this.#host = host;
+  constructor(deps: PoolDeps, pool: string) {
+    this.#deps = deps;
     this.#pool = pool;
-    this.#listings = new Listings(host.newId(), this.#streams);
+    this.#listings = new Listings(deps.newId(), this.#streams);
   }
 
   /** Takes in a listed object. `load` must follow the last one. */
@@ -154,7 +154,7 @@ export class PoolBackup {
     return {
       v: 1,
       ...this.#listings.look(viewer, request),
-      ...(tellsRoom && { room: this.#host.usage.roomForFolders(this.#pool, viewer) }),
+      ...(tellsRoom && { room: this.#deps.usage.roomForFolders(this.#pool, viewer) }),
       ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
       ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),
     };
@@ -184,7 +184,7 @@ export class PoolBackup {
 
   /** An item that is `missing` is not listed from then on. `erased`: on purpose, during this call. */
   async dataOf(item: Item): Promise<Uint8Array | 'missing' | 'erased'> {
-    const data = await this.#host.objects.get(this.#nameOf(item));
+    const data = await this.#deps.objects.get(this.#nameOf(item));
     if (data !== undefined) return data;
     if (item.deletion !== undefined || this.#isHidden(item)) return 'erased';
     item.fault = 'damaged';
@@ -193,7 +193,7 @@ export class PoolBackup {
   }
 
   async put(account: string, items: readonly BackupItem[]): Promise<void> {
-    const { objects, usage } = this.#host;
+    const { objects, usage } = this.#deps;
     if (this.#switch?.on === 0) throw new Refusal('off');
     const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
       stream: { kind, account, name: hex(name), reader: reader && hex(reader) },
@@ -215,7 +215,7 @@ export class PoolBackup {
 
   /** Counts the rows before they are written, because other pools write meanwhile. Throws if they do not fit. */
   #reserve(rows: readonly { stream: StreamName; facts: Facts }[]): readonly Charge[] {
-    const { usage } = this.#host;
+    const { usage } = this.#deps;
     const charges: Charge[] = [];
     const begun = new Map<string, StreamName>();
     let share = Infinity;
@@ -308,25 +308,25 @@ export class PoolBackup {
   }
 
   #isFinal(order = Infinity, afterMs = BACKUP_UNDO_MS): boolean {
-    return order / 1000 <= this.#host.nowMs() - afterMs;
+    return order / 1000 <= this.#deps.nowMs() - afterMs;
   }
 
   /** Resolves with its name. */
   async #putNote(note: string, order: number, content: State | readonly number[]): Promise<string> {
     const data = encodeCbor(content);
     const name = this.#path(noteName(note, order, crc32(data)));
-    await this.#host.objects.put(name, data);
+    await this.#deps.objects.put(name, data);
     return name;
   }
 
   async #endNote(notes: Map<number, string>, order: number, name: string): Promise<void> {
-    await this.#host.objects.remove(name);
+    await this.#deps.objects.remove(name);
     notes.delete(order);
   }
 
   async #erase(items: readonly Item[]): Promise<void> {
     const removals = items.map(async (item) => {
-      await this.#host.objects.remove(this.#nameOf(item));
+      await this.#deps.objects.remove(this.#nameOf(item));
       this.#forget(item);
     });
     await Promise.allSettled(removals);
@@ -336,7 +336,7 @@ export class PoolBackup {
   /** Items have whole hours, so the listing changes only then. */
   #applyLimit(): void {
     const { keptMs = 0, beforeMs = 0 } = this.#state.limit ?? {};
-    const ms = Math.max(beforeMs, keptMs && this.#host.nowMs() - keptMs);
+    const ms = Math.max(beforeMs, keptMs && this.#deps.nowMs() - keptMs);
     const sinceMs = Math.ceil(ms / HOUR_MS) * HOUR_MS;
     if (sinceMs === this.#sinceMs) return;
     this.#sinceMs = sinceMs;
@@ -367,7 +367,7 @@ export class PoolBackup {
   }
 
   #add(name: StreamName, facts: Facts, fault: Item['fault']): void {
-    const { usage } = this.#host;
+    const { usage } = this.#deps;
     const stream = this.#streams.get(keyOf(name)) ?? {
       ...name,
       items: new Set(),
@@ -393,7 +393,7 @@ export class PoolBackup {
   }
 
   #forget(item: Item): void {
-    const [{ usage }, { stream }] = [this.#host, item];
+    const [{ usage }, { stream }] = [this.#deps, item];
     this.#count(item, -1);
     this.#listings.setListed(item, false);
     stream.items.delete(item);
@@ -404,19 +404,19 @@ export class PoolBackup {
   }
 
   #count({ stream, bytes, deletion }: Item, sign: 1 | -1): void {
-    const { usage } = this.#host;
+    const { usage } = this.#deps;
     usage.add(usage.chargesOfItem(this.#pool, stream, bytes, deletion !== undefined), sign);
   }
 
   /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
   async #decode<T>(name: string, shape: Shape<T>): Promise<T | undefined> {
-    const data = await this.#host.objects.get(name);
+    const data = await this.#deps.objects.get(name);
     const read = data && decodeCbor(data, shape, OBJECT_BYTES_MAX);
     return read?.ok ? read.value : undefined;
   }
 
   #next(): number {
-    this.#order = Math.max(this.#order + 1, Math.floor(this.#host.nowMs()) * 1000);
+    this.#order = Math.max(this.#order + 1, Math.floor(this.#deps.nowMs()) * 1000);
     return this.#order;
   }
 

@@ -20,7 +20,7 @@ import { type FindBlock, LeafIndex, type StoredBlock } from './leaf-index.ts';
 import { LeafRequests, type ProvenLeaves, provenLeaves, splitLeaves } from './leaf-requests.ts';
 import type { BlockSource } from './source.ts';
 
-export interface ReuseHost {
+export interface ReuseDeps {
   readonly platform: Platform;
   readonly registry: FileRegistry;
   /** Whether only this person's devices are in the pool (hex). */
@@ -37,14 +37,14 @@ interface Progress {
 
 export class BlockReuse {
   readonly leafRequests: LeafRequests;
-  readonly #host: ReuseHost;
+  readonly #deps: ReuseDeps;
   readonly #index: LeafIndex;
   readonly #progress = new WeakMap<Download, Progress>();
 
-  constructor(host: ReuseHost) {
-    this.#host = host;
-    this.#index = new LeafIndex(host.platform.clock, host.registry);
-    this.leafRequests = new LeafRequests(host.platform.clock, host.registry);
+  constructor(deps: ReuseDeps) {
+    this.#deps = deps;
+    this.#index = new LeafIndex(deps.platform.clock, deps.registry);
+    this.leafRequests = new LeafRequests(deps.platform.clock, deps.registry);
   }
 
   stop(): void {
@@ -92,7 +92,7 @@ export class BlockReuse {
    * requested.
    */
   #search(peer: Peer, audiences: readonly string[], size: number) {
-    const isOwn = this.#host.isOwnPool(peer.pool);
+    const isOwn = this.#deps.isOwnPool(peer.pool);
     return this.#index.search(
       size,
       ({ servedPools }) => isOwn || audiences.some((audience) => servedPools.has(audience)),

@@ -38,7 +38,7 @@ export interface BlockRequest {
 type BlockContent = Pick<BlockRequest, 'source' | 'block' | 'length' | 'buffer' | 'proof'>;
 type Origin = 'source' | 'copy';
 
-export interface DownloadHost {
+export interface DownloadDeps {
   readonly platform: Platform;
   /**
    * Sends the request to the peer. Returns the transfer number, or undefined if the peer cannot be asked now.
@@ -67,7 +67,7 @@ export class Download {
   notToRequest: Bitfield | undefined;
   /** The number of its newest request among those of all downloads. */
   lastRequest = 0;
-  readonly #host: DownloadHost;
+  readonly #deps: DownloadDeps;
   readonly #sources = new Map<Peer, BlockSource>();
   /** Number of open requests per block. */
   readonly #inFlight = new Map<number, number>();
@@ -80,10 +80,10 @@ export class Download {
   #requestCount = 0;
   #isStopped = false;
 
-  constructor(file: DownloadTarget, start: number, host: DownloadHost) {
+  constructor(file: DownloadTarget, start: number, deps: DownloadDeps) {
     this.file = file;
-    this.#host = host;
-    this.speed = new Speed(host.platform.clock.nowMs());
+    this.#deps = deps;
+    this.speed = new Speed(deps.platform.clock.nowMs());
     this.#searchStart = file.blocks === 0 ? 0 : start % file.blocks;
   }
 
@@ -96,7 +96,7 @@ export class Download {
   }
 
   get wantsAll(): boolean {
-    return this.#host.wantsAll?.() ?? true;
+    return this.#deps.wantsAll?.() ?? true;
   }
 
   /** Resolves when the blocks that have arrived so far are written or given up. */
@@ -187,7 +187,7 @@ export class Download {
   }
 
   #requestNext(source: BlockSource): boolean {
-    for (const block of this.#host.urgentBlocks?.() ?? []) {
+    for (const block of this.#deps.urgentBlocks?.() ?? []) {
       if (!this.#isNeededFrom(source, block)) continue;
       // A player will read on from here.
       this.#searchStart = block;
@@ -198,7 +198,7 @@ export class Download {
     const pick = this.#pickState();
     const block = pickBlock(pick, source.has, asked);
     if (block !== undefined) {
-      return this.#request(source, block, source.has.full && this.#host.hasOthers?.() === true);
+      return this.#request(source, block, source.has.full && this.#deps.hasOthers?.() === true);
     }
     // A block is requested twice only at the end. Earlier, that would waste the upload of a device that passes blocks on.
     const { held, blocks } = this.file;
@@ -228,7 +228,7 @@ export class Download {
       received: 0,
       proof: undefined,
     };
-    const transfer = this.#host.request(source.peer, request);
+    const transfer = this.#deps.request(source.peer, request);
     if (transfer === undefined) return false;
     if (source.outstanding.size === 0) source.lastActiveMs = this.#now();
     source.outstanding.set(block, transfer);
@@ -347,7 +347,7 @@ export class Download {
     if (buffer === undefined || file.held.has(block)) return;
     const input = buffer.subarray(0, LEAF_PREFIX_BYTES + length);
     try {
-      const leaf = await this.#host.platform.crypto.sha256(input);
+      const leaf = await this.#deps.platform.crypto.sha256(input);
       if (!(await file.verifyLeaf(block, leaf, proof ?? []))) {
         if (origin === 'source') this.strike(source);
         return;
@@ -359,17 +359,17 @@ export class Download {
       if (length === BLOCK_BYTES) this.#freeBuffers.push(buffer);
     } catch (cause) {
       this.failure = failureOf(cause);
-      this.#host.onFailed?.(this, cause);
+      this.#deps.onFailed?.(this, cause);
       return;
     }
     if (!file.held.set(block)) return;
     this.notToRequest?.set(block);
     this.cancelDuplicates(block);
-    this.#host.onBlock?.(source.peer, origin === 'source' ? length : 0);
+    this.#deps.onBlock?.(source.peer, origin === 'source' ? length : 0);
     // This runs even if the download was stopped during the write. Otherwise the complete file would never be saved.
     if (file.held.full) {
       this.#isStopped = true;
-      this.#host.onComplete?.();
+      this.#deps.onComplete?.();
     }
   }
 
@@ -378,14 +378,14 @@ export class Download {
       const transfer = source.outstanding.get(block);
       if (transfer === undefined) continue;
       this.#removeRequest(source, block);
-      this.#host.cancel(source.peer, transfer);
+      this.#deps.cancel(source.peer, transfer);
     }
   }
 
   #cancelRequests(source: BlockSource): void {
     for (const [block, transfer] of [...source.outstanding]) {
       this.#removeRequest(source, block);
-      this.#host.cancel(source.peer, transfer);
+      this.#deps.cancel(source.peer, transfer);
     }
   }
 
@@ -402,6 +402,6 @@ export class Download {
   }
 
   #now(): number {
-    return this.#host.platform.clock.nowMs();
+    return this.#deps.platform.clock.nowMs();
   }
 }

@@ -8,8 +8,8 @@ import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import { TransferActivity } from './activity.ts';
 import { audiencesOf, isServedTo } from './audience.ts';
-import { BlockReuse, type ReuseHost } from './block-reuse.ts';
-import { Download, type DownloadHost } from './download.ts';
+import { BlockReuse, type ReuseDeps } from './block-reuse.ts';
+import { Download, type DownloadDeps } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf, serveIfOffered } from './file-state.ts';
@@ -26,20 +26,20 @@ import {
 import type { KnownCopies } from './known-copies.ts';
 import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
 import { PausedFiles } from './paused-files.ts';
-import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
+import { ReceivedDrafts, type ReceivedDraftsDeps } from './received-drafts.ts';
 import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
 import { sampleOf } from './sample-blocks.ts';
 import { FileSeeker } from './seeker.ts';
 import { SentDrafts } from './sent-drafts.ts';
-import { type ServingHost, servedBlock } from './served-block.ts';
+import { type ServingDeps, servedBlock } from './served-block.ts';
 import type { SharedFile } from './shared-file.ts';
 import { Speed } from './speed.ts';
 import { Upload } from './upload.ts';
 
-export interface ExchangeHost
-  extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'>,
-    ReuseHost {
+export interface ExchangeDeps
+  extends Pick<ReceivedDraftsDeps, 'accepts' | 'newBlobName'>,
+    ReuseDeps {
   readonly copies: KnownCopies;
   save(file: SharedFile): void;
   /** Calls `run` once the stored files with these roots are in the registry, and at once if they are. */
@@ -66,7 +66,7 @@ interface PeerState {
 export class BlockExchange {
   readonly sentDrafts: SentDrafts;
   readonly receivedDrafts: ReceivedDrafts;
-  readonly #host: ExchangeHost;
+  readonly #deps: ExchangeDeps;
   readonly #registry: FileRegistry;
   readonly #downloads = new DownloadQueue();
   readonly #peers = new Map<Peer, PeerState>();
@@ -74,16 +74,16 @@ export class BlockExchange {
   readonly #handedOut: HandedOut;
   readonly #reuse: BlockReuse;
   readonly #paused: PausedFiles;
-  readonly #serving: ServingHost;
-  readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
+  readonly #serving: ServingDeps;
+  readonly #requests: Pick<DownloadDeps, 'platform' | 'request' | 'cancel'>;
   #requestCount = 0;
   #isStopped = false;
 
-  constructor(host: ExchangeHost) {
-    const { platform, accepts, newBlobName } = host;
-    this.#host = host;
-    this.#registry = host.registry;
-    this.#activity = new TransferActivity(platform.clock, host.onChanged);
+  constructor(deps: ExchangeDeps) {
+    const { platform, accepts, newBlobName } = deps;
+    this.#deps = deps;
+    this.#registry = deps.registry;
+    this.#activity = new TransferActivity(platform.clock, deps.onChanged);
     this.#handedOut = new HandedOut(platform);
     this.#serving = {
       clock: platform.clock,
@@ -102,7 +102,7 @@ export class BlockExchange {
       cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
     };
     this.sentDrafts = new SentDrafts(platform, () => this.#peers.keys());
-    this.#reuse = new BlockReuse(host);
+    this.#reuse = new BlockReuse(deps);
     const watchDraft = (peer: Peer, size: number) => this.#reuse.watchDraft(peer, size);
     this.receivedDrafts = new ReceivedDrafts({
       ...this.#requests,
@@ -123,8 +123,8 @@ export class BlockExchange {
 
   addPeer(peer: Peer): void {
     const hasEnoughDownloads = () => this.#downloads.countFrom(peer) >= FILES_SOUGHT_MAX;
-    const { clock, transferLimits } = this.#host.platform;
-    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads, this.#host.copies);
+    const { clock, transferLimits } = this.#deps.platform;
+    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads, this.#deps.copies);
     const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon(), transferLimits);
     this.#peers.set(peer, { uploads: new Map(), seeker, requests });
     seeker.add(this.#registry.sharedWith(peer));
@@ -134,10 +134,10 @@ export class BlockExchange {
     this.#peers.delete(peer);
     this.#reuse.leafRequests.removePeer(peer);
     this.receivedDrafts.discard(peer);
-    setNoRoom(this.#registry.sharedWith(peer), peer, false, this.#host);
+    setNoRoom(this.#registry.sharedWith(peer), peer, false, this.#deps);
     for (const fileState of this.#registry.sharedWith(peer)) {
       fileState.partlyOn.delete(peer.device);
-      if (this.#removeSource(fileState, peer)) this.#host.onChanged(fileState.file.id);
+      if (this.#removeSource(fileState, peer)) this.#deps.onChanged(fileState.file.id);
     }
     this.#downloads.pumpSoon();
   }
@@ -173,7 +173,7 @@ export class BlockExchange {
     if (state === undefined) return;
     switch (frame.type) {
       case 'seek':
-        this.#host.whenLoaded(frame.roots, () => {
+        this.#deps.whenLoaded(frame.roots, () => {
           if (!this.#peers.has(peer)) return;
           for (const root of frame.roots) this.#answerSeek(peer, root, frame.all === 1);
         });
@@ -184,7 +184,7 @@ export class BlockExchange {
         this.#downloads.pumpSoon();
         break;
       case 'noRoom':
-        setNoRoom(this.#registry.ofRoot(frame.root), peer, true, this.#host);
+        setNoRoom(this.#registry.ofRoot(frame.root), peer, true, this.#deps);
         break;
       case 'request':
         this.#onRequest(peer, state, frame, via);
@@ -231,7 +231,7 @@ export class BlockExchange {
     const fileState = this.#registry.get(id);
     if (fileState === undefined || fileState.completeOn.has(device)) return;
     fileState.completeOn.add(device);
-    this.#host.onChanged(id);
+    this.#deps.onChanged(id);
   }
 
   /** [FILE-20] The devices (hex) that have confirmed a copy of the file. */
@@ -239,7 +239,7 @@ export class BlockExchange {
     const isConnected = (device: string) =>
       this.#registry.get(id)?.completeOn.has(device) === true &&
       [...this.#peers.keys()].some((peer) => peer.device === device);
-    return this.#host.copies.of(id, isConnected);
+    return this.#deps.copies.of(id, isConnected);
   }
 
   /** Connected devices send files in about the order of this number. Undefined if none sends this one, now or after others. */
@@ -275,7 +275,7 @@ export class BlockExchange {
     audiences: readonly string[],
     { block, data, proof }: ProvenBlock,
   ): Promise<boolean> {
-    const { platform, onChanged } = this.#host;
+    const { platform, onChanged } = this.#deps;
     const fileState = this.#registry.get(id);
     if (fileState === undefined) return true;
     const { file } = fileState;
@@ -314,8 +314,8 @@ export class BlockExchange {
     this.endDownload(fileState);
     serveIfOffered(fileState, audiences);
     this.announce(fileState.file);
-    this.#host.save(fileState.file);
-    this.#host.onChanged(id);
+    this.#deps.save(fileState.file);
+    this.#deps.onChanged(id);
   }
 
   endDownload(fileState: FileState): void {
@@ -332,7 +332,7 @@ export class BlockExchange {
 
   #answerSeek(peer: Peer, root: Bytes, isForAll: boolean): void {
     const known = this.#registry.ofRoot(root);
-    setNoRoom(known, peer, false, this.#host);
+    setNoRoom(known, peer, false, this.#deps);
     const served = known.filter(({ file }) => isServedTo(peer, file));
     for (const { file } of served)
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
@@ -346,11 +346,11 @@ export class BlockExchange {
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
     if (file.use.isInPlace)
-      this.#host
+      this.#deps
         .checkOriginal(file.id)
         .then(
           tellIfSame,
-          logOf(this.#host.platform, 'files').warning('An original was not checked.'),
+          logOf(this.#deps.platform, 'files').warning('An original was not checked.'),
         );
     else tellIfSame();
   }
@@ -358,12 +358,12 @@ export class BlockExchange {
   /** Announces the file again after a pause, because a device does not ask for a refused block again until then. */
   #onUnreadable(fileState: FileState): void {
     const { file } = fileState;
-    this.#host
+    this.#deps
       .checkOriginal(file.id)
-      .catch(logOf(this.#host.platform, 'files').warning('An original was not checked.'));
+      .catch(logOf(this.#deps.platform, 'files').warning('An original was not checked.'));
     if (fileState.isAnnouncing) return;
     fileState.isAnnouncing = true;
-    this.#host.platform.clock.after(UNREADABLE_PAUSE_MS, () => {
+    this.#deps.platform.clock.after(UNREADABLE_PAUSE_MS, () => {
       fileState.isAnnouncing = false;
       this.announce(fileState.file);
     });
@@ -382,7 +382,7 @@ export class BlockExchange {
       via.send({ type: 'proof', transfer, instead });
       return;
     }
-    const upload = uploads.get(via) ?? new Upload(via, this.#host.platform.transferLimits);
+    const upload = uploads.get(via) ?? new Upload(via, this.#deps.platform.transferLimits);
     uploads.set(via, upload);
     upload.request(
       transfer,
@@ -400,7 +400,7 @@ export class BlockExchange {
     const shown = () =>
       [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
     const before = shown();
-    const isNews = this.#host.copies.note(file, peer.device, all);
+    const isNews = this.#deps.copies.note(file, peer.device, all);
     if (all) {
       completeOn.add(peer.device);
       fileState.partlyOn.delete(peer.device);
@@ -422,7 +422,7 @@ export class BlockExchange {
       else this.#fetchSample(fileState, peer, audiences);
     }
     tellIfNoRoom(fileState, [peer]);
-    if (isNews || before !== shown()) this.#host.onChanged(file.id);
+    if (isNews || before !== shown()) this.#deps.onChanged(file.id);
   }
 
   /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */
@@ -443,7 +443,7 @@ export class BlockExchange {
     if (fileState.download !== undefined) return fileState.download;
     const { file, reads } = fileState;
     // With one source, the order does not matter. With several, a random start lets devices exchange blocks.
-    const [a = 0, b = 0, c = 0] = this.#host.platform.random.bytes(3);
+    const [a = 0, b = 0, c = 0] = this.#deps.platform.random.bytes(3);
     const start = this.#peers.size > 1 ? a * 65_536 + b * 256 + c : 0;
     const moved = { sinceMs: this.#now(), bytes: 0 };
     fileState.moved = moved;
@@ -470,11 +470,11 @@ export class BlockExchange {
         if (this.#registry.get(file.id)?.file === file) this.#onComplete(fileState);
       },
       onFailed: (download, cause) => {
-        logOf(this.#host.platform, 'files').error('A block could not be stored.', cause);
+        logOf(this.#deps.platform, 'files').error('A block could not be stored.', cause);
         this.#downloads.remove(download);
         reads.cancel();
         tellIfNoRoom(fileState, this.#peers.keys());
-        this.#host.onChanged(file.id);
+        this.#deps.onChanged(file.id);
       },
     });
   }
@@ -483,10 +483,10 @@ export class BlockExchange {
     fileState: FileState,
     target: Download['file'],
     start: number,
-    host: Partial<DownloadHost>,
+    deps: Partial<DownloadDeps>,
   ): Download {
     fileState.download = new Download(target, start, {
-      ...host,
+      ...deps,
       ...this.#requests,
       request: (peer, block) => {
         this.#activity.markActive(fileState);
@@ -503,8 +503,8 @@ export class BlockExchange {
     this.#downloads.pumpSoon();
     this.#registry.awaited.update(fileState);
     fileState.reads.update(fileState.file.held);
-    reportProgress(this.#host.platform.clock, fileState, {
-      save: () => this.#host.save(fileState.file),
+    reportProgress(this.#deps.platform.clock, fileState, {
+      save: () => this.#deps.save(fileState.file),
       announce: this.#peers.size > 1 ? announce : undefined,
     });
   }
@@ -515,16 +515,16 @@ export class BlockExchange {
     fileState.connectedHolders.clear();
     // Reads may have completed it. Only a file that this device offered is complete without being wanted.
     file.wanted = true;
-    this.#host.copies.save(file.id);
+    this.#deps.copies.save(file.id);
     if (file.use.usedMs > 0) file.use.usedMs = this.#now();
-    this.#host.onChanged(file.id);
-    this.#host.onDownloaded(file.id);
+    this.#deps.onChanged(file.id);
+    this.#deps.onDownloaded(file.id);
     fileState.moved = undefined;
     this.announce(file);
-    this.#host.save(file);
+    this.#deps.save(file);
   }
 
   #now(): number {
-    return this.#host.platform.clock.nowMs();
+    return this.#deps.platform.clock.nowMs();
   }
 }

@@ -40,7 +40,7 @@ export function isAutoDownloaded(size: number): boolean {
   return size <= AUTO_DOWNLOAD_BYTES_MAX;
 }
 
-export interface FileSettingsHost {
+export interface FileSettingsDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   /** Whether only this person's devices are in the pool (hex). */
@@ -51,13 +51,13 @@ export class StoredFileSettings {
   current: FileSettings;
   /** [FILE-23] So many files must stay that others come only on request. */
   isFull = false;
-  readonly #host: FileSettingsHost;
+  readonly #deps: FileSettingsDeps;
 
-  constructor(host: FileSettingsHost) {
-    const isPhone = host.platform.deviceKind === 'phone';
+  constructor(deps: FileSettingsDeps) {
+    const isPhone = deps.platform.deviceKind === 'phone';
     // Programs rely on an agent's downloads on any network, and no command changes this limit.
-    const isAgent = ['desktop', 'anchor'].includes(host.platform.deviceKind);
-    this.#host = host;
+    const isAgent = ['desktop', 'anchor'].includes(deps.platform.deviceKind);
+    this.#deps = deps;
     this.current = {
       cacheBytes: isPhone ? PHONE_CACHE_BYTES : CACHE_BYTES,
       askAboveBytes: isPhone ? PHONE_AUTO_DOWNLOAD_BYTES_MAX : AUTO_DOWNLOAD_BYTES_MAX,
@@ -67,7 +67,7 @@ export class StoredFileSettings {
   }
 
   async load(): Promise<void> {
-    const { store } = this.#host.platform;
+    const { store } = this.#deps.platform;
     const keys = [rowKeys.fileSettings, rowKeys.fileCacheFull];
     const [row, full] = await Promise.all(keys.map((key) => store.get(key)));
     this.isFull = full !== undefined;
@@ -83,7 +83,7 @@ export class StoredFileSettings {
     const { askAboveBytesByPool, ...limits } = settings;
     const row = { v: 1, ...limits, pools: Object.entries(askAboveBytesByPool) };
     if (rowShape(row) !== undefined) return false;
-    await this.#host.writer.put(rowKeys.fileSettings, encodeCbor(row));
+    await this.#deps.writer.put(rowKeys.fileSettings, encodeCbor(row));
     this.current = settings;
     return true;
   }
@@ -92,14 +92,14 @@ export class StoredFileSettings {
   async setFull(isFull: boolean): Promise<void> {
     if (isFull === this.isFull) return;
     this.isFull = isFull;
-    await this.#host.writer.put(rowKeys.fileCacheFull, isFull ? encodeCbor({ v: 1 }) : undefined);
+    await this.#deps.writer.put(rowKeys.fileCacheFull, isFull ? encodeCbor({ v: 1 }) : undefined);
   }
 
   /** [FILE-13] Whether a file of this size in this pool (hex) is downloaded without a request. */
   comesByItself(pool: string, size: number): boolean {
     const { cacheBytes, askAboveBytes, askAboveMeteredBytes, askAboveBytesByPool } = this.current;
-    if (this.#host.isOwnPool(pool)) return true;
-    if (size > askAboveMeteredBytes && this.#host.platform.network.isMetered?.()) return false;
+    if (this.#deps.isOwnPool(pool)) return true;
+    if (size > askAboveMeteredBytes && this.#deps.platform.network.isMetered?.()) return false;
     return size <= Math.min(cacheBytes, askAboveBytesByPool[pool] ?? askAboveBytes);
   }
 }

@@ -18,12 +18,12 @@ export function setNoRoom(
   files: Iterable<FileState>,
   peer: Peer,
   isLacking: boolean,
-  host: { onChanged(id: string): void },
+  deps: { onChanged(id: string): void },
 ): void {
   for (const { file, pools, withoutRoom } of files) {
     if (withoutRoom.has(peer) === isLacking || !audienceAmong(pools, peer)) continue;
     if (isLacking) withoutRoom.add(peer);
     else withoutRoom.delete(peer);
-    host.onChanged(file.id);
+    deps.onChanged(file.id);
   }
 }

@@ -24,7 +24,7 @@ export interface OfferedFile {
   readonly offeredMs?: number;
 }
 
-export interface OffersHost {
+export interface OffersDeps {
   readonly platform: Platform;
   readonly stores: FileStores;
   readonly registry: FileRegistry;
@@ -42,20 +42,20 @@ export interface OffersHost {
 }
 
 export class Offers {
-  readonly #host: OffersHost;
+  readonly #deps: OffersDeps;
   /** Offers that are not processed yet. */
   #pending: OfferedFile[] = [];
   #processing: Promise<void> | undefined;
 
-  constructor(host: OffersHost) {
-    this.#host = host;
+  constructor(deps: OffersDeps) {
+    this.#deps = deps;
   }
 
   /** Adds an offer. Resolves once it is processed, together with others that arrive meanwhile. */
   add(offer: OfferedFile): Promise<void> {
     this.#pending.push(offer);
     this.#processing ??= this.#process().catch(
-      logOf(this.#host.platform, 'files').warning('Offers of files were not processed.'),
+      logOf(this.#deps.platform, 'files').warning('Offers of files were not processed.'),
     );
     return this.#processing;
   }
@@ -67,22 +67,22 @@ export class Offers {
 
   /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
   register({ audience: pool, root, size }: OfferedFile): FileState | undefined {
-    const { registry } = this.#host;
+    const { registry } = this.#deps;
     const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
     if (fileState === undefined) return undefined;
     registry.addToPool(fileState, pool);
     // [FILE-5] An empty file is no secret, and no file is a secret from the person's own devices.
     const { file } = fileState;
-    const isServed = size === 0 || (file.complete && this.#host.isOwnPool(pool));
+    const isServed = size === 0 || (file.complete && this.#deps.isOwnPool(pool));
     if (isServed && !file.servedPools.has(pool)) {
       file.servedPools.add(pool);
-      this.#host.onServed(fileState);
+      this.#deps.onServed(fileState);
     }
     return fileState;
   }
 
   #newFile(root: Bytes, size: number): SharedFile {
-    const { stores, drafts } = this.#host;
+    const { stores, drafts } = this.#deps;
     const draft = drafts.take(fileId(root, size));
     const file = new SharedFile(root, size, draft?.blob ?? this.newBlobName(), stores);
     file.draft = draft;
@@ -91,7 +91,7 @@ export class Offers {
 
   /** Refuses a draft if a file of the same size is known here. It is most likely the same file, which need not come again. */
   async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
-    const { platform, registry, settings } = this.#host;
+    const { platform, registry, settings } = this.#deps;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
     if (!this.#fitsCache(pool, size) || this.#isFull(pool)) return false;
     if (!isStream) for (const { file } of registry.all()) if (file.size === size) return false;
@@ -99,14 +99,14 @@ export class Offers {
   }
 
   newBlobName(): string {
-    const { platform, stored } = this.#host;
+    const { platform, stored } = this.#deps;
     const name = toHex(platform.random.bytes(16));
     if (stored.hasUnread) stored.newBlobs.add(name);
     return name;
   }
 
   async #process(): Promise<void> {
-    const { platform, registry, settings, stored, load, onOffered } = this.#host;
+    const { platform, registry, settings, stored, load, onOffered } = this.#deps;
     let freeBytes: number;
     try {
       do {
@@ -148,20 +148,20 @@ export class Offers {
    * cannot hold up a photo.
    */
   #fitsCache(pool: string, bytes: number): boolean {
-    const { registry, settings, isOwnPool } = this.#host;
+    const { registry, settings, isOwnPool } = this.#deps;
     if (bytes <= SMALL_FILE_BYTES_MAX || isOwnPool(pool)) return true;
     return registry.awaited.bytes + bytes <= settings.current.cacheBytes;
   }
 
   #isFull(pool: string): boolean {
-    return this.#host.settings.isFull && !this.#host.isOwnPool(pool);
+    return this.#deps.settings.isFull && !this.#deps.isOwnPool(pool);
   }
 
   /** Free space for further automatic downloads, after those that are pending. */
   async #freeBytesLeft(): Promise<number> {
     // The blobs log their failure. It counts like a platform that does not report its space.
-    const freeBytes = await this.#host.platform.blobs.room().catch(() => undefined);
-    const { registry, drafts } = this.#host;
+    const freeBytes = await this.#deps.platform.blobs.room().catch(() => undefined);
+    const { registry, drafts } = this.#deps;
     const pending = registry.awaited.bytes + drafts.bytes;
     return (freeBytes ?? Number.POSITIVE_INFINITY) - FREE_BYTES_RESERVED - pending;
   }

@@ -13,7 +13,7 @@ import type { Platform } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { DRAFT_BLOCKS_MAX, DRAFT_BYTES_MIN, DRAFT_WAIT_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
-import { Download, type DownloadHost } from './download.ts';
+import { Download, type DownloadDeps } from './download.ts';
 import type { DraftBlocks } from './draft-blocks.ts';
 import { fileId } from './shared-file.ts';
 
@@ -27,7 +27,7 @@ export interface DraftGrowth {
   readonly isStream: boolean;
 }
 
-export interface ReceivedDraftsHost extends Pick<DownloadHost, 'request' | 'cancel'> {
+export interface ReceivedDraftsDeps extends Pick<DownloadDeps, 'request' | 'cancel'> {
   readonly platform: Platform;
   newBlobName(): string;
   /** Whether a file of this size from this device would come without a request. */
@@ -56,12 +56,12 @@ interface Draft {
 }
 
 export class ReceivedDrafts {
-  readonly #host: ReceivedDraftsHost;
+  readonly #deps: ReceivedDraftsDeps;
   /** A device has one draft at most. */
   readonly #drafts = new Map<Peer, Draft>();
 
-  constructor(host: ReceivedDraftsHost) {
-    this.#host = host;
+  constructor(deps: ReceivedDraftsDeps) {
+    this.#deps = deps;
   }
 
   /** What the drafts that are being downloaded may still add to the store. */
@@ -76,7 +76,7 @@ export class ReceivedDrafts {
     if (this.#drafts.get(peer)?.ended !== undefined) this.discard(peer);
     let draft = this.#drafts.get(peer);
     if (draft === undefined) {
-      const blob = this.#host.newBlobName();
+      const blob = this.#deps.newBlobName();
       draft = { id, size, blob, leaves: [], readyBlocks: 0, acceptedBytes: 0, state: 'open' };
       this.#drafts.set(peer, draft);
     }
@@ -89,7 +89,7 @@ export class ReceivedDrafts {
 
   /** [FILE-17] Stops a draft if enough of its blocks are here in other files. After the offer, they can be proven and copied. */
   async #stopIfKnown(peer: Peer, draft: Draft, leaves: Bytes): Promise<void> {
-    draft.isKnown ??= this.#host.watchDraft(peer, draft.size ?? DRAFT_BYTES_MIN);
+    draft.isKnown ??= this.#deps.watchDraft(peer, draft.size ?? DRAFT_BYTES_MIN);
     if (await draft.isKnown(leaves)) draft.download?.stop();
   }
 
@@ -105,7 +105,7 @@ export class ReceivedDrafts {
     // The file's last block is left out and fetched with its proof, so that there is always a proof for the draft's blocks.
     let blocks = 0;
     while (draft.download.file.held.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
-    const cancelTimer = this.#host.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));
+    const cancelTimer = this.#deps.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));
     draft.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
   }
 
@@ -149,8 +149,8 @@ export class ReceivedDrafts {
     download?.stop();
     download
       ?.written()
-      .then(() => this.#host.platform.blobs.remove(blob))
-      .catch(logOf(this.#host.platform, 'files').warning('A draft stays until the next start.'));
+      .then(() => this.#deps.platform.blobs.remove(blob))
+      .catch(logOf(this.#deps.platform, 'files').warning('A draft stays until the next start.'));
   }
 
   /** A file is checked against this device's limits once, and a stream whenever it has grown. */
@@ -161,7 +161,7 @@ export class ReceivedDrafts {
       if (addedBytes <= 0) return;
       draft.state = 'checking';
       const isStream = draft.size === undefined;
-      const isAccepted = await this.#host.accepts(peer, { size, addedBytes, isStream });
+      const isAccepted = await this.#deps.accepts(peer, { size, addedBytes, isStream });
       if (this.#drafts.get(peer) !== draft || draft.ended !== undefined) return;
       if (!isAccepted) return this.#refuse(draft);
       draft.state = 'open';
@@ -172,7 +172,7 @@ export class ReceivedDrafts {
   }
 
   #newDownload({ id, size = DRAFT_BLOCKS_MAX * BLOCK_BYTES, blob, leaves }: Draft): Download {
-    const { platform, request, cancel } = this.#host;
+    const { platform, request, cancel } = this.#deps;
     const blocks = Math.min(blockCount(size), DRAFT_BLOCKS_MAX);
     const target = {
       root: id,

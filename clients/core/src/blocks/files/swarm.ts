@@ -5,7 +5,7 @@ import { logOf } from '../../base/log.ts';
 import { DRAFT_BYTES_MIN } from '../limits.ts';
 import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
-import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
+import { type FileSettingsDeps, StoredFileSettings } from './file-settings.ts';
 import type { FileSource, StreamSource } from './file-source.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
 import { FileTotals, type Totals } from './file-totals.ts';
@@ -17,7 +17,7 @@ import { type OfferedFile, Offers } from './offers.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFile, StoredFiles } from './stored-files.ts';
 
-export interface SwarmHost extends FileSettingsHost {
+export interface SwarmDeps extends FileSettingsDeps {
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
@@ -31,7 +31,7 @@ export class Swarm {
   readonly exchange: BlockExchange;
   readonly settings: StoredFileSettings;
   readonly stored: StoredFiles;
-  readonly #host: SwarmHost;
+  readonly #deps: SwarmDeps;
   readonly #stores: FileStores;
   readonly #registry: FileRegistry;
   readonly #offers: Offers;
@@ -42,15 +42,15 @@ export class Swarm {
   #loading: Promise<void> | undefined;
   #stopped = false;
 
-  constructor(host: SwarmHost) {
-    const { platform, writer, isOwnPool, onChanged, onDownloaded } = host;
+  constructor(deps: SwarmDeps) {
+    const { platform, writer, isOwnPool, onChanged, onDownloaded } = deps;
     const { store, blobs } = platform;
     const registry = new FileRegistry(platform.clock);
-    this.#host = host;
+    this.#deps = deps;
     const totals = new FileTotals(writer);
     this.#stores = { store, writer, blobs, pages: new HashPages(store), totals };
     this.#registry = registry;
-    this.settings = new StoredFileSettings(host);
+    this.settings = new StoredFileSettings(deps);
     this.#copies = new KnownCopies(this.#stores, platform.clock);
     this.stored = new StoredFiles(this.#stores, registry, this.#copies);
     this.exchange = new BlockExchange({
@@ -87,7 +87,7 @@ export class Swarm {
 
   /** Loads the files that this device stores, or prepares for loading them one by one. All other methods need that. */
   load(): Promise<void> {
-    const { readsAllFiles = false } = this.#host.platform;
+    const { readsAllFiles = false } = this.#deps.platform;
     this.#loading ??= this.settings.load().then(() => this.stored.start(readsAllFiles));
     return this.#loading;
   }
@@ -115,7 +115,7 @@ export class Swarm {
   #whenLoaded(roots: readonly Bytes[], run: () => void): void {
     if (roots.every((root) => this.stored.isLoaded(root))) run();
     else
-      logOf(this.#host.platform, 'files').spawn(
+      logOf(this.#deps.platform, 'files').spawn(
         this.stored.load(roots).then(run),
         'Stored files were not read.',
       );
@@ -145,7 +145,7 @@ export class Swarm {
     const target = { blob, stores: this.#stores, onStored: draft?.onStored };
     let file: SharedFile | undefined;
     try {
-      file = await this.#trackWrite(importFile(this.#host.platform, { ...source, read }, target));
+      file = await this.#trackWrite(importFile(this.#deps.platform, { ...source, read }, target));
       return file;
     } finally {
       draft?.end(file);
@@ -174,7 +174,7 @@ export class Swarm {
       await file
         .removeContent()
         .catch(
-          logOf(this.#host.platform, 'files').warning('Unused content stays until the next start.'),
+          logOf(this.#deps.platform, 'files').warning('Unused content stays until the next start.'),
         );
       throw cause;
     }
@@ -187,7 +187,7 @@ export class Swarm {
       await before
         .removeContent()
         .catch(
-          logOf(this.#host.platform, 'files').warning('Unused content stays until the next start.'),
+          logOf(this.#deps.platform, 'files').warning('Unused content stays until the next start.'),
         );
     return known === undefined;
   }
@@ -219,7 +219,7 @@ export class Swarm {
       if (fileState === undefined) continue;
       fileState.completeOn.delete(device);
       for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
-      this.#host.onChanged(id);
+      this.#deps.onChanged(id);
     }
   }
 
@@ -234,7 +234,7 @@ export class Swarm {
     if (file?.use.offers.get(offer) !== 'unsent' || this.#stopped) return;
     file.use.offers.set(offer, 'sent');
     this.#save(file);
-    this.#host.onSent(id, poolOfOffer(offer));
+    this.#deps.onSent(id, poolOfOffer(offer));
   }
 
   /** Serves what this device has of a file, now and later, in a further pool. */
@@ -247,7 +247,7 @@ export class Swarm {
 
   /** These pools offer the file no more. Deletes it unless another one does. */
   async withdraw(id: string, pools: readonly string[]): Promise<void> {
-    this.#host.onWithdrawn?.();
+    this.#deps.onWithdrawn?.();
     const root = fromHex(id.slice(0, id.indexOf('/')));
     if (root && !this.stored.isLoaded(root)) await this.stored.load([root]);
     await this.#offers.settled();
@@ -333,19 +333,19 @@ export class Swarm {
     file.use.requests.add(requestKey(pool));
     if (file.complete) {
       // [FILE-5] If it is here from another pool, a feature may have a way to get the sample.
-      if (!file.servedPools.has(pool)) this.#host.onChanged(file.id);
+      if (!file.servedPools.has(pool)) this.#deps.onChanged(file.id);
       return;
     }
     file.wanted = true;
     file.use.isDeclined = false;
     file.use.isPaused = false;
-    file.use.usedMs = this.#host.platform.clock.nowMs();
+    file.use.usedMs = this.#deps.platform.clock.nowMs();
     this.#registry.awaited.update(fileState);
     for (const peer of fileState.connectedHolders) peer.score?.endRest('source');
     if (download?.hasUsableSource !== true || otherWay?.failure)
       this.exchange.endDownload(fileState);
     this.exchange.seek(pool, [fileState]);
-    this.#host.onChanged(file.id);
+    this.#deps.onChanged(file.id);
     // Remember the request across restarts, unless the disk is full.
     await this.#trackWrite(file.save()).catch(() => {});
   }
@@ -360,7 +360,7 @@ export class Swarm {
 
   /** Reads a part of a file, after downloading the blocks that are missing. Rejects if they do not arrive. */
   async read(id: string, offset: number, wanted: number): Promise<Bytes> {
-    const { clock, blobs } = this.#host.platform;
+    const { clock, blobs } = this.#deps.platform;
     const fileState = this.#registry.get(id);
     if (fileState === undefined || fileState.file.isLost || this.#stopped)
       throw new Error('the file was deleted');
@@ -385,7 +385,7 @@ export class Swarm {
     const file = this.file(id);
     if (file === undefined) return;
     Object.assign(file.use, { isKept, isOlderThanCache: false });
-    this.#host.onChanged(id);
+    this.#deps.onChanged(id);
     await this.#trackWrite(file.save());
   }
 
@@ -421,7 +421,7 @@ export class Swarm {
   /** The average speed of the file's download or, once it is complete, of its uploads; 0 if nothing was moved. */
   averageSpeed(id: string): number {
     const { bytes = 0, sinceMs = 0 } = this.#registry.get(id)?.moved ?? {};
-    return Math.round((bytes * 1000) / Math.max(1, this.#host.platform.clock.nowMs() - sinceMs));
+    return Math.round((bytes * 1000) / Math.max(1, this.#deps.platform.clock.nowMs() - sinceMs));
   }
 
   #downloadReads(fileState: FileState): void {
@@ -430,7 +430,7 @@ export class Swarm {
       this.exchange.endDownload(fileState);
       for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
       // A feature may have another way to get the blocks.
-      this.#host.onChanged(fileState.file.id);
+      this.#deps.onChanged(fileState.file.id);
     }
   }
 
@@ -442,7 +442,7 @@ export class Swarm {
     fileState.reads.update(file.held);
     if (!file.complete && !fileState.reads.isEmpty) this.#downloadReads(fileState);
     this.#registry.awaited.update(fileState);
-    this.#host.onChanged(file.id);
+    this.#deps.onChanged(file.id);
   }
 
   #trackWrite<T>(work: Promise<T>): Promise<T> {
@@ -455,7 +455,7 @@ export class Swarm {
   /** A failed save is repeated with the next change. */
   #save(file: SharedFile): void {
     this.#trackWrite(file.save()).catch(
-      logOf(this.#host.platform, 'files').warning('The state of a file was not saved.'),
+      logOf(this.#deps.platform, 'files').warning('The state of a file was not saved.'),
     );
   }
 }

@@ -61,5 +61,5 @@ export async function closeAccount(
 async function switchBackup(room: Room, value: 'on' | 'off'): Promise<void> {
   await room.writeSecond('setting', { v: 1, key: BACKUP_SETTING, value });
   const told = readBoxes(room);
-  await told.catch(logOf(room.host.platform, 'account').warning('The backup was not switched.'));
+  await told.catch(logOf(room.deps.platform, 'account').warning('The backup was not switched.'));
 }

@@ -12,7 +12,7 @@ import type { AlwaysOnNews } from './always-on-news.ts';
 import { DISK_LEFT_FREE_BYTES } from './limits.ts';
 import { type RankedFile, rankFiles } from './rank-files.ts';
 
-export interface DiskLimitHost {
+export interface DiskLimitDeps {
   readonly blobs: BlobPort;
   readonly limitBytes: number;
   /** Whether the files of pinned messages are deleted last. */
@@ -30,7 +30,7 @@ class DiskLimitError extends Error {
 export class DiskLimit {
   /** The port that the engine uses, which keeps to the limit. */
   readonly blobs: BlobPort;
-  readonly #host: DiskLimitHost;
+  readonly #deps: DiskLimitDeps;
   /** By blob; with writes that are running, and files that are being imported. */
   readonly #bytes = new Map<string, number>();
   /** By blob: the offsets that `#bytes` includes. A block may arrive again while its first write waits. */
@@ -52,9 +52,9 @@ export class DiskLimit {
   });
   readonly #turns = new Turns();
 
-  constructor(host: DiskLimitHost) {
-    const { blobs } = host;
-    this.#host = host;
+  constructor(deps: DiskLimitDeps) {
+    const { blobs } = deps;
+    this.#deps = deps;
     this.blobs = {
       read: (name, offset, length) => blobs.read(name, offset, length),
       flush: (name) => blobs.flush(name),
@@ -89,9 +89,9 @@ export class DiskLimit {
 
   /** A file that the person asks for counts as new. */
   onRequested(id: string): void {
-    this.#requestedMs.set(id, this.#host.engine().session.nowMs());
+    this.#requestedMs.set(id, this.#deps.engine().session.nowMs());
     if (this.#ranked !== undefined)
-      this.#ranked = rankFiles(this.#host.engine(), this.#requestedMs, this.#host);
+      this.#ranked = rankFiles(this.#deps.engine(), this.#requestedMs, this.#deps);
   }
 
   /** To be called when files, pools or messages have changed, but not before all pools are read. */
@@ -102,15 +102,15 @@ export class DiskLimit {
       this.#onRanked();
       const isOverLimit = !(await this.#makeRoom(0));
       if (isOverLimit && !this.#isOverLimit)
-        this.#host.report({ event: 'overLimit', ...this.#lastCopies() });
+        this.#deps.report({ event: 'overLimit', ...this.#lastCopies() });
       this.#isOverLimit = isOverLimit;
       await this.#chooseDownloads();
     });
   }
 
   async #measure(): Promise<void> {
-    const { blobs, limitBytes, storeBytes } = this.#host;
-    const engine = this.#host.engine();
+    const { blobs, limitBytes, storeBytes } = this.#deps;
+    const engine = this.#deps.engine();
     const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
       storeBytes(),
       blobs.room(),
@@ -123,7 +123,7 @@ export class DiskLimit {
       limitBytes - stored,
       this.#usedBytes + free - DISK_LEFT_FREE_BYTES,
     );
-    this.#ranked = rankFiles(engine, this.#requestedMs, this.#host);
+    this.#ranked = rankFiles(engine, this.#requestedMs, this.#deps);
   }
 
   #count(blob: string, bytes: number): void {
@@ -133,7 +133,7 @@ export class DiskLimit {
 
   /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it, or it is a last copy. */
   #stays(): (file: SharedFile | undefined) => boolean {
-    const engine = this.#host.engine();
+    const engine = this.#deps.engine();
     const rooms = [...engine.rooms.values()];
     const linked = new Set(
       engine
@@ -152,7 +152,7 @@ export class DiskLimit {
 
   /** What the person could save elsewhere to make room. */
   #lastCopies(): { lastCopyBytes?: number } {
-    const { swarm, rooms } = this.#host.engine();
+    const { swarm, rooms } = this.#deps.engine();
     const keepers = new FileKeepers(rooms);
     const lastCopyBytes = swarm
       .files()
@@ -165,7 +165,7 @@ export class DiskLimit {
   }
 
   #bytesForOthers(): number {
-    const staying = this.#host.engine().swarm.files().filter(this.#stays());
+    const staying = this.#deps.engine().swarm.files().filter(this.#stays());
     return staying.reduce(
       (left, { size, use }) => left - (use.isInPlace ? 0 : size),
       this.#capacityBytes,
@@ -184,7 +184,7 @@ export class DiskLimit {
 
   async #reserve(blob: string, offset: number, bytes: number): Promise<void> {
     if (this.#countIfFits(blob, offset, bytes)) return;
-    const { swarm } = this.#host.engine();
+    const { swarm } = this.#deps.engine();
     await this.#firstRanking;
     const download = swarm.files().find((file) => file.blob === blob);
     await this.#turns.run(async () => {
@@ -200,7 +200,7 @@ export class DiskLimit {
 
   /** Deletes files from the lowest rank up to the file `forId`. False if that is not enough. */
   async #makeRoom(bytes: number, forId?: string): Promise<boolean> {
-    const { swarm } = this.#host.engine();
+    const { swarm } = this.#deps.engine();
     const hasRoom = () => this.#usedBytes + bytes <= this.#capacityBytes;
     if (hasRoom()) return true;
     const stays = this.#stays();
@@ -214,7 +214,7 @@ export class DiskLimit {
   }
 
   async #chooseDownloads(): Promise<void> {
-    const { swarm, rooms } = this.#host.engine();
+    const { swarm, rooms } = this.#deps.engine();
     const stays = this.#stays();
     let leftBytes = this.#bytesForOthers();
     for (const ranked of this.#ranked ?? []) {
@@ -246,17 +246,17 @@ export class DiskLimit {
   }
 
   async #delete(ranked: RankedFile): Promise<void> {
-    const { swarm } = this.#host.engine();
+    const { swarm } = this.#deps.engine();
     const hadContent = swarm.file(ranked.id)?.bytesHeld !== 0;
     await swarm.dropContent(ranked.id);
     this.#requestedMs.delete(ranked.id);
-    if (hadContent) this.#host.report({ event: 'deleted', ...about(ranked) });
+    if (hadContent) this.#deps.report({ event: 'deleted', ...about(ranked) });
     else this.#reportSkipped(ranked);
   }
 
   #reportSkipped(ranked: RankedFile): void {
     if (!this.#skipped.has(ranked.id))
-      this.#host.report({ event: 'skipped', ...about(ranked), ...this.#lastCopies() });
+      this.#deps.report({ event: 'skipped', ...about(ranked), ...this.#lastCopies() });
     this.#skipped.add(ranked.id);
   }
 }

@@ -4,7 +4,7 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type BoardFrame, readBoardFrame } from '@rockpool/protocol/live';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
-import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { BoardActivity, BoardViewer } from './api.ts';
 import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
 
@@ -12,7 +12,7 @@ import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
 const BUFFERED_BYTES_MAX = 2 * BOARD_PREVIEW_BYTES_MAX;
 
 export class Activities {
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   readonly #onChanged: () => void;
   readonly #limit: MinuteLimit;
   readonly #frames = new Map<string, BoardFrame>();
@@ -22,10 +22,10 @@ export class Activities {
   #own: BoardFrame = { type: 'show' };
   #cancelPause: (() => void) | undefined;
 
-  constructor(host: TopicHost, onChanged: () => void) {
-    this.#host = host;
+  constructor(deps: TopicDeps, onChanged: () => void) {
+    this.#deps = deps;
     this.#onChanged = onChanged;
-    this.#limit = new MinuteLimit(host.clock, BOARD_FRAMES_PER_MINUTE_MAX);
+    this.#limit = new MinuteLimit(deps.clock, BOARD_FRAMES_PER_MINUTE_MAX);
   }
 
   /** Sets the other devices that view the board. The list is empty while the board is not open here. */
@@ -72,13 +72,13 @@ export class Activities {
 
   others(): readonly BoardViewer[] {
     return [...this.#frames].flatMap(([deviceId, { pointer, preview }]): BoardViewer[] => {
-      const user = this.#host.device(deviceId)?.user[1];
+      const user = this.#deps.device(deviceId)?.user[1];
       if (user === undefined || !this.#viewers.has(deviceId)) return [];
       const activity: BoardActivity = {
         ...(pointer && {
           pointer: [pointer[0] - BOARD_DISTANCE_MAX, pointer[1] - BOARD_DISTANCE_MAX],
         }),
-        ...(preview && this.#host.mayWrite(deviceId) && { preview }),
+        ...(preview && this.#deps.mayWrite(deviceId) && { preview }),
       };
       const isActive = activity.pointer !== undefined || activity.preview !== undefined;
       return isActive ? [{ deviceId, userId: toHex(user), ...activity }] : [];
@@ -87,15 +87,15 @@ export class Activities {
 
   #send(): void {
     if (this.#cancelPause !== undefined || this.#due.size === 0) return;
-    this.#cancelPause = this.#host.clock.after(BOARD_FRAME_PAUSE_MS, () => {
+    this.#cancelPause = this.#deps.clock.after(BOARD_FRAME_PAUSE_MS, () => {
       this.#endPause();
       this.#send();
     });
     for (const device of this.#due) {
-      const peer = this.#host.peers.get(device);
+      const peer = this.#deps.peers.get(device);
       if (peer !== undefined && peer.controlBufferedBytes > BUFFERED_BYTES_MAX) continue;
       this.#due.delete(device);
-      if (peer !== undefined) this.#host.send(peer, this.#own);
+      if (peer !== undefined) this.#deps.send(peer, this.#own);
     }
   }
 

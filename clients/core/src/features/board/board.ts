@@ -6,7 +6,7 @@ import { type ActionResult, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { notify } from '../../pool/live/notify.ts';
-import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 import { Activities } from './activities.ts';
 import type { BoardEvents, board, OpenBoard } from './api.ts';
 import { failed } from './api.ts';
@@ -26,7 +26,7 @@ export function start(): PartOf<typeof board> {
   return {
     pool: (room) => {
       const records = new BoardRecords(room);
-      const topic = room.topics.add('board', (host) => new Board(host, records));
+      const topic = room.topics.add('board', (deps) => new Board(deps, records));
       return {
         readers: [records],
         view: () => (topic.userIds.length > 0 ? { boardUserIds: topic.userIds } : {}),
@@ -43,7 +43,7 @@ export function start(): PartOf<typeof board> {
 class Board implements Topic {
   /** The people who view it on other devices. The same array until they change. */
   userIds: readonly string[] = [];
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   readonly #source: BoardRecords;
   readonly #activities: Activities;
   readonly #feeds = new Set<BoardFeed>();
@@ -51,10 +51,10 @@ class Board implements Topic {
   #written = { day: 0, bytes: 0 };
   #cancelCheck: (() => void) | undefined;
 
-  constructor(host: TopicHost, source: BoardRecords) {
-    this.#host = host;
+  constructor(deps: TopicDeps, source: BoardRecords) {
+    this.#deps = deps;
     this.#source = source;
-    this.#activities = new Activities(host, () => this.#tellViewers());
+    this.#activities = new Activities(deps, () => this.#tellViewers());
   }
 
   open(events: BoardEvents): ActionResult<OpenBoard> {
@@ -82,8 +82,8 @@ class Board implements Topic {
     updates: readonly Bytes[],
     write: (update: Bytes) => Promise<unknown>,
   ): Promise<ActionResult> {
-    const { mayWrite, self, serverMs } = this.#host;
-    if (!mayWrite(self)) return failed(this.#host.whyUnwritable());
+    const { mayWrite, self, serverMs } = this.#deps;
+    if (!mayWrite(self)) return failed(this.#deps.whyUnwritable());
     const fits = (it: Bytes) => it.length > 0 && it.length <= BOARD_UPDATE_BYTES_MAX;
     if (!updates.every((it) => it instanceof Uint8Array && fits(it))) return failed('BOARD_UPDATE');
     const added = updates.reduce((sum, { length }) => sum + length, 0);
@@ -126,29 +126,29 @@ class Board implements Topic {
   }
 
   #update(): void {
-    const { announced, isBlocked, device, self } = this.#host;
+    const { announced, isBlocked, device, self } = this.#deps;
     const isOpen = this.#feeds.size > 0;
     const viewers = [...announced().keys()].filter((it) => !isBlocked(it)).sort();
-    this.#host.announce(isOpen ? VIEWING : undefined);
+    this.#deps.announce(isOpen ? VIEWING : undefined);
     this.#activities.setViewers(isOpen ? viewers : []);
     if (!isOpen) this.#cancelCheck?.();
 
     const wanted = reuseIfEqual(this.#wanted, isOpen ? neighboursOf(self, viewers) : []);
     if (wanted !== this.#wanted) {
       this.#wanted = wanted;
-      this.#host.onWantedChanged();
+      this.#deps.onWantedChanged();
     }
     const users = viewers.flatMap((it) => device(it) ?? []).map(({ user }) => toHex(user[1]));
     const userIds = reuseIfEqual(this.userIds, [...new Set(users)]);
     if (userIds === this.userIds) return;
     this.userIds = userIds;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #tellViewers(): void {
     this.#cancelCheck?.();
     if (this.#feeds.size === 0) return;
-    this.#cancelCheck = this.#host.clock.after(BOARD_CHECK_MS, () => this.#tellViewers());
+    this.#cancelCheck = this.#deps.clock.after(BOARD_CHECK_MS, () => this.#tellViewers());
     const viewers = this.#activities.others();
     for (const feed of this.#feeds) {
       notify(

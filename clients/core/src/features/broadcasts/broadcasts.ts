@@ -8,7 +8,7 @@ import {
 } from '@rockpool/protocol/live';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { PartOf } from '../../engine/feature.ts';
-import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 import type {
   Broadcast,
   BroadcastOptions,
@@ -24,7 +24,7 @@ import { BroadcastSource } from './source.ts';
 export function start(): PartOf<typeof broadcasts> {
   return {
     pool: (room) => {
-      const topic = room.topics.add('broadcast', (host) => new Broadcasts(host));
+      const topic = room.topics.add('broadcast', (deps) => new Broadcasts(deps));
       return {
         view: () => (topic.view().length > 0 ? { broadcasts: topic.view() } : {}),
         isBusy: () => topic.isRunning,
@@ -38,7 +38,7 @@ export function start(): PartOf<typeof broadcasts> {
 }
 
 export class Broadcasts implements Topic {
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   /** By the device that is the source. */
   #announced = new Map<string, AnnouncedBroadcast>();
   /** By the id of the broadcast, in hex. */
@@ -46,8 +46,8 @@ export class Broadcasts implements Topic {
   #source: BroadcastSource | undefined;
   #view: readonly BroadcastView[] = [];
 
-  constructor(host: TopicHost) {
-    this.#host = host;
+  constructor(deps: TopicDeps) {
+    this.#deps = deps;
   }
 
   get isRunning(): boolean {
@@ -59,16 +59,16 @@ export class Broadcasts implements Topic {
   }
 
   start(options: BroadcastOptions): ActionResult<Broadcast> {
-    const host = this.#host;
+    const deps = this.#deps;
     if (this.#source !== undefined) return failed('BROADCAST_RUNNING');
-    if (!host.mayWrite(host.self)) return failed(host.whyUnwritable());
+    if (!deps.mayWrite(deps.self)) return failed(deps.whyUnwritable());
     const broadcast = announcementOf(
       options,
-      concatBytes(fromHex(prefixOf(host.self)) ?? new Uint8Array(0), host.random.bytes(8)),
+      concatBytes(fromHex(prefixOf(deps.self)) ?? new Uint8Array(0), deps.random.bytes(8)),
     );
     if (broadcast === undefined) return failed('BROADCAST_INVALID');
     const source = new BroadcastSource(
-      { ...host, onChanged: () => this.#update() },
+      { ...deps, onChanged: () => this.#update() },
       broadcast,
       options,
     );
@@ -90,11 +90,11 @@ export class Broadcasts implements Topic {
     this.#listeners.get(id)?.stop();
     const onEnded = () => {
       this.#listeners.delete(id);
-      this.#host.onWantedChanged();
+      this.#deps.onWantedChanged();
     };
-    const listener = new Listener({ ...this.#host, source, current, onEnded }, broadcast, events);
+    const listener = new Listener({ ...this.#deps, source, current, onEnded }, broadcast, events);
     this.#listeners.set(id, listener);
-    this.#host.onWantedChanged();
+    this.#deps.onWantedChanged();
     return succeeded({ stop: () => listener.stop(), report: (played) => listener.report(played) });
   }
 
@@ -128,7 +128,7 @@ export class Broadcasts implements Topic {
   }
 
   onMembersChanged(): void {
-    const { mayWrite, isBlocked, self } = this.#host;
+    const { mayWrite, isBlocked, self } = this.#deps;
     if (!mayWrite(self)) void this.#source?.end();
     for (const listener of this.#listeners.values())
       if (!mayWrite(listener.source) || isBlocked(listener.source)) listener.stop();
@@ -136,7 +136,7 @@ export class Broadcasts implements Topic {
   }
 
   #update(): void {
-    const { announced, mayWrite, isBlocked, self, changed } = this.#host;
+    const { announced, mayWrite, isBlocked, self, changed } = this.#deps;
     if (this.#source?.isEnded) this.#source = undefined;
     this.#announced = new Map();
     if (this.#source !== undefined) this.#announced.set(self, this.#source.announced);
@@ -158,14 +158,14 @@ export class Broadcasts implements Topic {
     const id = toHex(broadcast.id);
     const before = this.#view.find((it) => it.id === id && it.deviceId === deviceId);
     if (before) return before.listeners === listeners ? before : { ...before, listeners };
-    const user = this.#host.device(deviceId)?.user[1];
+    const user = this.#deps.device(deviceId)?.user[1];
     return {
       ...{ id, title, deviceId, relays, listeners },
       ...(audio && { audio }),
       ...(video && { video }),
       ...(broadcast.film === 1 && { isFilm: true }),
       userId: user ? toHex(user) : '',
-      isHere: deviceId === this.#host.self,
+      isHere: deviceId === this.#deps.self,
       isRecorded: broadcast.recorded === 1,
       isClosed: broadcast.closed === 1,
     };

@@ -10,7 +10,7 @@ import {
   type Place,
 } from '@rockpool/protocol/live';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
-import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import { Feed } from './feed.ts';
 import { InFlight } from './in-flight.ts';
 import {
@@ -28,7 +28,7 @@ import { Uplink } from './uplink.ts';
 
 export type Frame<T extends BroadcastFrame['type']> = Extract<BroadcastFrame, { type: T }>;
 
-export interface ChildrenHost extends TopicHost {
+export interface ChildrenDeps extends TopicDeps {
   readonly id: Bytes;
   readonly broadcast: Pick<AnnouncedBroadcast, 'audio' | 'film'>;
   /** How many children this device may have, if its uplink carries them. */
@@ -57,13 +57,13 @@ interface Child extends Audience, Pick<Frame<'ack'>, 'slots' | 'places' | 'weak'
 export class Children {
   readonly cache = new PacketCache();
   readonly uplink = new Uplink();
-  readonly #host: ChildrenHost;
+  readonly #deps: ChildrenDeps;
   readonly #children = new Map<LivePeer, Child>();
   readonly #joins: MinuteLimit;
 
-  constructor(host: ChildrenHost) {
-    this.#joins = new MinuteLimit(host.clock, JOINS_PER_MINUTE_MAX);
-    this.#host = host;
+  constructor(deps: ChildrenDeps) {
+    this.#joins = new MinuteLimit(deps.clock, JOINS_PER_MINUTE_MAX);
+    this.#deps = deps;
   }
 
   get devices(): readonly string[] {
@@ -71,7 +71,7 @@ export class Children {
   }
 
   get slots(): number {
-    return Math.min(this.#host.capacity(), this.uplink.copies(this.#host.clock.nowMs()));
+    return Math.min(this.#deps.capacity(), this.uplink.copies(this.#deps.clock.nowMs()));
   }
 
   /** The listeners below this device. Each number leaves room for this device itself. */
@@ -92,8 +92,8 @@ export class Children {
   /** The best places for a new listener, at this device or below it. */
   places(): readonly Place[] {
     const children = [...this.#children.values()];
-    const { depth } = this.#host.way();
-    const self = fromHex(this.#host.self);
+    const { depth } = this.#deps.way();
+    const self = fromHex(this.#deps.self);
     const rank = { free: depth, instead: depth + BROADCAST_DEPTH_MAX, none: undefined }[
       this.#placeFor(1).place
     ];
@@ -106,7 +106,7 @@ export class Children {
   }
 
   onSeek(peer: LivePeer, { slots }: Frame<'seek'>): void {
-    const { id, way } = this.#host;
+    const { id, way } = this.#deps;
     const { newest } = this.cache;
     if (newest === undefined) return;
     const { depth, loss } = way();
@@ -120,7 +120,7 @@ export class Children {
 
   /** The caller has checked the ticket. */
   onJoin(peer: LivePeer, join: Frame<'join'>): void {
-    const { id, clock } = this.#host;
+    const { id, clock } = this.#deps;
     if (this.#children.has(peer)) return;
     const slots = this.#counted(peer, join.slots);
     const { place, replaced } = this.#placeFor(slots);
@@ -136,7 +136,7 @@ export class Children {
     this.#children.set(peer, child);
     for (const packet of cached) feed.add(packet, heardMs);
     this.#sendDue(child);
-    this.#host.onWantedChanged();
+    this.#deps.onWantedChanged();
   }
 
   onAck(peer: LivePeer, frame: Frame<'ack' | 'got'>): void {
@@ -147,32 +147,32 @@ export class Children {
       const slots = this.#counted(peer, frame.slots);
       Object.assign(child, { slots, listeners, places, withGaps, withFewerPictures, weak });
     }
-    child.heardMs = this.#host.clock.nowMs();
+    child.heardMs = this.#deps.clock.nowMs();
     this.uplink.onAcked(child.inFlight.onAcked(frame.seq, child.heardMs));
     this.#sendDue(child);
   }
 
   remove(peer: LivePeer): void {
-    if (this.#children.delete(peer)) this.#host.onWantedChanged();
+    if (this.#children.delete(peer)) this.#deps.onWantedChanged();
   }
 
   forward(packet: SignedPacket): void {
     this.cache.add(packet);
     this.uplink.onPacket(packet.body.length);
     for (const child of this.#children.values()) {
-      child.feed.add(packet, this.#host.clock.nowMs());
+      child.feed.add(packet, this.#deps.clock.nowMs());
       this.#sendDue(child);
     }
   }
 
   /** To be called several times a second. */
   check(): void {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     const all = [...this.#children.values()];
     const heard = all.filter((child) => this.#silentMs(child) < CHILD_GONE_MS);
     // A child that is sent away needs another parent. If there is none, sound for all is better than pictures for some.
     const mayShed =
-      this.#host.broadcast.audio === undefined ||
+      this.#deps.broadcast.audio === undefined ||
       heard.some(({ slots }) => slots > 0) ||
       heard.every(({ inFlight }) => inFlight.queuedMs(nowMs) > CHILD_LAG_MS / 2);
     const isEachLagging = heard.every(({ feed }) => feed.isLagging(nowMs));
@@ -186,7 +186,7 @@ export class Children {
 
   stop(): void {
     for (const child of this.#children.values()) {
-      if (!child.feed.isLagging(this.#host.clock.nowMs()))
+      if (!child.feed.isLagging(this.#deps.clock.nowMs()))
         for (const packet of child.feed.rest()) this.#sendPacket(child, packet);
       this.#dismiss(child);
     }
@@ -194,7 +194,7 @@ export class Children {
 
   #feedFor({ after, picture }: Frame<'join'>, inFlight: InFlight) {
     const { cache } = this;
-    const waitMs = this.#host.broadcast.film ? FILM_PICTURE_WAIT_MS : PICTURE_WAIT_MS;
+    const waitMs = this.#deps.broadcast.film ? FILM_PICTURE_WAIT_MS : PICTURE_WAIT_MS;
     return { feed: new Feed(inFlight, waitMs), cached: cache.after(after, picture) };
   }
 
@@ -203,7 +203,7 @@ export class Children {
    * So does one on a weak path, whose own children get as few pictures as it does.
    */
   #placeFor(slots: number): { place: Frame<'offer'>['place']; replaced?: Child } {
-    if (this.slots === 0 || this.#host.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;
+    if (this.slots === 0 || this.#deps.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;
     const children = [...this.#children.values()];
     if (children.length < this.slots) return { place: 'free' };
     const silent = children.find(
@@ -215,35 +215,35 @@ export class Children {
   }
 
   #counted(peer: LivePeer, slots: number): number {
-    return this.#host.mayRelay(peer.device) ? slots : 0;
+    return this.#deps.mayRelay(peer.device) ? slots : 0;
   }
 
   #silentMs({ inFlight, heardMs }: Child): number {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     return Math.min(inFlight.lagMs(nowMs), nowMs - heardMs);
   }
 
   #sendDue(child: Child): void {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     for (let packet = child.feed.next(nowMs); packet; packet = child.feed.next(nowMs))
       this.#sendPacket(child, packet);
   }
 
   #sendPacket({ peer, inFlight }: Child, { seq, body, sig }: SignedPacket): void {
-    const { id, clock, way } = this.#host;
+    const { id, clock, way } = this.#deps;
     if (peer.controlBufferedBytes > CACHE_BYTES_MAX || inFlight.isFull) return;
     inFlight.onSent(seq, body.length, clock.nowMs());
     this.#send(peer, { type: 'packet', id, body, sig, ...way() });
-    this.#host.onSent(body.length);
+    this.#deps.onSent(body.length);
   }
 
   #dismiss({ peer }: Child, instead?: Bytes): void {
-    this.#send(peer, { type: 'leave', id: this.#host.id, ...(instead && { instead }) });
+    this.#send(peer, { type: 'leave', id: this.#deps.id, ...(instead && { instead }) });
     this.remove(peer);
   }
 
   #send(peer: LivePeer, frame: BroadcastFrame): void {
-    this.#host.send(peer, frame);
+    this.#deps.send(peer, frame);
   }
 }
 

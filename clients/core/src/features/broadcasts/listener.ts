@@ -11,7 +11,7 @@ import {
   ticketSignInput,
 } from '@rockpool/protocol/live';
 import { notify } from '../../pool/live/notify.ts';
-import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { ListenerEvents, ListenerStatus, Played } from './api.ts';
 import { Children, type Frame } from './children.ts';
 import {
@@ -27,7 +27,7 @@ import { Parent } from './parent.ts';
 import { Reception } from './reception.ts';
 import { mayRelay } from './relay-rule.ts';
 
-export interface ListenerHost extends TopicHost {
+export interface ListenerDeps extends TopicDeps {
   readonly source: string;
   /** Undefined once the source has ceased to announce it. */
   current(): AnnouncedBroadcast | undefined;
@@ -40,7 +40,7 @@ const PHONE_COPIES_MAX = 1;
 const SHOWN_SILENCE_MS = 1_500;
 
 export class Listener {
-  readonly #host: ListenerHost;
+  readonly #deps: ListenerDeps;
   readonly #broadcast: AnnouncedBroadcast;
   readonly #events: ListenerEvents;
   readonly #reception = new Reception();
@@ -62,38 +62,38 @@ export class Listener {
   #end: 'ended' | 'refused' | undefined;
   #cancelCheck: () => void;
 
-  constructor(host: ListenerHost, broadcast: AnnouncedBroadcast, events: ListenerEvents) {
+  constructor(deps: ListenerDeps, broadcast: AnnouncedBroadcast, events: ListenerEvents) {
     const [reception, { id }] = [this.#reception, broadcast];
-    const relays = (device: string) => mayRelay(host, broadcast, host.source, device);
-    this.#host = host;
+    const relays = (device: string) => mayRelay(deps, broadcast, deps.source, device);
+    this.#deps = deps;
     this.#broadcast = broadcast;
     this.#events = events;
     this.#children = new Children({
-      ...{ ...host, id, broadcast, mayRelay: relays },
-      capacity: () => (relays(host.self) && host.relayQuota.mayRelay ? this.#copiesMax() : 0),
+      ...{ ...deps, id, broadcast, mayRelay: relays },
+      capacity: () => (relays(deps.self) && deps.relayQuota.mayRelay ? this.#copiesMax() : 0),
       way: () => ({
         depth: reception.depth,
         delay: reception.wayMs,
         loss: Math.max(reception.lossPercent, reception.thinnedPercent),
       }),
-      onSent: (bytes) => host.relayQuota.add(bytes),
+      onSent: (bytes) => deps.relayQuota.add(bytes),
     });
     this.#parent = new Parent({
-      ...{ ...host, id, reception, mayRelay: relays },
-      places: () => host.current()?.places ?? [],
+      ...{ ...deps, id, reception, mayRelay: relays },
+      places: () => deps.current()?.places ?? [],
       slots: () => this.#children.slots,
       children: () => this.#children.devices,
       ticket: () => this.#ticket,
     });
-    this.#cancelCheck = host.clock.after(0, () => this.#check());
+    this.#cancelCheck = deps.clock.after(0, () => this.#check());
   }
 
   get source(): string {
-    return this.#host.source;
+    return this.#deps.source;
   }
 
   get wanted(): readonly string[] {
-    if (this.#needsTicket) return [this.#host.source];
+    if (this.#needsTicket) return [this.#deps.source];
     return [...this.#parent.wanted, ...this.#children.devices];
   }
 
@@ -104,7 +104,7 @@ export class Listener {
     this.#parent.stop();
     this.#children.stop();
     this.#tell();
-    this.#host.onEnded();
+    this.#deps.onEnded();
   }
 
   report(played: Played): void {
@@ -116,10 +116,10 @@ export class Listener {
     else if (frame.type === 'ack' || frame.type === 'got') this.#children.onAck(peer, frame);
     else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
     else if (frame.type === 'join')
-      void this.#onJoin(peer, frame).catch(this.#host.log.warning('A listener could not join.'));
+      void this.#onJoin(peer, frame).catch(this.#deps.log.warning('A listener could not join.'));
     else if (frame.type === 'leave') this.onPeerClosed(peer, frame.instead);
     else if (frame.type === 'offer' && !this.#needsTicket) this.#parent.onOffer(peer, frame);
-    else if (frame.type === 'ticket' && this.#needsTicket && peer.device === this.#host.source) {
+    else if (frame.type === 'ticket' && this.#needsTicket && peer.device === this.#deps.source) {
       this.#ticket = frame.sig;
       if (frame.sig === undefined) this.stop('refused');
     }
@@ -140,12 +140,12 @@ export class Listener {
   }
 
   #copiesMax(): number {
-    const { device, self } = this.#host;
+    const { device, self } = this.#deps;
     return device(self)?.kind === 'phone' ? PHONE_COPIES_MAX : BROADCAST_COPIES_MAX;
   }
 
   #check(): void {
-    const { clock, current } = this.#host;
+    const { clock, current } = this.#deps;
     this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
     // Packets may still be on their way when the announcement ends.
     if (current() === undefined && this.#parent.isCutOff) {
@@ -160,7 +160,7 @@ export class Listener {
   }
 
   #askForTicket(): void {
-    const { clock, peers, source, send } = this.#host;
+    const { clock, peers, source, send } = this.#deps;
     const peer = peers.get(source);
     if (peer === undefined || Math.abs(clock.nowMs() - this.#askedMs) < SEEK_SLOW_MS) return;
     this.#askedMs = clock.nowMs();
@@ -174,7 +174,7 @@ export class Listener {
       const device = fromHex(peer.device);
       if (device === undefined || join.ticket === undefined || this.#joining.has(peer)) return;
       this.#joining.add(peer);
-      const input = ticketSignInput(this.#host.pool, id, device);
+      const input = ticketSignInput(this.#deps.pool, id, device);
       const isValid = await this.#isSigned(input, join.ticket);
       if (!this.#joining.delete(peer) || !isValid || this.#end) return;
     }
@@ -185,7 +185,7 @@ export class Listener {
   #onPacket(peer: LivePeer, frame: Frame<'packet'>): void {
     if (!this.#parent.sends(peer) || this.#unchecked >= UNCHECKED_PACKETS_MAX) return;
     this.#unchecked++;
-    const input = packetSignInput(this.#host.pool, this.#broadcast.id, frame.body);
+    const input = packetSignInput(this.#deps.pool, this.#broadcast.id, frame.body);
     const checked = this.#isSigned(input, frame.sig);
     this.#checking = Promise.all([checked, this.#checking]).then(([isValid]) => {
       this.#unchecked--;
@@ -196,7 +196,7 @@ export class Listener {
   }
 
   async #isSigned(input: Bytes, sig: Bytes): Promise<boolean> {
-    const { crypto, device, source } = this.#host;
+    const { crypto, device, source } = this.#deps;
     const point = device(source)?.sign;
     if (point === undefined) this.stop();
     return point !== undefined && crypto.verifyP256(point, input, sig).catch(() => false);
@@ -207,7 +207,7 @@ export class Listener {
     if (!read.ok) return;
     const [{ id, video }, reception] = [this.#broadcast, this.#reception];
     const packet = signedPacket(read.value, frame, video !== undefined);
-    const isNew = reception.add(packet, this.#host.clock.nowMs());
+    const isNew = reception.add(packet, this.#deps.clock.nowMs());
     this.#parent.onPacket(peer, packet.seq);
     if (peer === this.#parent.peer) {
       reception.depth = Math.min(frame.depth + 1, BROADCAST_DEPTH_MAX);
@@ -216,7 +216,7 @@ export class Listener {
     }
     // [CAST-10] The parent holds further pictures back until it hears of this one.
     if (packet.lane === 'picture')
-      this.#host.send(peer, { type: 'got', id, seq: packet.seq } satisfies BroadcastFrame);
+      this.#deps.send(peer, { type: 'got', id, seq: packet.seq } satisfies BroadcastFrame);
     if (!isNew) return;
     this.#children.forward(packet);
     // The timer does this too, but browsers slow down the timers of hidden pages, and not their data channels.
@@ -227,7 +227,7 @@ export class Listener {
   }
 
   #ack(): void {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     const { peer } = this.#parent;
     if (peer === undefined || Math.abs(nowMs - this.#ackedMs) < CHECK_MS) return;
     this.#ackedMs = nowMs;
@@ -236,7 +236,7 @@ export class Listener {
     const { soundPercent = 100 - lossPercent, picturePercent = 100 - thinnedPercent } =
       this.#played;
     const { listeners, withGaps, withFewerPictures } = children.audience();
-    this.#host.send(peer, {
+    this.#deps.send(peer, {
       ...{ type: 'ack', id, seq, slots: children.slots, places: children.places() },
       listeners: listeners + 1,
       withGaps: withGaps + Number(soundPercent < SOUND_PERCENT_MIN),
@@ -246,7 +246,7 @@ export class Listener {
   }
 
   #tell(): void {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     const { arrivedMs, delayMs, lossPercent, thinnedPercent, wayMs, depth: hops } = this.#reception;
     const waiting = this.#needsTicket ? 'asking' : 'seeking';
     const state = this.#end ?? (nowMs - arrivedMs < SHOWN_SILENCE_MS ? 'playing' : waiting);

@@ -3,7 +3,7 @@
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { BroadcastFrame, Place } from '@rockpool/protocol/live';
-import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { Frame } from './children.ts';
 import { chooseParent, isExcused, type ParentOffer, type Standing } from './choose-parent.ts';
 import {
@@ -18,7 +18,7 @@ import {
 import type { Reception } from './reception.ts';
 import { Standbys } from './standbys.ts';
 
-export interface ParentHost extends TopicHost {
+export interface ParentDeps extends TopicDeps {
   readonly id: Bytes;
   readonly reception: Reception;
   mayRelay(device: string): boolean;
@@ -38,7 +38,7 @@ interface Joining {
 
 export class Parent {
   peer: LivePeer | undefined;
-  readonly #host: ParentHost;
+  readonly #deps: ParentDeps;
   readonly #standbys: Standbys;
   /** The offers of the newest round. */
   readonly #offers = new Map<LivePeer, ParentOffer & { readonly peer: LivePeer }>();
@@ -52,13 +52,13 @@ export class Parent {
   #cutOffMs: number | undefined;
   #cancelChoice: (() => void) | undefined;
 
-  constructor(host: ParentHost) {
-    this.#host = host;
-    this.#standbys = new Standbys(host);
+  constructor(deps: ParentDeps) {
+    this.#deps = deps;
+    this.#standbys = new Standbys(deps);
   }
 
   get isCutOff(): boolean {
-    const { clock, reception } = this.#host;
+    const { clock, reception } = this.#deps;
     return this.peer === undefined || clock.nowMs() - reception.arrivedMs > SILENCE_MS;
   }
 
@@ -73,7 +73,7 @@ export class Parent {
 
   /** To be called every CHECK_MS. */
   check(): void {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     const joining = this.#joining;
     const waitMs = JOIN_WAIT_MS + 2 * (joining?.peer.roundTripMs ?? 0);
     if (joining !== undefined && Math.abs(nowMs - joining.sinceMs) > waitMs) {
@@ -102,7 +102,7 @@ export class Parent {
       penalty: peer.score?.penalty('forwarder') ?? 0,
     });
     if (!this.isCutOff || frame.place === 'none') return;
-    this.#cancelChoice ??= this.#host.clock.after(OFFER_WAIT_MS, () => this.#choose());
+    this.#cancelChoice ??= this.#deps.clock.after(OFFER_WAIT_MS, () => this.#choose());
   }
 
   /** A device for which `sends` is true has sent a packet of the source. */
@@ -110,7 +110,7 @@ export class Parent {
     const [former, joining] = [this.peer, this.#joining];
     if (peer !== joining?.peer || seq <= joining.after) return;
     [this.peer, this.#joining] = [peer, undefined];
-    this.#host.reception.forgetLoss();
+    this.#deps.reception.forgetLoss();
     if (joining.blames) former?.score?.strike('forwarder');
     if (former !== undefined) this.#leave(former);
   }
@@ -141,17 +141,17 @@ export class Parent {
   }
 
   #seek(): void {
-    this.#soughtMs = this.#host.clock.nowMs();
-    this.#soughtDepth = this.#host.reception.depth;
+    this.#soughtMs = this.#deps.clock.nowMs();
+    this.#soughtDepth = this.#deps.reception.depth;
     this.#isRoundOpen = true;
     // Answers of distant devices arrive during the next round.
     if (!this.isCutOff) this.#offers.clear();
     else if (this.peer && this.#cutOffMs === this.#soughtMs) this.#offers.delete(this.peer);
-    for (const peer of this.#host.peers.values()) this.#ask(peer);
+    for (const peer of this.#deps.peers.values()) this.#ask(peer);
   }
 
   #ask(peer: LivePeer): void {
-    const { id, slots } = this.#host;
+    const { id, slots } = this.#deps;
     if (this.#isUsable(peer)) this.#send(peer, { type: 'seek', id, slots: slots() });
   }
 
@@ -161,7 +161,7 @@ export class Parent {
 
   #endRound(): void {
     this.#isRoundOpen = false;
-    const { reception, places, children } = this.#host;
+    const { reception, places, children } = this.#deps;
     const isUseful = ({ peer, place, depth, seq }: ParentOffer & { peer: LivePeer }) =>
       place !== 'none' &&
       !children().includes(peer.device) &&
@@ -173,7 +173,7 @@ export class Parent {
   }
 
   #choose(): void {
-    const { id, clock, reception, slots, ticket, children } = this.#host;
+    const { id, clock, reception, slots, ticket, children } = this.#deps;
     this.#cancelChoice?.();
     this.#cancelChoice = undefined;
     if (this.#joining !== undefined) return;
@@ -198,17 +198,17 @@ export class Parent {
     this.#offers.delete(peer);
     this.#joining = { peer, after: seq, sinceMs: clock.nowMs(), blames };
     this.#send(peer, { type: 'join', id, slots: slots(), ...known });
-    this.#host.onWantedChanged();
+    this.#deps.onWantedChanged();
   }
 
   #isUsable({ device, score }: LivePeer): boolean {
-    return this.#host.mayRelay(device) && !this.#forgers.has(device) && !score?.rests('forwarder');
+    return this.#deps.mayRelay(device) && !this.#forgers.has(device) && !score?.rests('forwarder');
   }
 
   #leave(peer: LivePeer): void {
-    this.#send(peer, { type: 'leave', id: this.#host.id });
+    this.#send(peer, { type: 'leave', id: this.#deps.id });
     this.#forget(peer);
-    this.#host.onWantedChanged();
+    this.#deps.onWantedChanged();
   }
 
   #forget(peer: LivePeer): void {
@@ -218,6 +218,6 @@ export class Parent {
   }
 
   #send(peer: LivePeer, frame: BroadcastFrame): void {
-    this.#host.send(peer, frame);
+    this.#deps.send(peer, frame);
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '@rockpool/protocol/live';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { notify } from '../../pool/live/notify.ts';
-import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { BroadcastOptions, MediaChunk } from './api.ts';
 import { failed } from './api.ts';
 import { Children } from './children.ts';
@@ -28,7 +28,7 @@ import {
 import { cutChunks, signedPacket } from './packets.ts';
 import { mayRelay } from './relay-rule.ts';
 
-export interface SourceHost extends TopicHost {
+export interface SourceDeps extends TopicDeps {
   /** `announced` has changed, or the broadcast has ended. */
   onChanged(): void;
 }
@@ -42,7 +42,7 @@ interface Ticket {
 export class BroadcastSource {
   announced: AnnouncedBroadcast;
   isEnded = false;
-  readonly #host: SourceHost;
+  readonly #deps: SourceDeps;
   readonly #options: Pick<BroadcastOptions, 'admit' | 'onStatus'>;
   readonly #children: Children;
   /** By device. Only devices of members are connected, so the pool's size limits it. */
@@ -58,17 +58,17 @@ export class BroadcastSource {
   #cancelSend: (() => void) | undefined;
   #cancelCheck: (() => void) | undefined;
 
-  constructor(host: SourceHost, broadcast: AnnouncedBroadcast, options: BroadcastOptions) {
-    this.#host = host;
+  constructor(deps: SourceDeps, broadcast: AnnouncedBroadcast, options: BroadcastOptions) {
+    this.#deps = deps;
     this.#options = options;
     this.announced = broadcast;
     this.#children = new Children({
-      ...host,
+      ...deps,
       id: broadcast.id,
       broadcast,
       capacity: () => BROADCAST_COPIES_MAX,
       way: () => ({ depth: 0, delay: 0, loss: 0 }),
-      mayRelay: (device) => mayRelay(host, broadcast, host.self, device),
+      mayRelay: (device) => mayRelay(deps, broadcast, deps.self, device),
       onSent: () => {},
     });
   }
@@ -88,7 +88,7 @@ export class BroadcastSource {
     if (!chunks.every((chunk) => this.#isValid(chunk))) return failed('BROADCAST_CHUNK');
     for (const chunk of chunks) this.#chunks.push({ ...chunk, data: Uint8Array.from(chunk.data) });
     const waiting = this.#chunks.reduce((sum, { data }) => sum + data.length, 0);
-    const sinceMs = Math.abs(this.#host.clock.nowMs() - this.#sentMs);
+    const sinceMs = Math.abs(this.#deps.clock.nowMs() - this.#sentMs);
     const pauseMs = this.announced.film ? FILM_PACKET_PAUSE_MS : PACKET_PAUSE_MS;
     if (sinceMs >= pauseMs || waiting >= BROADCAST_CHUNK_BYTES_MAX) this.#send();
     else this.#sendAfter(pauseMs - sinceMs);
@@ -102,8 +102,8 @@ export class BroadcastSource {
     this.isEnded = true;
     this.#cancelSend?.();
     this.#cancelCheck?.();
-    this.#host.announce();
-    this.#host.onChanged();
+    this.#deps.announce();
+    this.#deps.onChanged();
     await this.#sending;
     this.#children.stop();
     this.#tell();
@@ -116,7 +116,7 @@ export class BroadcastSource {
     else if (frame.type === 'join' && isAdmitted) this.#children.onJoin(peer, frame);
     else if (frame.type === 'leave') this.#children.remove(peer);
     else if (frame.type === 'askTicket')
-      void this.#answer(peer).catch(this.#host.log.warning('A listener got no answer.'));
+      void this.#answer(peer).catch(this.#deps.log.warning('A listener got no answer.'));
   }
 
   onPeerClosed(peer: LivePeer): void {
@@ -131,12 +131,12 @@ export class BroadcastSource {
 
   #sendAfter(delayMs: number): void {
     this.#cancelSend?.();
-    this.#cancelSend = this.#host.clock.after(delayMs, () => this.#send());
+    this.#cancelSend = this.#deps.clock.after(delayMs, () => this.#send());
   }
 
   /** [CAST-1] */
   #send(): void {
-    const time = Math.floor(this.#host.clock.nowMs());
+    const time = Math.floor(this.#deps.clock.nowMs());
     const cut = (track: MediaChunk['track']) =>
       cutChunks(this.#chunks.filter((chunk) => chunk.track === track));
     const sounds = cut('audio');
@@ -150,7 +150,7 @@ export class BroadcastSource {
   }
 
   #sendPacket(lane: 'sound' | 'picture', time: number, pieces: readonly Piece[]): void {
-    const [{ pool, sign }, { id, video }, counts] = [this.#host, this.announced, this.#counts];
+    const [{ pool, sign }, { id, video }, counts] = [this.#deps, this.announced, this.#counts];
     const index = ++counts[lane];
     const packet: Packet = { seq: counts.sound + counts.picture, time, pieces, [lane]: index };
     const body = encodeCbor(packet);
@@ -161,7 +161,7 @@ export class BroadcastSource {
   }
 
   #check(): void {
-    const { clock, announce } = this.#host;
+    const { clock, announce } = this.#deps;
     const nowMs = clock.nowMs();
     this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
     this.#children.check();
@@ -171,7 +171,7 @@ export class BroadcastSource {
     const { listeners } = this.#children.audience();
     this.announced = { ...this.announced, listeners, places: this.#children.places() };
     announce(encodeCbor(this.announced));
-    this.#host.onChanged();
+    this.#deps.onChanged();
   }
 
   #tell(): void {
@@ -182,7 +182,7 @@ export class BroadcastSource {
       copies: children.devices.length,
       isCongested: children.uplink.isCongested,
     };
-    this.#toldMs = this.#host.clock.nowMs();
+    this.#toldMs = this.#deps.clock.nowMs();
     notify(
       () => this.#options.onStatus?.(status),
       () => void this.end(),
@@ -191,13 +191,13 @@ export class BroadcastSource {
 
   /** [CAST-8] The listener asks until it gets an answer. */
   async #answer(peer: LivePeer): Promise<void> {
-    const { clock, send } = this.#host;
+    const { clock, send } = this.#deps;
     let ticket = this.#tickets.get(peer.device);
     if (ticket !== undefined && ticket.answeredMs === undefined) return;
     if (!ticket?.sig && clock.nowMs() - (ticket?.answeredMs ?? 0) >= REFUSAL_KEPT_MS) {
       this.#tickets.set(peer.device, {});
       const sig = await this.#decide(peer.device).catch(
-        this.#host.log.warning('A listener is refused, because asking has failed.'),
+        this.#deps.log.warning('A listener is refused, because asking has failed.'),
       );
       ticket = { sig, answeredMs: clock.nowMs() };
       this.#tickets.set(peer.device, ticket);
@@ -208,7 +208,7 @@ export class BroadcastSource {
   }
 
   async #decide(deviceId: string): Promise<Bytes | undefined> {
-    const { device, pool, sign } = this.#host;
+    const { device, pool, sign } = this.#deps;
     const asking = device(deviceId);
     if (asking === undefined) return undefined;
     const isAdmitted = await this.#options.admit?.({ userId: toHex(asking.user[1]), deviceId });

@@ -3,20 +3,20 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { Place } from '@rockpool/protocol/live';
-import type { TopicHost } from '../../pool/live/topic.ts';
+import type { TopicDeps } from '../../pool/live/topic.ts';
 import { SEEK_SLOW_MS, STANDBY_WAIT_MS, STANDBYS } from './limits.ts';
 
 /** While a listener is cut off, it tries so many at once. */
 const TRIED_MAX = 4;
 
 export class Standbys {
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   /** When each device was chosen, or has last offered a place. */
   readonly #chosen = new Map<string, number>();
   #addedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: TopicHost) {
-    this.#host = host;
+  constructor(deps: TopicDeps) {
+    this.#deps = deps;
   }
 
   get devices(): readonly string[] {
@@ -26,19 +26,19 @@ export class Standbys {
   add(device: string): void {
     const [oldest = ''] = this.#chosen.keys();
     if (this.#chosen.size >= TRIED_MAX) this.#chosen.delete(oldest);
-    this.#chosen.set(device, this.#host.clock.nowMs());
-    this.#host.onWantedChanged();
+    this.#chosen.set(device, this.#deps.clock.nowMs());
+    this.#deps.onWantedChanged();
   }
 
   /** Called after each round of offers. `useful` are the connected devices that could replace the parent. */
   update(useful: readonly string[], places: readonly Place[], isCutOff: boolean): void {
-    const { clock, random, peers, self } = this.#host;
+    const { clock, random, peers, self } = this.#deps;
     const nowMs = clock.nowMs();
     for (const [device, sinceMs] of this.#chosen) {
       if (useful.slice(0, STANDBYS).includes(device)) this.#chosen.set(device, nowMs);
       else if (Math.abs(nowMs - sinceMs) > STANDBY_WAIT_MS) {
         this.#chosen.delete(device);
-        this.#host.onWantedChanged();
+        this.#deps.onWantedChanged();
       }
     }
     const isEnough = isCutOff ? useful.length > 0 : useful.length >= STANDBYS;

@@ -15,7 +15,7 @@ import type { PartOf } from '../../engine/feature.ts';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import { relayCandidateOnly, withoutOwnAddresses } from '../../net/paths/hidden-address.ts';
 import { notify } from '../../pool/live/notify.ts';
-import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 import type { Call, CallEvents, Caller, CallMedia, CallSignal, calls } from './api.ts';
 import { failed } from './api.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from './limits.ts';
 import { Silences } from './silences.ts';
 
-interface CallHost extends TopicHost {
+interface CallDeps extends TopicDeps {
   paths(): IcePaths | undefined;
   hidesAddress(): boolean;
   isChat(): boolean;
@@ -54,7 +54,7 @@ export function start({ paths }: FeatureContext): PartOf<typeof calls> {
   return {
     pool: (room) => {
       const more = { ...addresses, isChat: () => room.authors.chatPeople !== undefined };
-      const call = room.topics.add('call', (host) => new PoolCall({ ...host, ...more }));
+      const call = room.topics.add('call', (deps) => new PoolCall({ ...deps, ...more }));
       return {
         view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
         isBusy: () => call.isJoined,
@@ -69,7 +69,7 @@ export function start({ paths }: FeatureContext): PartOf<typeof calls> {
 }
 
 class PoolCall implements Topic {
-  readonly #host: CallHost;
+  readonly #deps: CallDeps;
   readonly #limit: MinuteLimit;
   /** By device: the session that it last reported as left. */
   readonly #left = new Map<string, Bytes>();
@@ -79,10 +79,10 @@ class PoolCall implements Topic {
   #own: Own | undefined;
   #view: readonly Caller[] = [];
 
-  constructor(host: CallHost) {
-    this.#host = host;
-    this.#limit = new MinuteLimit(host.clock, CALL_SIGNALS_PER_MINUTE_MAX);
-    this.#silences = new Silences(host.clock, () => this.#update());
+  constructor(deps: CallDeps) {
+    this.#deps = deps;
+    this.#limit = new MinuteLimit(deps.clock, CALL_SIGNALS_PER_MINUTE_MAX);
+    this.#silences = new Silences(deps.clock, () => this.#update());
   }
 
   get isJoined(): boolean {
@@ -95,10 +95,10 @@ class PoolCall implements Topic {
 
   /** [CALL-1] */
   join(media: CallMedia, events: CallEvents): ActionResult<Call> {
-    const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#host;
+    const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#deps;
     const present = this.#others.filter(([device]) => !this.#silences.has(device));
     if (present.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
-    if (present.length === 0 && !mayWrite(self)) return failed(this.#host.whyUnwritable());
+    if (present.length === 0 && !mayWrite(self)) return failed(this.#deps.whyUnwritable());
     if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
     const own: Own = { announced: { ...announced, beat: 0 }, events, hidesAddress: hidesAddress() };
@@ -119,7 +119,7 @@ class PoolCall implements Topic {
 
   /** [CALL-5] The other person has hung up or declined. They may still be in the call with another device. */
   onPartnerEnded(): void {
-    if (this.#own !== undefined && this.#host.isChat() && this.#company().length === 0)
+    if (this.#own !== undefined && this.#deps.isChat() && this.#company().length === 0)
       this.#leave(this.#own, { end: 'left', reason: 'over' }, true);
   }
 
@@ -174,10 +174,10 @@ class PoolCall implements Topic {
   #signal(own: Own, connectionId: string, { kind, round, text }: CallSignal): void {
     const [device = '', other] =
       this.#partners().find((it) => connectionIdOf(own, ...it) === connectionId) ?? [];
-    const peer = this.#host.peers.get(device);
+    const peer = this.#deps.peers.get(device);
     if (own !== this.#own || other === undefined || peer === undefined) return;
     const hide = kind === 'candidate' ? relayCandidateOnly : withoutOwnAddresses;
-    const shown = this.#host.hidesAddress() ? hide(text) : text;
+    const shown = this.#deps.hidesAddress() ? hide(text) : text;
     if (shown === undefined || shown.length > SIGNAL_BODY_BYTES_MAX) return;
     const ends = { from: own.announced.session, to: other.session };
     this.#send(peer, { type: 'signal', ...ends, kind, round, text: utf8(shown) });
@@ -189,14 +189,14 @@ class PoolCall implements Topic {
 
   /** The partners for whom the call goes on. A silent one counts, because their sound may still arrive. */
   #company(): readonly (readonly [device: string, AnnouncedCaller])[] {
-    const { isChat, self } = this.#host;
+    const { isChat, self } = this.#deps;
     const isOwn = (device: string) => this.#userOf(device) === this.#userOf(self);
     return this.#partners().filter(([device]) => !(isChat() && isOwn(device)));
   }
 
   /** [CALL-5] */
   #watchAlone(own: Own): void {
-    const { clock, isChat } = this.#host;
+    const { clock, isChat } = this.#deps;
     if (this.#company().length > 0) {
       own.cancelAlone?.();
       own.cancelAlone = undefined;
@@ -212,14 +212,14 @@ class PoolCall implements Topic {
 
   /** [CALL-4] */
   #beat(own: Own, beat: number): void {
-    own.cancelBeat = this.#host.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
+    own.cancelBeat = this.#deps.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
     this.#announce(own, { beat });
   }
 
   #announce(own: Own, change: Partial<AnnouncedCaller>): void {
     if (own !== this.#own) return;
     own.announced = { ...own.announced, ...change };
-    this.#host.announce(encodeCbor(own.announced));
+    this.#deps.announce(encodeCbor(own.announced));
     this.#update();
   }
 
@@ -231,21 +231,21 @@ class PoolCall implements Topic {
       ...(!hasHungUp && { away: 1 }),
     };
     for (const [device] of this.#partners()) {
-      const peer = this.#host.peers.get(device);
+      const peer = this.#deps.peers.get(device);
       if (peer !== undefined) this.#send(peer, left);
     }
     this.#own = undefined;
     own.cancelState?.();
     own.cancelBeat?.();
     own.cancelAlone?.();
-    this.#host.announce();
+    this.#deps.announce();
     this.#notify(own, () => own.events.onState({ others: [], ...end }));
-    this.#host.onWantedChanged();
+    this.#deps.onWantedChanged();
     this.#update();
   }
 
   #update(): void {
-    const { announced, self, changed, isBlocked } = this.#host;
+    const { announced, self, changed, isBlocked } = this.#deps;
     const own = this.#own;
     const all = [...announced()].flatMap(([device, body]) => {
       const read = readCaller(body);
@@ -270,18 +270,18 @@ class PoolCall implements Topic {
       changed();
     }
     if (own === undefined) return;
-    const isNew = Math.abs(this.#host.serverMs() - own.announced.since) < CALL_RACE_MS;
+    const isNew = Math.abs(this.#deps.serverMs() - own.announced.since) < CALL_RACE_MS;
     const place = present.findIndex(([device]) => device === self);
     if (isNew && place >= CALL_DEVICES_MAX) this.#leave(own, { end: 'full' });
     else {
       this.#watchAlone(own);
-      this.#host.onWantedChanged();
+      this.#deps.onWantedChanged();
       this.#tell(own);
     }
   }
 
   #tell(own: Own): void {
-    const { clock, self, random, hidesAddress } = this.#host;
+    const { clock, self, random, hidesAddress } = this.#deps;
     own.cancelState?.();
     own.cancelState = clock.after(CALL_STATE_MS, () => this.#tell(own));
     // A new session replaces the connections, which were made for the other setting.
@@ -299,7 +299,7 @@ class PoolCall implements Topic {
     const joins = [own.announced, ...this.#partners().map(([, it]) => it)].map((it) => it.since);
     const [, secondMs] = joins.sort((a, b) => a - b);
     const lasted = secondMs !== undefined && {
-      lastedMs: Math.max(0, this.#host.serverMs() - secondMs),
+      lastedMs: Math.max(0, this.#deps.serverMs() - secondMs),
     };
     this.#notify(own, () => own.events.onState({ others, ...lasted }));
   }
@@ -310,7 +310,7 @@ class PoolCall implements Topic {
   }
 
   #userOf(device: string): string {
-    const user = this.#host.device(device)?.user[1];
+    const user = this.#deps.device(device)?.user[1];
     return user ? toHex(user) : '';
   }
 
@@ -319,7 +319,7 @@ class PoolCall implements Topic {
   }
 
   #send(peer: LivePeer, frame: CallFrame): void {
-    this.#host.send(peer, frame);
+    this.#deps.send(peer, frame);
   }
 }
 

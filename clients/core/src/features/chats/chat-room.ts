@@ -95,10 +95,10 @@ export class ChatRoom implements ChatPool {
   }
 
   get leftMs(): number {
-    const { host, ref, members, userId, isMember } = this.room;
+    const { deps, ref, members, userId, isMember } = this.room;
     const absent = isMember ? this.partner : userId;
     const end = absent && members.state.former?.findLast(({ user }) => toHex(user[1]) === absent);
-    return (end && host.chains.pool(ref)?.links[end.endedSeq]?.time) || 0;
+    return (end && deps.chains.pool(ref)?.links[end.endedSeq]?.time) || 0;
   }
 
   get waiting(): ChatMemo['waiting'] {
@@ -139,7 +139,7 @@ export class ChatRoom implements ChatPool {
   }
 
   get hasOpenInvite(): boolean {
-    return this.room.members.openInvites(this.room.host.session.nowMs()).length > 0;
+    return this.room.members.openInvites(this.room.deps.session.nowMs()).length > 0;
   }
 
   reaches(userId: Id): boolean {

@@ -54,11 +54,11 @@ export async function takeOverAlias(from: Room, chat: Room): Promise<void> {
 
 /** [CHAT-10] The shared pool may have got its mailbox after the chat was made. */
 export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise<void> {
-  const { parts, host } = chat.room;
-  if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !host.session.online) return;
+  const { parts, deps } = chat.room;
+  if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The box knows whether the partner has turned it off.
   await readBoxes(chat.room);
-  if (chat.hasChosenMailbox || !host.session.online) return;
+  if (chat.hasChosenMailbox || !deps.session.online) return;
   // A backup would also take what the two have written while there was none.
   const { backup: _backup, ...rest } = shared;
   for (const part of parts.values()) await part.onMadeFrom?.(rest);

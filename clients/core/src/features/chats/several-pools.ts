@@ -42,7 +42,7 @@ export class SeveralPools {
 /** Only if nobody has chosen one for the chat, and nothing there is old enough to be erased by it. */
 async function takeOverTimeLimit(from: Room, { room, isOpen, hasChosenTimeLimit }: ChatRoom) {
   const { keptDays } = from.rules.current;
-  const isYoung = room.host.session.nowMs() < (room.view().createdMs ?? 0) + keptDays * DAY_MS;
+  const isYoung = room.deps.session.nowMs() < (room.view().createdMs ?? 0) + keptDays * DAY_MS;
   if (isYoung && isOpen && room.isOwner && !hasChosenTimeLimit) await shortenTo(room, keptDays);
 }
 

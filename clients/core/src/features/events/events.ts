@@ -237,7 +237,7 @@ async function remind({ room, events, entry, of }: Found): Acted {
   const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
   const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
   // Two taps may fall on both sides of a period's end.
-  const wasSent = (await room.host.sent.find(idIn(period - 1))) !== undefined;
+  const wasSent = (await room.deps.sent.find(idIn(period - 1))) !== undefined;
   if (mentions.length === 0 || wasSent) return succeeded();
   const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };
   const write = await prepareMessage(room, options);

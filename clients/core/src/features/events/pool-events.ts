@@ -53,7 +53,7 @@ export class PoolEvents {
   }
 
   get nowMs(): number {
-    return this.#room.host.session.nowMs();
+    return this.#room.deps.session.nowMs();
   }
 
   readonly #isKept = ({ event, isUnpermitted }: MessageMarks) =>
@@ -205,7 +205,7 @@ export class PoolEvents {
 
   #readSoon(id: string, date: string): void {
     if (this.#months.has(`${id}/${monthOf(date)}`)) return;
-    const log = logOf(this.#room.host.platform, 'events');
+    const log = logOf(this.#room.deps.platform, 'events');
     log.spawn(this.#read(id, date), 'The answers to an event were not read.');
   }
 

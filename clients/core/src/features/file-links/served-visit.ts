@@ -7,9 +7,9 @@ import type { Platform } from '../../base/ports.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { Sender } from '../../net/sender.ts';
 import { VISIT_IDLE_MS, VISIT_READS_MAX } from './limits.ts';
-import { VisitConnection, type VisitConnectionHost } from './visit-connection.ts';
+import { VisitConnection, type VisitConnectionDeps } from './visit-connection.ts';
 
-export interface ServedVisitHost extends Pick<VisitConnectionHost, 'paths' | 'id' | 'send'> {
+export interface ServedVisitDeps extends Pick<VisitConnectionDeps, 'paths' | 'id' | 'send'> {
   readonly platform: Platform;
   readonly file: FileSource;
   /** Asked before each read. False ends the visit. */
@@ -22,7 +22,7 @@ export class ServedVisit {
   readonly connection: VisitConnection;
   /** The visitor has asked for content. */
   hasBegun = false;
-  readonly #host: ServedVisitHost;
+  readonly #deps: ServedVisitDeps;
   readonly #reads: { readonly offset: number; readonly length: number }[] = [];
   #sentBytes = 0;
   /** The part of `#sentBytes` that may not have left this device yet. */
@@ -31,11 +31,11 @@ export class ServedVisit {
   #isSending = false;
   #cancelIdle = () => {};
 
-  constructor(host: ServedVisitHost) {
-    const { name, size, mediaType: type } = host.file;
-    this.#host = host;
+  constructor(deps: ServedVisitDeps) {
+    const { name, size, mediaType: type } = deps.file;
+    this.#deps = deps;
     this.connection = new VisitConnection({
-      ...host,
+      ...deps,
       onOpen: () => {
         this.#restartIdleTimer();
         this.connection.channel?.send(encodeCbor({ name, size, type }));
@@ -48,7 +48,7 @@ export class ServedVisit {
       },
       onClose: () => {
         this.#cancelIdle();
-        host.onEnd(
+        deps.onEnd(
           this.#isDone || (this.hasBegun && this.#sentBytes - this.#bufferedBytes >= size),
         );
       },
@@ -78,7 +78,7 @@ export class ServedVisit {
       return channel.send(frame);
     };
     const outlet = { send, bufferedBytes: () => channel.bufferedBytes };
-    const sender = new Sender(outlet, this.#host.platform.transferLimits);
+    const sender = new Sender(outlet, this.#deps.platform.transferLimits);
     while (!this.connection.isClosed && sender.hasRoom) {
       const read = this.#reads.shift();
       if (read === undefined) break;
@@ -92,12 +92,12 @@ export class ServedVisit {
   }
 
   async #read(offset: number, length: number): Promise<Bytes | undefined> {
-    if (!this.#host.mayRead()) return undefined;
+    if (!this.#deps.mayRead()) return undefined;
     this.hasBegun = true;
-    return this.#host.file
+    return this.#deps.file
       .read(offset, length)
       .catch(
-        logOf(this.#host.platform, 'file-links').warning('The file of a link could not be read.'),
+        logOf(this.#deps.platform, 'file-links').warning('The file of a link could not be read.'),
       );
   }
 
@@ -105,7 +105,7 @@ export class ServedVisit {
   #restartIdleTimer(): void {
     this.#cancelIdle();
     if (this.connection.isClosed) return;
-    this.#cancelIdle = this.#host.platform.clock.after(VISIT_IDLE_MS, () =>
+    this.#cancelIdle = this.#deps.platform.clock.after(VISIT_IDLE_MS, () =>
       this.connection.close(),
     );
   }

@@ -10,7 +10,7 @@ import type { LinkPlatform } from './link-key.ts';
 
 const LABEL = 'file';
 
-export interface VisitConnectionHost extends Omit<ChannelEvents, 'onClose'> {
+export interface VisitConnectionDeps extends Omit<ChannelEvents, 'onClose'> {
   readonly platform: LinkPlatform;
   readonly paths: IcePaths;
   readonly id: Bytes;
@@ -22,7 +22,7 @@ export interface VisitConnectionHost extends Omit<ChannelEvents, 'onClose'> {
 
 export class VisitConnection {
   channel: Channel | undefined;
-  readonly #host: VisitConnectionHost;
+  readonly #deps: VisitConnectionDeps;
   readonly #connection: PeerConnection;
   readonly #cancelTimeout: () => void;
   /** Signals are sent and applied in order, so no candidate comes before its description. */
@@ -30,15 +30,15 @@ export class VisitConnection {
   #isClosed = false;
 
   /** With `visitor`, this side is the visitor. */
-  constructor(host: VisitConnectionHost, visitor?: Bytes) {
-    const { platform, paths, id: connection } = host;
-    this.#host = host;
+  constructor(deps: VisitConnectionDeps, visitor?: Bytes) {
+    const { platform, paths, id: connection } = deps;
+    this.#deps = deps;
     this.#cancelTimeout = platform.clock.after(CONNECT_TIMEOUT_MS, () => this.close());
     this.#connection = openConnection(platform.peers, paths, {
       onNegotiationNeeded: () => {},
       onCandidate: (candidate, mid) => {
         if (candidate !== '')
-          this.#inOrder(() => host.send({ type: 'candidate', connection, candidate, mid }));
+          this.#inOrder(() => deps.send({ type: 'candidate', connection, candidate, mid }));
       },
       onChannel: (channel, listen) => {
         if (this.channel !== undefined || channel.label !== LABEL) return channel.close();
@@ -52,7 +52,7 @@ export class VisitConnection {
     if (visitor === undefined) return;
     this.channel = this.#connection.createChannel(LABEL, this.#channelEvents());
     this.#inOrder(async () => {
-      await host.send({ type: 'offer', connection, visitor, sdp: await this.#describe() });
+      await deps.send({ type: 'offer', connection, visitor, sdp: await this.#describe() });
     });
   }
 
@@ -61,7 +61,7 @@ export class VisitConnection {
   }
 
   onSignal(signal: VisitSignal): void {
-    const { id: connection, send } = this.#host;
+    const { id: connection, send } = this.#deps;
     this.#inOrder(async () => {
       if (signal.type === 'candidate') {
         // A candidate that the platform refuses does not affect the connection.
@@ -80,7 +80,7 @@ export class VisitConnection {
     this.#isClosed = true;
     this.#cancelTimeout();
     this.#connection.close();
-    this.#host.onClose();
+    this.#deps.onClose();
   }
 
   async #describe(): Promise<Bytes> {
@@ -88,7 +88,7 @@ export class VisitConnection {
   }
 
   #channelEvents(): ChannelEvents {
-    const { onOpen, onMessage, onDrained } = this.#host;
+    const { onOpen, onMessage, onDrained } = this.#deps;
     return {
       onOpen: () => {
         this.#cancelTimeout();

@@ -74,8 +74,8 @@ export function previewToSend(
 }
 
 /** [REC-9] Images must leave room for the person's texts in what other devices take from one author in a day. */
-function mayAddImage({ entries, host }: Room): boolean {
-  const sinceMs = host.session.nowMs() - DAY_MS;
+function mayAddImage({ entries, deps }: Room): boolean {
+  const sinceMs = deps.session.nowMs() - DAY_MS;
   const recent = entries.fileEntries().filter(({ mine, timeMs }) => mine && timeMs > sinceMs);
   return recent.length < PREVIEW_IMAGES_PER_DAY_MAX;
 }

@@ -134,7 +134,7 @@ function editText(room: Room, entryId: Id, typed: string, sendId?: string): Acte
     if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
     const write = (rowsOf?: RecordBatch['rowsOf']) =>
       room.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
-    if (text !== entry.text) await revising(room, entry, room.host.sent.once(sendId, write));
+    if (text !== entry.text) await revising(room, entry, room.deps.sent.once(sendId, write));
     return succeeded();
   });
 }

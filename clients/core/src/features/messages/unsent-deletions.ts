@@ -21,8 +21,8 @@ export class UnsentDeletions implements RecordReader {
 
   add({ logKey, header: { kind, seq, ms } }: HeldRecord): void {
     if (kind !== 'retract') return;
-    const { members, deviceId, host } = this.#room;
-    if (members.deviceInUse(deviceOf(logKey), host.session.nowMs()) !== deviceId) return;
+    const { members, deviceId, deps } = this.#room;
+    if (members.deviceInUse(deviceOf(logKey), deps.session.nowMs()) !== deviceId) return;
     const before = this.#newest.get(logKey);
     if (before !== undefined && recordPlace(before.id)[1] >= seq) return;
     this.#newest.set(logKey, { id: entryId(logKey, seq), timeMs: ms });

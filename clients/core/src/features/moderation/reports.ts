@@ -5,7 +5,7 @@ import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
-import type { RecordsResult } from '../../records/logs/pool-log-host.ts';
+import type { RecordsResult } from '../../records/logs/pool-log-deps.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';

@@ -16,12 +16,12 @@ export interface Borrowed {
 }
 
 /** The partner (hex), if the pool is a chat in which they, or one of their devices, have not been yet. */
-export function unheardPartner({ authors, members, rules, programs, userId, host }: Room) {
+export function unheardPartner({ authors, members, rules, programs, userId, deps }: Room) {
   if (members.invitee !== undefined)
     return rules.current.history === 'all' ? toHex(members.invitee.entry.user[1]) : undefined;
   const partner = authors.chatPeople?.find((it) => it !== userId);
   const isUnheard = (id: string) =>
-    members.deviceInUse(id, host.session.nowMs()) === id &&
+    members.deviceInUse(id, deps.session.nowMs()) === id &&
     Object.keys(programs.view(id)).length === 0;
   const devices = [
     ...(members

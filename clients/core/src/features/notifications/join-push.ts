@@ -28,7 +28,7 @@ export class JoinPush {
   /** A node forgets the push when it stops, so each new connection leaves it again, like each change of the invites or the level. */
   update(): void {
     const { room, records } = this.#pool;
-    const { session, platform } = room.host;
+    const { session, platform } = room.deps;
     const record = records.of(room.deviceId);
     if (record?.target === undefined || !session.online) return;
     const basis = [room.members.openInvites(session.nowMs()), session.hello, record];
@@ -56,12 +56,12 @@ export class JoinPush {
 }
 
 /** How long the open invites of this person last. */
-function ownInvitesLastMs({ host, ref, members, userId }: Room): number {
-  const nowMs = host.session.nowMs();
+function ownInvitesLastMs({ deps, ref, members, userId }: Room): number {
+  const nowMs = deps.session.nowMs();
   const open = new Map(members.openInvites(nowMs).map(({ id, expiryMs }) => [id, expiryMs]));
   let lastMs = 0;
   for (const { envelope } of open.size > 0
-    ? (host.chains.pool(ref)?.links.toReversed() ?? [])
+    ? (deps.chains.pool(ref)?.links.toReversed() ?? [])
     : []) {
     const link = peekPoolStatement(envelope);
     if (!link.ok) continue;

@@ -144,7 +144,7 @@ function poolPart(
         return succeeded();
       },
       receivePushed: async (wires) => {
-        const wasOnline = room.host.session.online;
+        const wasOnline = room.deps.session.online;
         const { needsChains } = await room.peers.sync.receive(wires);
         return needsChains && !wasOnline ? failed('OFFLINE') : succeeded();
       },
@@ -180,7 +180,7 @@ function poolPart(
     },
     onMadeOwner: (userId) =>
       pushToOwner(client, pool, userId).catch(
-        logOf(room.host.platform, 'notifications').warning('A new owner has got no push.'),
+        logOf(room.deps.platform, 'notifications').warning('A new owner has got no push.'),
       ),
     onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),

@@ -52,7 +52,7 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
   const payload = encodePush({ message, says });
   const make = (target: Target) =>
     sealedPush(room, target, payload).catch(
-      logOf(room.host.platform, 'notifications').warning(
+      logOf(room.deps.platform, 'notifications').warning(
         'A member has published an invalid key for pushes.',
       ),
     );

@@ -78,7 +78,7 @@ export async function payloadFor(
     } as const;
     return encodePush({ message: about, subject: { is: 'added', count: 1 } });
   }
-  const log = logOf(room.host.platform, 'notifications');
+  const log = logOf(room.deps.platform, 'notifications');
   const withRecords = await carried
     .payloadFor(deviceId, entry, { message, call, subject })
     .catch(log.warning('A push goes without its records.'));
@@ -95,8 +95,8 @@ export function authorOfPush(room: Room, author = room.people.person(room.userId
   return truncate(author.name, DISPLAY_NAME_BYTES_MAX - end.length) + end;
 }
 
-function hasNamesake({ host }: Room): boolean {
-  return [...host.pools.values()].some(
+function hasNamesake({ deps }: Room): boolean {
+  return [...deps.pools.values()].some(
     (pool) => pool.isMember && pool.view().members.some((it) => it.isMe && it.distinctName),
   );
 }
@@ -136,8 +136,8 @@ export async function pushToSelf(
   return writer && record && sealedPush(room, { writer, record, wishes: record }, payload);
 }
 
-export function isChat({ host, ref, isOwn }: Room): boolean {
-  const chat = chatIn(host.chains.pool(ref)?.links ?? []);
+export function isChat({ deps, ref, isOwn }: Room): boolean {
+  const chat = chatIn(deps.chains.pool(ref)?.links ?? []);
   return !isOwn && chat !== undefined && !chat.opened;
 }
 

@@ -27,7 +27,7 @@ export async function prepareKeys(
     const { target: browser } = record;
     if (!prepared.has(room)) return;
     if (browser === undefined || wishes.level === 'none' || unusedKeys.has(browser)) continue;
-    const encrypt = await room.host.platform.crypto
+    const encrypt = await room.deps.platform.crypto
       .withSubtle?.((it) => preparePush(it, optionsFor(room, browser)))
       // An invalid key fails again when its push is made, and is logged then.
       .catch(() => undefined);
@@ -43,11 +43,11 @@ export function encryptFor(
   const encrypt = unusedKeys.get(browser);
   unusedKeys.delete(browser);
   prepared.delete(room);
-  return room.host.platform.crypto.withSubtle?.(
+  return room.deps.platform.crypto.withSubtle?.(
     (it) => encrypt?.(payload) ?? encryptPush(it, payload, optionsFor(room, browser)),
   );
 }
 
-function optionsFor({ host }: Room, browser: Browser) {
-  return { ...browser, salt: host.platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
+function optionsFor({ deps }: Room, browser: Browser) {
+  return { ...browser, salt: deps.platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
 }

@@ -153,8 +153,8 @@ export class PushSender {
 
   get #isBehind(): boolean {
     const { room } = this.#pool;
-    const { members, host } = room;
-    const parties = room.isOwn ? members.devicesInUse(host.session.nowMs()) : members.all().size;
+    const { members, deps } = room;
+    const parties = room.isOwn ? members.devicesInUse(deps.session.nowMs()) : members.all().size;
     return room.isMember && parties > 1 && hasUnreadBox(room);
   }
 
@@ -185,9 +185,9 @@ export class PushSender {
 
   /** [PUSH-16] Only another push can change what a closed browser shows, which is the pool's newest message. */
   onRevising(entry: Message, written: Promise<unknown>): void {
-    const { entries, host } = this.#pool.room;
+    const { entries, deps } = this.#pool.room;
     const isNewest = entries.newest().findLast(isTextOrFile)?.id === entry.id;
-    const isRecent = host.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
+    const isRecent = deps.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
     if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
     if (this.#isSilent(entry)) return;
     // A push that has not left yet is replaced or cancelled anyway.

@@ -15,7 +15,7 @@ const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 /** In `done`: the backup has opened. Only the run that opened it is told so. */
 const RESTORED = 'restored';
 
-type Host = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
+type Deps = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
 
 interface Restored {
   readonly isRestored?: true;
@@ -31,7 +31,7 @@ function wasGivenKeys(room: Room): boolean {
 }
 
 export class FirstSyncState {
-  readonly #host: Host;
+  readonly #deps: Deps;
   readonly #account: Account;
   readonly #key: string;
   #isRunning = false;
@@ -41,8 +41,8 @@ export class FirstSyncState {
   #knowsPools = false;
   #hasBegun = false;
 
-  constructor(host: Host, account: Account) {
-    this.#host = host;
+  constructor(deps: Deps, account: Account) {
+    this.#deps = deps;
     this.#account = account;
     this.#key = rowKeys.firstSync(account.user[1]);
   }
@@ -58,7 +58,7 @@ export class FirstSyncState {
   }
 
   async load(): Promise<void> {
-    const row = await this.#host.platform.store.get(this.#key);
+    const row = await this.#deps.platform.store.get(this.#key);
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     this.#isRunning = decoded?.ok === true;
     if (decoded?.ok) this.#done = new Set(decoded.value.done);
@@ -73,12 +73,12 @@ export class FirstSyncState {
 
   onValuesReceived(): void {
     this.#hasValues = true;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   onPoolsRead(): void {
     this.#knowsPools = true;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   end(): void {
@@ -87,7 +87,7 @@ export class FirstSyncState {
 
   /** Ends the first sync once nothing is missing. */
   check(restore: Restored): FirstSync | undefined {
-    const { rooms, pools, platform } = this.#host;
+    const { rooms, pools, platform } = this.#deps;
     const own = rooms.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
@@ -109,13 +109,13 @@ export class FirstSyncState {
 
   #noteCaughtUp({ isRestored, isLocked }: Restored): void {
     const before = this.#done.size;
-    for (const room of this.#host.rooms.values()) {
+    for (const room of this.#deps.rooms.values()) {
       const { id, isOwn, peers } = room;
       if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
       if (isLocked && wasGivenKeys(room)) this.#done.add(id);
     }
     if (isRestored) this.#done.add(RESTORED);
-    for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#host.pools.values() : []) {
+    for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#deps.pools.values() : []) {
       // What its mailbox lacks comes there with the next member, and the conversation says so.
       if (pool.isOwn || pool.view().mailbox?.isOn) this.#done.add(pool.id);
     }
@@ -125,7 +125,7 @@ export class FirstSyncState {
   #setRunning(isRunning: boolean): void {
     this.#isRunning = isRunning;
     const row = encodeCbor({ v: 1, done: [...this.#done].slice(-POOLS_DONE_MAX) });
-    this.#host.writer.putUnawaited(this.#key, isRunning ? row : undefined);
-    this.#host.changed();
+    this.#deps.writer.putUnawaited(this.#key, isRunning ? row : undefined);
+    this.#deps.changed();
   }
 }

@@ -16,7 +16,7 @@ import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 /** The bytes that a value needs beside its content: CBOR's lengths and the version. */
 const VALUE_OVERHEAD_BYTES = 16;
 
-export interface ValueSyncHost {
+export interface ValueSyncDeps {
   readonly values: SharedValues;
   /** A device has sent all that this one lacked. */
   onReceivedAll(): void;
@@ -31,16 +31,16 @@ interface Outbox {
 }
 
 export class ValueSync {
-  readonly #host: ValueSyncHost;
+  readonly #deps: ValueSyncDeps;
   readonly #peers = new Map<Peer, Outbox>();
 
-  constructor(host: ValueSyncHost) {
-    this.#host = host;
+  constructor(deps: ValueSyncDeps) {
+    this.#deps = deps;
   }
 
   addPeer(peer: Peer): void {
     this.#peers.set(peer, { unsent: new Map(), isAnswering: false });
-    const all = [...this.#host.values.sections].slice(0, SHARED_SECTIONS_MAX);
+    const all = [...this.#deps.values.sections].slice(0, SHARED_SECTIONS_MAX);
     const sections = all.map(([name, { digest }]) => [name, digest] as const);
     peer.send({ type: 'digests', sections });
   }
@@ -59,7 +59,7 @@ export class ValueSync {
   }
 
   onFrame(peer: Peer, frame: ChannelFrame): void {
-    const { values } = this.#host;
+    const { values } = this.#deps;
     const outbox = this.#peers.get(peer);
     if (outbox === undefined) return;
     if (frame.type === 'digests') {
@@ -72,8 +72,8 @@ export class ValueSync {
       outbox.isAnswering = true;
       this.pump(peer);
     } else if (frame.type === 'values') {
-      values.receive(frame.section, frame.values, peer.device).catch(this.#host.onStoreFailed);
-    } else if (frame.type === 'valuesSent') this.#host.onReceivedAll();
+      values.receive(frame.section, frame.values, peer.device).catch(this.#deps.onStoreFailed);
+    } else if (frame.type === 'valuesSent') this.#deps.onReceivedAll();
   }
 
   /** Sends as much as the channel has room for. */
@@ -96,7 +96,7 @@ export class ValueSync {
     const page: SharedValue[] = [];
     let bytes = 0;
     for (const key of keys) {
-      const value = this.#host.values.sections.get(section)?.values.get(key);
+      const value = this.#deps.values.sections.get(section)?.values.get(key);
       bytes += value === undefined ? 0 : sizeOf(value) + VALUE_OVERHEAD_BYTES;
       if (page.length > 0 && bytes > SHARED_VALUE_BYTES_MAX) break;
       keys.delete(key);

@@ -2,9 +2,9 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
-import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 
 /** A topic of the program itself, whose code is not in the engine. It may also use the connections for files. */
 export interface ProgramTopic extends Topic {
@@ -16,7 +16,7 @@ export interface ProgramTopic extends Topic {
   onExtraClosed(peer: LivePeer): void;
 }
 
-export interface ProgramTopicHost extends TopicHost {
+export interface ProgramTopicDeps extends TopicDeps {
   /** The connections for files to a device of `peers`. */
   files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
   /** Whether the servers report the device. */
@@ -41,7 +41,7 @@ export interface DeviceDescription {
 
 export interface PlatformWithTopics extends Platform {
   /** By name. Each is made once for each pool that opens, and may use its host only after that call. */
-  readonly topics?: Readonly<Record<string, (host: ProgramTopicHost) => ProgramTopic>>;
+  readonly topics?: Readonly<Record<string, (deps: ProgramTopicDeps) => ProgramTopic>>;
 }
 
 export const programTopics = { name: 'program-topics', actions: {} } as const;

@@ -1,16 +1,16 @@
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
-import type { TopicHost } from '../../pool/live/topic.ts';
+import type { TopicDeps } from '../../pool/live/topic.ts';
 import type { Room } from '../../pool/room.ts';
-import type { PlatformWithTopics, ProgramTopicHost, programTopics } from './api.ts';
+import type { PlatformWithTopics, ProgramTopicDeps, programTopics } from './api.ts';
 
 export function start({ platform }: FeatureContext): PartOf<typeof programTopics> {
   const { topics = {} }: PlatformWithTopics = platform;
   return {
     pool: (room) => {
       const all = Object.entries(topics).map(([name, create]) =>
-        room.topics.add(name, (host) => create(hostOf(room, host))),
+        room.topics.add(name, (deps) => create(depsOf(room, deps))),
       );
       const onBulkReady = (peer: Peer) => () => {
         for (const topic of all) topic.onBulkReady(peer);
@@ -29,11 +29,11 @@ export function start({ platform }: FeatureContext): PartOf<typeof programTopics
   };
 }
 
-export function hostOf(room: Room, host: TopicHost): ProgramTopicHost {
+export function depsOf(room: Room, deps: TopicDeps): ProgramTopicDeps {
   const { members, authors, deviceNames } = room;
-  const { mesh, session } = room.host;
+  const { mesh, session } = room.deps;
   return {
-    ...host,
+    ...deps,
     // The cast is safe, because the pool passes complete `Peer` objects to its topics.
     files: (peer) => peer as Peer,
     isOnline: (device) => mesh.isOnline(room.id, device),

@@ -47,7 +47,7 @@ class Receipts implements PoolPartOf<typeof receipts> {
   readonly #telling: Soon;
 
   constructor(room: Room, sharesSeen: () => boolean) {
-    const { platform } = room.host;
+    const { platform } = room.deps;
     this.#room = room;
     this.#sharesSeen = sharesSeen;
     // If this fails or is stopped, the next message that the person sees makes up for it.

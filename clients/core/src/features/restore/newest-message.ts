@@ -37,7 +37,7 @@ export async function readNewestMessage(
   const chain = chains.pool(ref);
   if (chain === undefined) return undefined;
   const members = new Members(chains, newestState(chain));
-  const room = { id, ref, members, scope, personKeys, self: account, host: engine };
+  const room = { id, ref, members, scope, personKeys, self: account, deps: engine };
   const box = new Box(mailbox, room, () => {}, ['key', 'records']);
   const records = (await readEnds(room, box)).flatMap((wire) => {
     const signed = decodeAnyRecord(wire.record);

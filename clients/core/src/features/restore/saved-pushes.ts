@@ -58,7 +58,7 @@ export class SavedPushes {
   async wakeMembers({ chain, box }: Visit, rooms: readonly Room[]): Promise<void> {
     const prepared = rooms.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
     // The list of a pool's online devices names this one too.
-    if (prepared.some(({ host, id, deviceId }) => !host.mesh.isOnline(id, deviceId)))
+    if (prepared.some(({ deps, id, deviceId }) => !deps.mesh.isOnline(id, deviceId)))
       await new Promise<void>((resolve) =>
         this.#engine.platform.clock.after(ONLINE_LIST_WAIT_MS, resolve),
       );
@@ -122,7 +122,7 @@ export class SavedPushes {
 }
 
 function isAnybodyOnline(room: Room): boolean {
-  const isOnline = (id: string) => room.host.mesh.isOnline(room.id, id) && !room.away.has(id);
+  const isOnline = (id: string) => room.deps.mesh.isOnline(room.id, id) && !room.away.has(id);
   const devices = room.view().members.flatMap((it) => it.devices);
   return devices.some(({ isThis, deviceId }) => !isThis && isOnline(deviceId));
 }

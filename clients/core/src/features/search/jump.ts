@@ -15,7 +15,7 @@ type JumpRoom = Pick<
   'entries' | 'entry' | 'logs' | 'message' | 'unread' | 'view' | 'keeping'
 >;
 
-export interface JumpHost {
+export interface JumpDeps {
   /** Whether the index of the pool is in memory. */
   hasIndex(): boolean;
   index(): SearchIndex;
@@ -27,7 +27,7 @@ export interface JumpHost {
 export async function jump(
   room: JumpRoom,
   to: JumpTarget,
-  host: JumpHost,
+  deps: JumpDeps,
 ): Promise<Id | undefined> {
   const entry = await entryOf(room, to);
   const wanted = entry?.id;
@@ -36,8 +36,8 @@ export async function jump(
   const { window } = room.entries;
   const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
   // A page that opens where it was left mostly wants one of the newest entries, and those need no index.
-  if (!isInView() && wanted !== undefined && !host.hasIndex()) await window.filled;
-  if (!isInView() && !host.isReplaced()) await showAround(room, host.index(), timeMs);
+  if (!isInView() && wanted !== undefined && !deps.hasIndex()) await window.filled;
+  if (!isInView() && !deps.isReplaced()) await showAround(room, deps.index(), timeMs);
   const { earlier, entries } = room.view();
   const isWanted = (it: Entry) => (wanted ? it.id === wanted : it.timeMs >= timeMs);
   return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;

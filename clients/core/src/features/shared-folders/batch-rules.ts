@@ -10,13 +10,13 @@ import {
   readFolderBatch,
   readFolderChanges,
 } from '@rockpool/protocol/live';
-import type { ProgramTopicHost } from '../program-topics/api.ts';
+import type { ProgramTopicDeps } from '../program-topics/api.ts';
 import { bytesOf } from './file-parts.ts';
 
-type Host = Pick<ProgramTopicHost, 'device' | 'knownDevice' | 'describe' | 'crypto' | 'pool'>;
+type Deps = Pick<ProgramTopicDeps, 'device' | 'knownDevice' | 'describe' | 'crypto' | 'pool'>;
 
-export function isWriter(host: Host, { writers }: FolderDefinition, device: string): boolean {
-  const user = host.knownDevice(device)?.user[1];
+export function isWriter(deps: Deps, { writers }: FolderDefinition, device: string): boolean {
+  const user = deps.knownDevice(device)?.user[1];
   return user !== undefined && (writers?.some((it) => equalBytes(it, user)) ?? true);
 }
 
@@ -25,7 +25,7 @@ export function isWriter(host: Host, { writers }: FolderDefinition, device: stri
  * wrote them, and `unconfirmed` if they may count later, or from another sender. Without `sender`, a writer has vouched for them.
  */
 export async function acceptedChanges(
-  host: Host,
+  deps: Deps,
   { id, definition }: { readonly id: string; readonly definition: FolderDefinition },
   sender: string | undefined,
   bytes: Bytes,
@@ -34,16 +34,16 @@ export async function acceptedChanges(
   if (!batch.ok) return batch.isNewer && 'newer';
   const { changes, sig } = batch.value;
   const author = toHex(batch.value.author);
-  const key = host.knownDevice(author)?.sign;
+  const key = deps.knownDevice(author)?.sign;
   if (key === undefined) return 'unconfirmed';
-  const signed = folderBatchSignInput(host.pool, bytesOf(id), changes);
-  if (!isWriter(host, definition, author)) return undefined;
-  if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
+  const signed = folderBatchSignInput(deps.pool, bytesOf(id), changes);
+  if (!isWriter(deps, definition, author)) return undefined;
+  if (!(await deps.crypto.verifyP256(key, signed, sig))) return undefined;
   // A removed device can still sign, so its batches count only if a current writer passes them on.
   const isVouchedFor =
     sender === undefined ||
-    (host.device(sender) !== undefined && isWriter(host, definition, sender));
-  if (host.describe(author).isRemoved && !isVouchedFor) return 'unconfirmed';
+    (deps.device(sender) !== undefined && isWriter(deps, definition, sender));
+  if (deps.describe(author).isRemoved && !isVouchedFor) return 'unconfirmed';
   const read = readFolderChanges(changes);
   return read.ok ? read.value : read.isNewer && 'newer';
 }
@@ -78,7 +78,7 @@ export function inBatches(changes: readonly FolderChange[]): readonly FolderChan
 
 /** Returns the batch for the folder with this id (hex). */
 export async function signedBatch(
-  { pool, self, sign }: Pick<ProgramTopicHost, 'pool' | 'self' | 'sign'>,
+  { pool, self, sign }: Pick<ProgramTopicDeps, 'pool' | 'self' | 'sign'>,
   folder: string,
   changes: Bytes,
 ): Promise<Bytes> {

@@ -23,9 +23,9 @@ type Step = FolderStep & Omit<ToldChange, 'setting' | 'wasStored'>;
 const GATHER_MS = 100;
 
 export function showLines(room: Room, stepIn: (record: HeldRecord) => FolderStep | undefined) {
-  const { members, host, authors } = room;
+  const { members, deps, authors } = room;
   const arrived = new WeakSet<Step>();
-  const isInUse = (device: string) => !!members.deviceInUse(device, host.session.nowMs());
+  const isInUse = (device: string) => !!members.deviceInUse(device, deps.session.nowMs());
   const showing = new Soon(room.scope, GATHER_MS, () => {
     const all = steps.all().toSorted((a, b) => compareKeys(a.key, b.key));
     const byFolder = [...Map.groupBy(all, ({ id }) => id).values()];

@@ -97,12 +97,12 @@ export class FolderRecords {
 
   /** The folders that some device in use or the backup keeps, by id. */
   folders(): ReadonlyMap<string, RecordedFolder> {
-    const { members, host, ignored, authors } = this.#room;
+    const { members, deps, ignored, authors } = this.#room;
     const folders = new Map<string, RecordedFolder>();
     const newest = new Map<string, Told>();
     // A device's word replaces what it said with its former keys.
     for (const told of this.#told.all().toSorted((a, b) => a.timeMs - b.timeMs)) {
-      const device = members.deviceInUse(told.device, host.session.nowMs());
+      const device = members.deviceInUse(told.device, deps.session.nowMs());
       if (device === undefined || ignored.isBlocked(authors.userOf(device) ?? '')) continue;
       newest.set(`${told.id} ${device}`, { ...told, device });
     }
@@ -199,7 +199,7 @@ export class FolderRecords {
 
   /** The ended folders whose files are still in the backup, and that this person can bring back. */
   ended(): readonly EndedFolder[] {
-    const nowMs = this.#room.host.session.nowMs();
+    const nowMs = this.#room.deps.session.nowMs();
     return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
       const untilMs = timeMs + IN_BACKUP.endedMs;
       if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];

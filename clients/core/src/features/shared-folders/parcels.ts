@@ -83,11 +83,11 @@ export class Parcels implements RecordReader {
   }
 
   isOwn({ device, to, root, size }: Parcel): boolean {
-    const { members, deviceId, authors, userId, host } = this.#room;
+    const { members, deviceId, authors, userId, deps } = this.#room;
     if (members.newestId(device) === deviceId) return true;
     // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
     const mayBeOwn = this.isGuest && to === undefined && authors.userOf(device) === userId;
-    return mayBeOwn && host.swarm.file(fileId(root, size))?.complete === true;
+    return mayBeOwn && deps.swarm.file(fileId(root, size))?.complete === true;
   }
 
   /** By the number of a copy. Only that copy's computer can confirm, and a guest's parcel only if it writes. */
@@ -125,9 +125,9 @@ export class Parcels implements RecordReader {
 
   /** Whether the mailbox is about to delete it for its age. */
   isOld({ timeMs }: Parcel, lifeShare = PARCEL_LIFE_SHARE): boolean {
-    const { rules, host } = this.#room;
+    const { rules, deps } = this.#room;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, rules.current.keptDays * DAY_MS || Infinity);
-    return host.session.nowMs() > timeMs + lifeMs * lifeShare;
+    return deps.session.nowMs() > timeMs + lifeMs * lifeShare;
   }
 
   add(record: HeldRecord): void {
@@ -163,7 +163,7 @@ export class Parcels implements RecordReader {
     if (!this.#room.logs.isDeleted(record)) return;
     // Another parcel may have the same file, and may not be read yet.
     const deleting = this.#room.allEntries().then(() => this.#deleteFile(body));
-    logOf(this.#room.host.platform, 'folders').spawn(deleting, 'A parcel was not deleted.');
+    logOf(this.#room.deps.platform, 'folders').spawn(deleting, 'A parcel was not deleted.');
   }
 
   cut(logKey: string, length: number): void {
@@ -179,14 +179,14 @@ export class Parcels implements RecordReader {
     content: ParcelContent,
     address?: { readonly to: readonly number[]; readonly thin?: 1 },
   ): Promise<void> {
-    const { host, id: pool } = this.#room;
-    const file = await host.swarm.importFile(packParcel(content));
+    const { deps, id: pool } = this.#room;
+    const file = await deps.swarm.importFile(packParcel(content));
     const { root, size } = file;
     const batches = content.batches.map((batch) => sha256Bytes(batch));
     try {
-      await host.swarm.whileOffering(file.id, async () => {
-        await host.swarm.shareFile([pool], file);
-        await host.swarm.setKept(file.id, true);
+      await deps.swarm.whileOffering(file.id, async () => {
+        await deps.swarm.shareFile([pool], file);
+        await deps.swarm.setKept(file.id, true);
         const body = { v: 1, folder: bytesOf(folder), root, size, batches } as const;
         await this.#room.writeSecond('parcel', { ...body, ...address });
       });
@@ -198,20 +198,20 @@ export class Parcels implements RecordReader {
 
   /** Begins to download the parcel. Undefined unless it is here. One that cannot be read is empty. */
   async open(parcel: Parcel): Promise<ParcelContent | undefined> {
-    const { files, host } = this.#room;
+    const { files, deps } = this.#room;
     const { size } = parcel;
     const id = fileId(parcel.root, size);
     if (files.ofEntry(parcel.id) === undefined) {
       // [FILE-8] Nobody here has asked for it.
-      if (((await host.platform.blobs.room()) ?? Infinity) < size + FREE_BYTES_RESERVED)
+      if (((await deps.platform.blobs.room()) ?? Infinity) < size + FREE_BYTES_RESERVED)
         return undefined;
       this.#offer(parcel);
       await files.fetch(parcel.id);
       // The cache must not take it before it is used. One for guests is never used up, and may outlast its sender.
-      if (parcel.to?.length !== 0) await host.swarm.setKept(id, true);
-    } else if (host.swarm.transferFacts(id)?.state === 'failed') await files.fetch(parcel.id);
+      if (parcel.to?.length !== 0) await deps.swarm.setKept(id, true);
+    } else if (deps.swarm.transferFacts(id)?.state === 'failed') await files.fetch(parcel.id);
     if (!files.hasCome(parcel.id)) return undefined;
-    const read = (offset: number, length: number) => host.swarm.read(id, offset, length);
+    const read = (offset: number, length: number) => deps.swarm.read(id, offset, length);
     const empty = { batches: [], files: new Map(), get: async () => undefined };
     try {
       return (await unpackParcel({ size, read })) ?? empty;
@@ -235,8 +235,8 @@ export class Parcels implements RecordReader {
   }
 
   isAway(device: string): boolean {
-    const { host, id, members } = this.#room;
-    return ['offline', 'unreachable'].includes(host.mesh.path(id, members.newestId(device)).path);
+    const { deps, id, members } = this.#room;
+    return ['offline', 'unreachable'].includes(deps.mesh.path(id, members.newestId(device)).path);
   }
 
   /** Writes the receipt, and deletes this device's copy. */

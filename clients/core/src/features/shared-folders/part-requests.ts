@@ -23,7 +23,7 @@ interface Lane {
   openBytes: number;
 }
 
-export interface RequestsHost {
+export interface RequestsDeps {
   readonly after: Clock['after'];
   send(frame: FolderFrame): void;
   openDirect(): void;
@@ -31,7 +31,7 @@ export interface RequestsHost {
 }
 
 export class PartRequests {
-  readonly #host: RequestsHost;
+  readonly #deps: RequestsDeps;
   /** Batches and the beginnings of files. They do not wait for the further blocks of large files. */
   readonly #first: Lane = { waiting: [], openBytes: 0 };
   readonly #further: Lane = { waiting: [], openBytes: 0 };
@@ -41,8 +41,8 @@ export class PartRequests {
   #isClosed = false;
   #cancelSilence: (() => void) | undefined;
 
-  constructor(host: RequestsHost) {
-    this.#host = host;
+  constructor(deps: RequestsDeps) {
+    this.#deps = deps;
   }
 
   /** Empty if the device lacks the part. Undefined if it sends more than `bytesMax`, or nothing. */
@@ -110,7 +110,7 @@ export class PartRequests {
   #awaitAnswers(): void {
     this.#cancelSilence?.();
     this.#cancelSilence =
-      this.#open.size === 0 ? undefined : this.#host.after(SILENCE_MS, () => this.#onSilence());
+      this.#open.size === 0 ? undefined : this.#deps.after(SILENCE_MS, () => this.#onSilence());
   }
 
   #onSilence(): void {
@@ -121,7 +121,7 @@ export class PartRequests {
   sendSoon(): void {
     if (this.#isSendDue) return;
     this.#isSendDue = true;
-    this.#host.after(0, () => {
+    this.#deps.after(0, () => {
       this.#isSendDue = false;
       this.#sendWaiting();
       if (this.#open.size === 0 || this.#cancelSilence === undefined) this.#awaitAnswers();
@@ -132,8 +132,8 @@ export class PartRequests {
     const parts = [...this.#openNext(this.#first), ...this.#openNext(this.#further)];
     if (parts.length === 0) return;
     const openBytes = this.#first.openBytes + this.#further.openBytes;
-    if (openBytes >= DIRECT_FROM_BYTES) this.#host.openDirect();
-    this.#host.send({ type: 'get', parts });
+    if (openBytes >= DIRECT_FROM_BYTES) this.#deps.openDirect();
+    this.#deps.send({ type: 'get', parts });
   }
 
   #openNext(lane: Lane) {
@@ -144,7 +144,7 @@ export class PartRequests {
       const [request] = lane.waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
-      if (names[2] !== FOLDER_PART.batch && this.#host.limits?.take('down', bytesMax) === false)
+      if (names[2] !== FOLDER_PART.batch && this.#deps.limits?.take('down', bytesMax) === false)
         break;
       lane.waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;

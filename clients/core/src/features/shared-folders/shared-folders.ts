@@ -8,13 +8,13 @@ import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
 import { BackupParcels } from './backup/backup-parcels.ts';
-import type { BackupHost } from './backup/copy.ts';
+import type { BackupDeps } from './backup/copy.ts';
 import { FolderRecords } from './folder-records.ts';
 import { Guest } from './guest/guest.ts';
 import { Parcels } from './parcels.ts';
 
 /** What an agent's folders use of a pool beside their topic. */
-export interface FolderMail extends BackupHost {
+export interface FolderMail extends BackupDeps {
   /** Hex. */
   readonly pool: string;
   readonly parcels: Parcels;
@@ -53,7 +53,7 @@ export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
 function mailboxFacts(engine: FeatureContext, room: Room): MailboxFacts {
   const offer = engine.view().me?.mailbox;
   const { files = {}, isFetching, trouble } = room.view().mailbox ?? {};
-  const isReached = room.host.session.online && trouble !== 'down' && !offer?.isDown;
+  const isReached = room.deps.session.online && trouble !== 'down' && !offer?.isDown;
   const isFull = (offer?.usedPercent ?? 0) >= MAILBOX_USED_PERCENT_MAX;
   return {
     files,

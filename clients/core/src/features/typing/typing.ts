@@ -3,7 +3,7 @@ import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
-import type { Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { Topic, TopicDeps } from '../../pool/live/topic.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { typing } from './api.ts';
@@ -36,7 +36,7 @@ export function start(
     },
     pool: (room) => {
       const isOn = () => isShared() && !room.isOwn && room.members.all().size <= TYPING_MEMBERS_MAX;
-      const topic = room.topics.add('typing', (host) => new Typing(host, room, isOn));
+      const topic = room.topics.add('typing', (deps) => new Typing(deps, room, isOn));
       topics.set(room, topic);
       return { view: () => topic.view(), onSent: () => topic.stop() };
     },
@@ -45,25 +45,25 @@ export function start(
 
 /** [LIVE-3] */
 class Typing implements Topic {
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   readonly #room: TypingRoom;
   readonly #isOn: () => boolean;
   #users: readonly Id[] = [];
   /** Set while this device announces that its person is typing. */
   #cancelEnd: (() => void) | undefined;
 
-  constructor(host: TopicHost, room: TypingRoom, isOn: () => boolean) {
-    this.#host = host;
+  constructor(deps: TopicDeps, room: TypingRoom, isOn: () => boolean) {
+    this.#deps = deps;
     this.#room = room;
     this.#isOn = isOn;
   }
 
   set(isTyping: boolean): void {
-    const host = this.#host;
-    if (isTyping && this.#isOn() && host.mayWrite(host.self)) {
+    const deps = this.#deps;
+    if (isTyping && this.#isOn() && deps.mayWrite(deps.self)) {
       this.#cancelEnd?.();
-      this.#cancelEnd = host.clock.after(TYPING_IDLE_MS, () => this.stop());
-      host.announce(encodeCbor({ v: 1 }));
+      this.#cancelEnd = deps.clock.after(TYPING_IDLE_MS, () => this.stop());
+      deps.announce(encodeCbor({ v: 1 }));
     } else this.stop();
   }
 
@@ -71,11 +71,11 @@ class Typing implements Topic {
     if (this.#cancelEnd === undefined) return;
     this.#cancelEnd();
     this.#cancelEnd = undefined;
-    this.#host.announce();
+    this.#deps.announce();
   }
 
   view(): { readonly typing?: readonly Id[] } {
-    const { announced, mayWrite, isBlocked } = this.#host;
+    const { announced, mayWrite, isBlocked } = this.#deps;
     const { authors, userId } = this.#room;
     const users = [...announced()]
       .filter(([device]) => mayWrite(device) && !isBlocked(device))
@@ -87,7 +87,7 @@ class Typing implements Topic {
   }
 
   onAnnounced(): void {
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   /** The topic has announcements only. */

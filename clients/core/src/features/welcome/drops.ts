@@ -108,7 +108,7 @@ export class WelcomeDrops {
   }
 
   async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
-    const { logs, host } = this.#parts.room;
+    const { logs, deps } = this.#parts.room;
     const kept = this.#kept;
     const byTag = this.#logKeysByTag(invite);
     const unchecked = new Map<string, Position>();
@@ -126,7 +126,7 @@ export class WelcomeDrops {
     }
     if (unchecked.size === 0) return [];
     const records = await logs.reader.readAt([...unchecked.values()]);
-    const lifeMs = Math.max(1, Math.floor(invite.expiry - host.session.nowMs()));
+    const lifeMs = Math.max(1, Math.floor(invite.expiry - deps.session.nowMs()));
     const isFilled = this.#isFilled(invite);
     const marks: MailboxItem[] = [];
     for (const record of records) {

@@ -38,7 +38,7 @@ export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolea
   if (findFormerMember(room.members.state, room.self.user)) await box.look();
   const invite = inviteWithKey(room, link.pub);
   if (invite === undefined) return true;
-  const { platform } = room.host;
+  const { platform } = room.deps;
   const secrets: Secrets[number][] = [];
   const open = openerOf(platform, invite, async (sealed) => {
     const secret = await platform.crypto.open?.(link, sealed, secretInfo(invite));
@@ -64,7 +64,7 @@ export async function fetchSharedWelcome(parts: Parts, isLastTry: boolean): Prom
   if (!isListed() || shared.isRead) return true;
   const find = async (sealed: Bytes) =>
     shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
-  const isTaken = await read(parts, invite, openerOf(room.host.platform, invite, find));
+  const isTaken = await read(parts, invite, openerOf(room.deps.platform, invite, find));
   // A room that is closing takes no records.
   if ((isTaken || isLastTry) && !room.scope.isClosed)
     await shareSecrets(room, invite.seq, shared.secrets);

@@ -35,10 +35,10 @@ export interface Invite {
 /** By their links. Each message makes a pass over all welcomes, which would otherwise cost an HMAC for each log and invite. */
 const readInvites = new WeakMap<object, Invite>();
 
-const statesOf = ({ host, ref }: Room) => host.chains.pool(ref)?.states ?? [];
+const statesOf = ({ deps, ref }: Room) => deps.chains.pool(ref)?.states ?? [];
 
-export function inviteAt({ host, ref }: Room, seq: number): Invite | undefined {
-  const link = host.chains.pool(ref)?.links[seq];
+export function inviteAt({ deps, ref }: Room, seq: number): Invite | undefined {
+  const link = deps.chains.pool(ref)?.links[seq];
   if (link === undefined) return undefined;
   if (readInvites.has(link)) return readInvites.get(link);
   const peeked = peekPoolStatement(link.envelope);
@@ -74,7 +74,7 @@ export function inviteWithKey(room: Room, key: Bytes): Invite | undefined {
 function invitesWithWelcome(parts: Parts) {
   const { room } = parts;
   if (!parts.switch.isOn || room.authors.chatPeople !== undefined) return [];
-  return room.members.openInvites(room.host.session.nowMs());
+  return room.members.openInvites(room.deps.session.nowMs());
 }
 
 /** The invites to whose welcomes records may be added now. Adding people one by one must not displace a link that is posted. */
@@ -84,7 +84,7 @@ export function invitesToFill(parts: Parts): readonly Invite[] {
     .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
     .flatMap(({ id }) => inviteWithId(room, id) ?? [])
-    .filter((it) => it.expiry > room.host.session.nowMs() && !hasAnybodyEndedSince(room, it))
+    .filter((it) => it.expiry > room.deps.session.nowMs() && !hasAnybodyEndedSince(room, it))
     .reverse();
 }
 
@@ -108,7 +108,7 @@ export function leaversSince(room: Room, invite: Invite): readonly Ref[] {
 
 /** Whoever has left by themselves could join again with the link, so its welcome tells them nothing that is kept from them. */
 function wasAnybodyRemovedSince(room: Room, invite: Invite): boolean {
-  const { chains } = room.host;
+  const { chains } = room.deps;
   const chain = chains.pool(room.ref);
   return endedSince(room, invite).some(({ user, endedSeq }) => {
     const end = chain && membershipChange(chain, endedSeq);
@@ -118,12 +118,12 @@ function wasAnybodyRemovedSince(room: Room, invite: Invite): boolean {
 }
 
 function hasAnybodyEndedSince(room: Room, invite: Invite): boolean {
-  const { members, host } = room;
+  const { members, deps } = room;
   const then = statesOf(room)[invite.seq];
   if (then === undefined || wasAnybodyRemovedSince(room, invite)) return true;
   const people = [...members.state.members.map(({ user }) => user), ...leaversSince(room, invite)];
   return people.some((user) => {
-    const chain = host.chains.user(user);
+    const chain = deps.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
     const link = chain?.links[seq];
     if (link === undefined || seq <= (findMember(then, user)?.userHead[0] ?? -1)) return false;
@@ -144,7 +144,7 @@ export function givesHistory({ rules, keeping }: Room, { hides }: Invite): boole
 export function isOver({ room, box }: Parts, { hash, seq, expiry }: Invite): boolean {
   const { invites, members } = room.members.state;
   const entry = invites.find((it) => equalBytes(it.hash, hash));
-  const nowMs = room.host.session.nowMs();
+  const nowMs = room.deps.session.nowMs();
   if (entry === undefined || expiry <= nowMs) return true;
   if (entry.usesLeft > 0) return false;
   const withStatus = new Set(box.ofKind('status').map(({ account }) => toHex(account)));

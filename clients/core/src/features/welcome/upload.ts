@@ -75,7 +75,7 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
 
 /** [WEL-6] How long the welcome may have it from now on. */
 function lifeMsOf({ room }: Parts, invite: Invite, { layer, record, message }: Content): number {
-  const leftMs = Math.floor(invite.expiry - room.host.session.nowMs());
+  const leftMs = Math.floor(invite.expiry - room.deps.session.nowMs());
   if (layer !== 'headers' && room.logs.isDeleted(record)) return 0;
   if (message === undefined) return leftMs;
   if (!givesHistory(room, invite) || room.logs.isDeleted(message)) return 0;
@@ -84,7 +84,7 @@ function lifeMsOf({ room }: Parts, invite: Invite, { layer, record, message }: C
 
 async function put(parts: Parts, invite: Invite, due: readonly Due[]): Promise<void> {
   const { room, box, keys, counts } = parts;
-  const { platform } = room.host;
+  const { platform } = room.deps;
   // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
   const key = await keys.forSealing(FOR_ALL);
   const secret = platform.random.bytes(SECRET_BYTES);

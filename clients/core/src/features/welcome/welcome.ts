@@ -148,10 +148,10 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   }
 
   get #mayHaveWork(): boolean {
-    const { members, host, isMember, isPassive } = this.#room;
+    const { members, deps, isMember, isPassive } = this.#room;
     const { parts } = this.#box;
     if (!isMember || isPassive || !parts.switch.isOn) return false;
-    return members.openInvites(host.session.nowMs()).length > 0 || welcomesIn(parts.box).size > 0;
+    return members.openInvites(deps.session.nowMs()).length > 0 || welcomesIn(parts.box).size > 0;
   }
 
   #writeAfter(delayMs: number): void {

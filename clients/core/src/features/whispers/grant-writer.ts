@@ -58,11 +58,11 @@ export class GrantWriter {
 
   /** The whispers in `all` that some device of this member (hex) may be unable to open. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
-    const { host, members, authors, peers } = this.#room;
+    const { deps, members, authors, peers } = this.#room;
     const member = members.all().get(other);
-    const chain = member && host.chains.user(member.entry.user);
+    const chain = member && deps.chains.user(member.entry.user);
     if (member === undefined || chain === undefined) return [];
-    const nowMs = host.session.nowMs();
+    const nowMs = deps.session.nowMs();
     const devices = [...member.devices.keys()].filter(
       (it) => members.deviceInUse(it, nowMs) === it,
     );

@@ -28,7 +28,7 @@ export class PersonGrants {
   /** All whispers and grants must have been read. What the servers do not allow now stays due. */
   async writeDue(): Promise<void> {
     const room = this.#room;
-    const { session } = room.host;
+    const { session } = room.deps;
     const isDue = ({ position, timeMs = 0, tag }: OpenedWhisper) =>
       deviceOf(position[0]) === room.deviceId &&
       session.nowMs() < timeMs + MAILBOX_ITEM_LIFE_MAX_MS &&
@@ -41,10 +41,10 @@ export class PersonGrants {
 
   async #write(user: string, whispers: readonly OpenedWhisper[]): Promise<void> {
     const room = this.#room;
-    const { members, host } = room;
-    const { crypto, random } = host.platform;
+    const { members, deps } = room;
+    const { crypto, random } = deps.platform;
     const to = members.all().get(user)?.entry.user;
-    if (to === undefined || (await host.chains.refreshUser(to)) !== 'ok') return;
+    if (to === undefined || (await deps.chains.refreshUser(to)) !== 'ok') return;
     const found = await room.personKeys.lookUp([to]);
     const devices = [...(members.all().get(user)?.devices ?? [])];
     const mayBeRemoved =
@@ -66,7 +66,7 @@ export class PersonGrants {
 
   /** Resolves with the whispers that it may open. */
   async open(record: HeldRecord): Promise<readonly Position[]> {
-    const { authors, userId, deviceId, personKeys, host } = this.#room;
+    const { authors, userId, deviceId, personKeys, deps } = this.#room;
     const [body, author = ''] = [secondBodyOf(record), authors.authorOf(record)];
     if (body?.kind !== 'personGrant') return [];
     if (author === userId) this.#written.add(toHex(body.tag));
@@ -75,7 +75,7 @@ export class PersonGrants {
     const cameMs = chain?.links[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
     if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
     for (const pair of personKeys.pairs.values()) {
-      const key = await host.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));
+      const key = await deps.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));
       if (key !== undefined) return this.#keys.addGranted(author, [[body.tag, key]]);
     }
     this.#unopened.push(record);

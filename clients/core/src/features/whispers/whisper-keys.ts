@@ -59,7 +59,7 @@ export class WhisperKeys {
 
   constructor(room: Room) {
     this.#room = room;
-    this.#platform = room.host.platform;
+    this.#platform = room.deps.platform;
   }
 
   /** Reads a whisper or a grant, whomever it is for. */
@@ -78,7 +78,7 @@ export class WhisperKeys {
     const sealed = await this.#seal(to, { v: 1, to: to[1], ...content });
     if (sealed === undefined) return undefined;
     const row = encodeCbor({ v: 1, seq });
-    await this.#room.host.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
+    await this.#room.deps.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
     return sealed;
   }
 
@@ -95,7 +95,7 @@ export class WhisperKeys {
 
   async #seal(to: Ref, content: WhisperContent | GrantContent): Promise<Sealed | undefined> {
     const {
-      host: { platform },
+      deps: { platform },
       ref: pool,
       self,
     } = this.#room;
@@ -109,9 +109,9 @@ export class WhisperKeys {
 
   /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the one that lasts longer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
-    const { members, host } = this.#room;
+    const { members, deps } = this.#room;
     const member = members.all().get(toHex(user[1]));
-    const awaited = member ? members.awaitedDevices(member, host.session.nowMs()) : [];
+    const awaited = member ? members.awaitedDevices(member, deps.session.nowMs()) : [];
     const chain = this.#room.authors.chainOf(toHex(user[1]));
     const isFull = ({ capability }: DeviceEntry) => Number(capability === 'full');
     return (chain === undefined ? [] : newestState(chain).devices)
@@ -215,8 +215,8 @@ export class WhisperKeys {
 
   /** If the store fails, the key is found in the same way at the next start. */
   #keep({ id }: HeldRecord, key: Bytes): void {
-    const { host, values } = this.#room;
-    host.writer.putUnawaited(rowKeys.whisperKey(id), key);
+    const { deps, values } = this.#room;
+    deps.writer.putUnawaited(rowKeys.whisperKey(id), key);
     if (this.#sharedKey(toHex(id)) !== undefined) return;
     const sharing = values.shared.set('whisper', this.#sharedName(toHex(id)), key);
     logOf(this.#platform, 'whispers').spawn(sharing, 'The key of a whisper was not shared.');
@@ -258,9 +258,9 @@ export class WhisperKeys {
 
   /** Whether 0.3.0 has opened this whisper here. Only the first start after the update can tell, so that notes it. */
   async #isOf030(tag: Bytes): Promise<boolean> {
-    const { logs, host } = this.#room;
+    const { logs, deps } = this.#room;
     const key = `${rowKeys.sealedFor(tag)}/0.3.0`;
-    if (logs.wasOf030) host.writer.putUnawaited(key, encodeCbor({ v: 1 }));
+    if (logs.wasOf030) deps.writer.putUnawaited(key, encodeCbor({ v: 1 }));
     return logs.wasOf030 || (await this.#platform.store.get(key)) !== undefined;
   }
 

@@ -44,7 +44,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     this.#keys = new WhisperKeys(room);
     this.#personGrants = new PersonGrants(room, this.#keys);
     this.#grants = new GrantWriter(room, this.#keys);
-    this.#log = logOf(room.host.platform, 'whispers');
+    this.#log = logOf(room.deps.platform, 'whispers');
   }
 
   hasWork(): boolean {
@@ -83,7 +83,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   async #write(
     ...[to, content, rowsOf]: Parameters<PrivateMessages['write']>
   ): Promise<Id | undefined> {
-    const { chains, session } = this.#room.host;
+    const { chains, session } = this.#room.deps;
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);
     const sealed = await this.#keys.seal(to, content);
@@ -170,16 +170,16 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
   copiesOf(position: Position, to: string): number {
-    const { host, authors, members, peers, entries } = this.#room;
+    const { deps, authors, members, peers, entries } = this.#room;
     const { holders } = entries;
-    const deviceInUse = (device: string) => members.deviceInUse(device, host.session.nowMs());
+    const deviceInUse = (device: string) => members.deviceInUse(device, deps.session.nowMs());
     const seals = this.#keys.readers
       .sealsOf(position)
       .map((it) => (it.isOf030 ? { ...it, sureSeq: it.seq } : it));
     const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
     // Somebody who has left is known only by their devices.
     const former = members.device(holding[0] ?? '')?.user;
-    const chain = authors.chainOf(to) ?? (former && host.chains.user(former));
+    const chain = authors.chainOf(to) ?? (former && deps.chains.user(former));
     if (chain === undefined) return 0;
     const readers = holding.filter((device) =>
       seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),

@@ -45,7 +45,7 @@ import {
 import { ownPoolChain } from './own-pool-chain.ts';
 import { StoredChains } from './stored-chains.ts';
 
-export interface ChainsHost {
+export interface ChainsDeps {
   readonly crypto: CryptoPort;
   readonly store: StorePort;
   readonly writer: RowWriter;
@@ -59,7 +59,7 @@ export interface ChainsHost {
 export type Refreshed = 'ok' | 'behind' | 'offline' | Refusal;
 
 export class Chains {
-  readonly #host: ChainsHost;
+  readonly #deps: ChainsDeps;
   readonly #users = new StoredChains<UserState>(
     (state, { envelope, time }) => validateUserLink(state, envelope, time),
     (id) => this.#newer.add(`user/${id}`),
@@ -87,8 +87,8 @@ export class Chains {
   readonly #newer = new Set<string>();
   readonly #running = new Map<string, Promise<unknown>>();
 
-  constructor(host: ChainsHost) {
-    this.#host = host;
+  constructor(deps: ChainsDeps) {
+    this.#deps = deps;
   }
 
   user(ref: Ref): UserChain | undefined {
@@ -101,7 +101,7 @@ export class Chains {
   }
 
   #isOwn(ref: Ref): boolean {
-    const self = this.#host.self();
+    const self = this.#deps.self();
     return self !== undefined && equalRefs(self, ref);
   }
 
@@ -147,12 +147,12 @@ export class Chains {
     this.#deleted[isDeleted ? 'add' : 'delete'](id);
     // If this fails, a node says it again.
     const row = isDeleted ? encodeCbor({ v: 1 }) : undefined;
-    this.#host.writer.putUnawaited(rowKeys.deletedUsers + id, row);
-    this.#host.onChanged('user', user);
+    this.#deps.writer.putUnawaited(rowKeys.deletedUsers + id, row);
+    this.#deps.onChanged('user', user);
   }
 
   async load(): Promise<void> {
-    const { store } = this.#host;
+    const { store } = this.#deps;
     const [users, pools, forks, deleted] = await Promise.all([
       store.list(rowKeys.chains('user')),
       store.list(rowKeys.chains('pool')),
@@ -172,7 +172,7 @@ export class Chains {
   ): Promise<FirstPages | Refusal | 'offline'> {
     const of = (name: ChainName, refs: readonly Ref[]) =>
       refs.map((ref) => [name, ref, this[name](ref)?.states.slice(-1).map(headOf) ?? []] as const);
-    return fetchFirstPages(this.#host.ask, [...of('pool', pools), ...of('user', users)]);
+    return fetchFirstPages(this.#deps.ask, [...of('pool', pools), ...of('user', users)]);
   }
 
   /** Fetches together the chains that these links of pools cite. What fails here is asked for again by the link that needs it. */
@@ -195,7 +195,7 @@ export class Chains {
   }
 
   /** Fetches the new links of a user's chain. `first` is a page that was received already. */
-  refreshUser(ref: Ref, ask = this.#host.ask, first?: ServerFrame): Promise<Refreshed> {
+  refreshUser(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     return this.#runInOrder(`user/${toHex(ref[1])}`, async () => {
       const held = this.user(ref);
       const chain: UserChain = held ?? { ref, links: [], states: [] };
@@ -207,13 +207,13 @@ export class Chains {
       this.#users.keep(chain);
       const refreshed = await this.#persist('user', chain, before, extension);
       // Another source, such as an archive, knows of no deletion.
-      if (ask === this.#host.ask) this.setDeleted(ref, fetched.isDeleted);
+      if (ask === this.#deps.ask) this.setDeleted(ref, fetched.isDeleted);
       return refreshed;
     });
   }
 
   /** Fetches the new links of a pool's chain, and of its authors' chains as far as it refers to them. */
-  refreshPool(ref: Ref, ask = this.#host.ask, first?: ServerFrame): Promise<Refreshed> {
+  refreshPool(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
       const held = this.pool(ref);
@@ -222,7 +222,7 @@ export class Chains {
       this.#updateServerHead('pool', ref, held, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
       // Another source, such as an archive, answers only `fetch`.
-      if (ask === this.#host.ask) await this.readAuthors(fetched.value);
+      if (ask === this.#deps.ask) await this.readAuthors(fetched.value);
       const authorAt: AuthorAt = async (user, head) => {
         if (this.#stateAt(user, head) === undefined) await this.refreshUser(user, ask);
         return this.#stateAt(user, head);
@@ -247,7 +247,7 @@ export class Chains {
     const page = (chain: ChainName, of: Ref, links: readonly StoredLink[]): ServerFrame => {
       return { type: 'chain', re: 0, chain, ref: of, from: 0, links, more: 0 };
     };
-    const { ask } = this.#host;
+    const { ask } = this.#deps;
     if (name === 'user') {
       if (this.user(ref) === undefined) return false;
       return (await this.refreshUser(ref, ask, page(name, ref, [link]))) === 'ok';
@@ -296,7 +296,7 @@ export class Chains {
   }
 
   readonly verify = async (checks: readonly SignatureCheck[]): Promise<boolean> => {
-    const { crypto } = this.#host;
+    const { crypto } = this.#deps;
     const verdicts = await Promise.all(
       checks.map((check) =>
         check.kind === 'p256'
@@ -323,14 +323,14 @@ export class Chains {
   ): Promise<Refreshed> {
     const writes = chain.links.slice(before).map((link, i) => {
       const row = encodeCbor({ ref: chain.ref, ...link });
-      return this.#host.writer.put(rowKeys.link(name, chain.ref[1], before + i), row);
+      return this.#deps.writer.put(rowKeys.link(name, chain.ref[1], before + i), row);
     });
     await Promise.all(writes);
     const id = `${name}/${toHex(chain.ref[1])}`;
     const isNewer = isOfNewerVersion(extension);
     const wasNewer = isNewer ? this.#newer.has(id) : this.#newer.delete(id);
     if (isNewer) this.#newer.add(id);
-    if (writes.length > 0 || isNewer !== wasNewer) this.#host.onChanged(name, chain.ref);
+    if (writes.length > 0 || isNewer !== wasNewer) this.#deps.onChanged(name, chain.ref);
     if (!extension.ok) return extension;
     if (extension.value !== 'fits') {
       this.#markFork(name, chain.ref, extension.value.fork.envelope);
@@ -345,8 +345,8 @@ export class Chains {
     this.#forked.add(id);
     const evidence = encodeCbor({ v: 1, shown });
     // If this fails, the fork is found again when a node or peer sends it.
-    this.#host.writer.putUnawaited(rowKeys.fork(name, ref[1]), evidence);
-    this.#host.onChanged(name, ref);
+    this.#deps.writer.putUnawaited(rowKeys.fork(name, ref[1]), evidence);
+    this.#deps.onChanged(name, ref);
   }
 
   #updateServerHead(name: ChainName, ref: Ref, held: unknown, fetched: Fetched): void {

@@ -31,13 +31,13 @@ export const failure = (
 export type BodyOf<S extends PairingStep> = Extract<PairingBody, { step: S }>;
 type Unversioned<B> = B extends PairingBody ? Omit<B, 'v'> : never;
 
-export interface PairingHost {
+export interface PairingDeps {
   readonly clock: Clock;
   changed(): void;
 }
 
 export class PairingAttempt {
-  readonly #host: PairingHost;
+  readonly #deps: PairingDeps;
   readonly #bodies: PairingBody[] = [];
   #view: PairingView | undefined;
   #connection: NodeConnection | undefined;
@@ -47,8 +47,8 @@ export class PairingAttempt {
   #failure: EngineErrorCode | undefined;
   #wake: () => void = () => {};
 
-  constructor(host: PairingHost) {
-    this.#host = host;
+  constructor(deps: PairingDeps) {
+    this.#deps = deps;
   }
 
   get view(): PairingView | undefined {
@@ -62,7 +62,7 @@ export class PairingAttempt {
 
   show(view: PairingView): void {
     this.#view = view;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   /** Ties the attempt to this connection: it fails when the connection ends. */
@@ -149,7 +149,7 @@ export class PairingAttempt {
 
   /** Waits until `findValue` returns a value, the attempt fails, or the time is over. */
   async wait<T>(untilMs: number, findValue: () => T | undefined): Promise<Outcome<T>> {
-    const { clock } = this.#host;
+    const { clock } = this.#deps;
     for (;;) {
       // Read the last messages of the other device before reporting that it left.
       const picked = this.cancelled || this.#answer === false ? undefined : findValue();

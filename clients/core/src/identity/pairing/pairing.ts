@@ -4,18 +4,18 @@ import type { ServerFrame } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { PairingView } from '../../view/account.ts';
-import { type Outcome, PairingAttempt, type PairingHost } from './pairing-attempt.ts';
+import { type Outcome, PairingAttempt, type PairingDeps } from './pairing-attempt.ts';
 
 type PairingFrame = Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>;
 
 export class Pairing {
-  readonly #host: PairingHost;
+  readonly #deps: PairingDeps;
   #attempt: PairingAttempt | undefined;
   #diverted: ((frame: PairingFrame) => void) | undefined;
   #running: Promise<void> = Promise.resolve();
 
-  constructor(host: PairingHost) {
-    this.#host = host;
+  constructor(deps: PairingDeps) {
+    this.#deps = deps;
   }
 
   get view(): PairingView | undefined {
@@ -31,14 +31,14 @@ export class Pairing {
   }
 
   async #run(flow: (attempt: PairingAttempt) => Promise<Outcome<unknown>>): Promise<ActionResult> {
-    const attempt = new PairingAttempt(this.#host);
+    const attempt = new PairingAttempt(this.#deps);
     this.#attempt = attempt;
     try {
       const outcome = await flow(attempt);
       return outcome.ok ? succeeded() : failed(outcome.code);
     } finally {
       this.#attempt = undefined;
-      this.#host.changed();
+      this.#deps.changed();
     }
   }
 

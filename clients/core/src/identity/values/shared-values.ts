@@ -29,7 +29,7 @@ const NOTHING = new Uint8Array(0);
 
 type Value = object | string | number | undefined;
 
-export interface SharedValuesHost {
+export interface SharedValuesDeps {
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly user: Ref;
@@ -41,16 +41,16 @@ export interface SharedValuesHost {
 
 export class SharedValues {
   readonly sections = new Map<string, Section>();
-  readonly #host: SharedValuesHost;
+  readonly #deps: SharedValuesDeps;
   readonly #prefix: string;
 
-  constructor(host: SharedValuesHost) {
-    this.#host = host;
-    this.#prefix = rowKeys.shared(host.user[1]);
+  constructor(deps: SharedValuesDeps) {
+    this.#deps = deps;
+    this.#prefix = rowKeys.shared(deps.user[1]);
   }
 
   async load(): Promise<void> {
-    for (const [rowKey, row] of await this.#host.store.list(this.#prefix)) {
+    for (const [rowKey, row] of await this.#deps.store.list(this.#prefix)) {
       const [section = '', key = ''] = rowKey.slice(this.#prefix.length).split('/');
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
@@ -79,7 +79,7 @@ export class SharedValues {
    * a clock that is ahead. Rejects if the store is full, but the other devices still get the value.
    */
   set(section: string, key: string, value: Value): Promise<void> {
-    const version = Math.max(Math.floor(this.#host.nowMs()), this.version(section, key) + 1);
+    const version = Math.max(Math.floor(this.#deps.nowMs()), this.version(section, key) + 1);
     return this.raise(section, key, version, value);
   }
 
@@ -98,7 +98,7 @@ export class SharedValues {
   /** Takes the values of another device (hex) of this person. */
   receive(section: string, values: readonly SharedValue[], from: string): Promise<void> {
     const hasRoom = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;
-    const versionMax = this.#host.nowMs() + SHARED_VERSION_AHEAD_MAX_MS;
+    const versionMax = this.#deps.nowMs() + SHARED_VERSION_AHEAD_MAX_MS;
     const valid = values.filter(([key, version]) => NAME.test(key) && version <= versionMax);
     if (!hasRoom || !NAME.test(section) || valid.length === 0) return Promise.resolve();
     return this.#merge(section, valid, from);
@@ -111,9 +111,9 @@ export class SharedValues {
     const writes = keys.map((key) => {
       const held = section.values.get(key);
       const write = replacesWords(name, held) ? 'erase' : 'put';
-      return this.#host.writer[write](`${this.#prefix}${name}/${key}`, rowOf(held));
+      return this.#deps.writer[write](`${this.#prefix}${name}/${key}`, rowOf(held));
     });
-    this.#host.onChanged(name, keys, from);
+    this.#deps.onChanged(name, keys, from);
     await Promise.all(writes);
   }
 

@@ -26,7 +26,7 @@ export class BackupFiles {
   /** The entries that were sent since the room opened. Their upload needs no listing. */
   readonly sent = new Set<Id>();
   /** With the box and the index of the files. */
-  readonly #host: Parts;
+  readonly #deps: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
@@ -45,24 +45,24 @@ export class BackupFiles {
     const { service, room, keys } = parts;
     const box = new Box(service, room, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
-    this.#host = { ...parts, box, index };
+    this.#deps = { ...parts, box, index };
     this.#stored = new StoredListing(room, box, index);
     this.#offers = new Offers(room, { isForBackup: true });
-    this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
+    this.#pace = new Pace(room.deps.platform.clock, PUT_BLOCKS_MAX);
     this.turns = new HelperTurns(room);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
   }
 
   get box(): Box {
-    return this.#host.box;
+    return this.#deps.box;
   }
 
   get isListed(): boolean {
-    return this.#host.box.cursor !== undefined;
+    return this.#deps.box.cursor !== undefined;
   }
 
   get isStalled(): boolean {
-    return this.#host.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
+    return this.#deps.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
   }
 
   /** Whether it is listed without the rows of some settled offers. */
@@ -74,14 +74,14 @@ export class BackupFiles {
   get lacksRows(): boolean {
     if (!this.isPartial) return false;
     return (
-      !this.#host.room.history.hasUnreadFiles || this.#offers.all().some((it) => !this.knows(it))
+      !this.#deps.room.history.hasUnreadFiles || this.#offers.all().some((it) => !this.knows(it))
     );
   }
 
   /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
   look(deleted: readonly Id[] = []): Promise<void> {
     return this.#looks.run(async () => {
-      const { room, box, index, keys, setting } = this.#host;
+      const { room, box, index, keys, setting } = this.#deps;
       const isInFirstLog = (id: Id) => {
         const [logKey] = recordPlace(id);
         return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
@@ -101,7 +101,7 @@ export class BackupFiles {
   }
 
   async #save(): Promise<void> {
-    const { room } = this.#host;
+    const { room } = this.#deps;
     // "My devices" keeps all its files.
     const isAwaited = ({ entry, file }: OfferedFile) =>
       file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
@@ -118,7 +118,7 @@ export class BackupFiles {
 
   /** [FILE-26] For a pool whose backup is off or absent. The offers that were settled by the backup are judged again. */
   settleWithoutBackup(): Promise<void> {
-    const { room } = this.#host;
+    const { room } = this.#deps;
     return this.#looks.run(async () => {
       if (this.#settledBy === 'device') return;
       this.#settledBy = 'device';
@@ -137,9 +137,9 @@ export class BackupFiles {
 
   /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */
   async unlock(readKeys: () => Promise<unknown>): Promise<void> {
-    if (!this.#host.index.hasLocked) return;
+    if (!this.#deps.index.hasLocked) return;
     await readKeys();
-    await this.#host.index.update();
+    await this.#deps.index.update();
   }
 
   /** [BKP-21] Whether this device waits for a file that the backup may get, and does not list completely. */
@@ -153,12 +153,12 @@ export class BackupFiles {
   knows(offer: OfferedFile): boolean {
     const { id } = offer.entry;
     if (!this.isListed) return this.sent.has(id);
-    return this.#stored.has(id) || isRecent(this.#host.room, offer);
+    return this.#stored.has(id) || isRecent(this.#deps.room, offer);
   }
 
   /** For this person's files only the streams of their own account count, because any member can upload junk. */
   blocksOf({ entry }: OfferedFile): readonly Range[] {
-    const { index, room } = this.#host;
+    const { index, room } = this.#deps;
     return index
       .ofFile(entry.id)
       .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId)
@@ -187,7 +187,7 @@ export class BackupFiles {
 
   /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
   spare(): readonly Id[] {
-    const { platform, swarm } = this.#host.room.host;
+    const { platform, swarm } = this.#deps.room.deps;
     const bytesMax = platform.network.isMetered?.()
       ? swarm.settings.current.askAboveMeteredBytes
       : Infinity;
@@ -209,7 +209,7 @@ export class BackupFiles {
         const to = Math.min(offer.file.blocks, from + READ_BLOCKS_MAX);
         if (await this.#hasValid(offer, [from, to])) continue;
         this.#failed.set(entryId, versions);
-        this.#host.counts.files.distrust(entryId);
+        this.#deps.counts.files.distrust(entryId);
         return false;
       }
       return true;
@@ -220,8 +220,8 @@ export class BackupFiles {
   }
 
   async #hasValid(offer: OfferedFile, range: Range): Promise<boolean> {
-    const { room, box, index } = this.#host;
-    const { crypto, transferLimits } = room.host.platform;
+    const { room, box, index } = this.#deps;
+    const { crypto, transferLimits } = room.deps.platform;
     const [valid, count] = [new Set<number>(), range[1] - range[0]];
     await transferLimits?.turn('down', count * BLOCK_BYTES);
     for (const { stream, key } of index.ofFile(offer.entry.id)) {
@@ -239,11 +239,11 @@ export class BackupFiles {
   }
 
   #versionsOf(entryId: Id): string {
-    return `${this.#host.index.ofFile(entryId).map(({ stream }) => stream.version)}`;
+    return `${this.#deps.index.ofFile(entryId).map(({ stream }) => stream.version)}`;
   }
 
   async dropRetracted(): Promise<void> {
-    const { room, box, index } = this.#host;
+    const { room, box, index } = this.#deps;
     const parts = [];
     for (const id of index.fileEntries().filter((it) => !room.files.ofEntry(it))) {
       const [record] = await room.logs.reader.readAt([recordPlace(id)]);
@@ -260,7 +260,7 @@ export class BackupFiles {
     const rankOf = (it: OfferedFile) =>
       4 * Number(this.isOwn(it)) +
       2 * Number(this.#isNew(it)) +
-      Number(isRecent(this.#host.room, it));
+      Number(isRecent(this.#deps.room, it));
     return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
@@ -272,18 +272,18 @@ export class BackupFiles {
   }
 
   isOwn({ entry }: OfferedFile): boolean {
-    return this.#host.needs.isOwn(recordPlace(entry.id)[0]);
+    return this.#deps.needs.isOwn(recordPlace(entry.id)[0]);
   }
 
   /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
-    this.#uploadingSinceMs = this.#host.room.scope.nowMs();
+    this.#uploadingSinceMs = this.#deps.room.scope.nowMs();
     try {
       const isOnlyUploader = this.isOwn(offer) && this.#isNew(offer);
       if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.look();
       const missing = this.#missing(offer);
-      if (missing.length > 0) await uploadBlocks(this.#host, [{ offer, missing }], this.#pace);
+      if (missing.length > 0) await uploadBlocks(this.#deps, [{ offer, missing }], this.#pace);
       return missing.length > 0;
     } finally {
       this.#uploadingSinceMs = Infinity;
@@ -291,9 +291,9 @@ export class BackupFiles {
   }
 
   #isDue(offer: OfferedFile): boolean {
-    const { room } = this.#host;
+    const { room } = this.#deps;
     const { entry } = offer;
-    const { network, onlySends } = room.host.platform;
+    const { network, onlySends } = room.deps.platform;
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
       this.#fits(offer) &&
@@ -305,27 +305,27 @@ export class BackupFiles {
   }
 
   #fits({ file }: OfferedFile): boolean {
-    const { offer } = this.#host.service;
+    const { offer } = this.#deps.service;
     return typeof offer === 'object' && file.size <= offer.fileBytesMax;
   }
 
   #isLeftToAuthor(offer: OfferedFile): boolean {
-    const [{ room }, { deviceId }] = [this.#host, offer.entry];
+    const [{ room }, { deviceId }] = [this.#deps, offer.entry];
     const isAway =
-      room.host.mesh.path(room.id, deviceId).path === 'offline' || room.away.has(deviceId);
+      room.deps.mesh.path(room.id, deviceId).path === 'offline' || room.away.has(deviceId);
     return this.#isNew(offer) && !isAway;
   }
 
   #isNew({ entry }: OfferedFile): boolean {
-    return this.#host.room.host.session.nowMs() < entry.timeMs + AUTHORS_FILE_TURN_MS;
+    return this.#deps.room.deps.session.nowMs() < entry.timeMs + AUTHORS_FILE_TURN_MS;
   }
 
   #listed({ entry }: OfferedFile): readonly Range[] {
-    return this.#host.index.ofFile(entry.id).flatMap(({ stream }) => stream.ranges);
+    return this.#deps.index.ofFile(entry.id).flatMap(({ stream }) => stream.ranges);
   }
 
   #missing(offer: OfferedFile): readonly Range[] {
-    return this.#host.counts.files.missing(
+    return this.#deps.counts.files.missing(
       offer.entry.id,
       [0, offer.file.blocks],
       this.#listed(offer),

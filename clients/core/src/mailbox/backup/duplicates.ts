@@ -23,7 +23,7 @@ export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void>
   if (room.rules.current.keptDays > 0) return;
   const found = index.logKeys().flatMap((logKey) => candidatesOf(parts, logKey));
   // Each visit begins elsewhere, so that streams which only look like duplicates do not keep the others.
-  const [start = 0] = room.host.platform.random.bytes(1);
+  const [start = 0] = room.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {
     const proven = await provenOf(parts, found.splice(0, DUPLICATES_AT_ONCE));

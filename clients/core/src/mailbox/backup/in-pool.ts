@@ -53,7 +53,7 @@ export class BackupInPool implements PoolPart, Visitor {
       room.keeping.resume();
       if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
       this.#isAwaited = false;
-      room.host.followUpRemovalsSoon();
+      room.deps.followUpRemovalsSoon();
     });
     this.#visit.wasFilled = memo?.wasFilled ?? false;
     const { own, upkeep, upload, read } = this.#visit.tasks;
@@ -78,7 +78,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   onOpened(): void {
     const { room, drops } = this.parts;
-    logOf(room.host.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
+    logOf(room.deps.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
     this.#settleIfOff();
   }
 
@@ -88,7 +88,7 @@ export class BackupInPool implements PoolPart, Visitor {
       await room.allEntries();
       if (this.#visit.isOff) await this.#visit.files.settleWithoutBackup();
     };
-    logOf(room.host.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
+    logOf(room.deps.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
   }
 
   onActive(): void {
@@ -277,7 +277,7 @@ export class BackupInPool implements PoolPart, Visitor {
     const isRefused = this.parts.mailboxSetting.isOff && !this.parts.room.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};
     // In whole days, so that the view does not change all the time.
-    const endedMs = this.parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const endedMs = this.parts.room.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
     const { room, index } = this.parts;
     const saved = isOn && room.members.all().size === 1 ? ownRanges(room, index) : [];

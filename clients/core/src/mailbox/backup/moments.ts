@@ -12,11 +12,11 @@ const keyOf = ({ id }: Room, moment: Moment) => `mailboxLeft/${id}/${ROW_NAMES[m
 
 /** Undefined unless it is noted. */
 export async function msSince(room: Room, moment: Moment): Promise<number | undefined> {
-  const row = decoded(await room.host.platform.store.get(keyOf(room, moment)), rowShape);
-  return row && Math.abs(room.host.session.nowMs() - row.ms);
+  const row = decoded(await room.deps.platform.store.get(keyOf(room, moment)), rowShape);
+  return row && Math.abs(room.deps.session.nowMs() - row.ms);
 }
 
 export function noteMoment(room: Room, moment: Moment, isNoted = true): void {
-  const row = { v: 1, ms: Math.floor(room.host.session.nowMs()) };
-  room.host.writer.putUnawaited(keyOf(room, moment), isNoted ? encodeCbor(row) : undefined);
+  const row = { v: 1, ms: Math.floor(room.deps.session.nowMs()) };
+  room.deps.writer.putUnawaited(keyOf(room, moment), isNoted ? encodeCbor(row) : undefined);
 }

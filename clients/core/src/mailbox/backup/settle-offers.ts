@@ -19,9 +19,9 @@ export interface SettlingRule {
 
 /** Offers become unsettled before the rule's rows are stored, and settled only after them. So a crash leaves no wrong one settled. */
 export async function settleOffers(room: Room, offers: Offers, rule: SettlingRule): Promise<void> {
-  const { history, logs, host } = room;
+  const { history, logs, deps } = room;
   await room.allEntries();
-  await host.swarm.offersProcessed();
+  await deps.swarm.offersProcessed();
   const old = offers
     .all()
     .filter((it) => !it.entry.whisperTo && !isRecent(room, it) && rule.knows(it));
@@ -29,7 +29,7 @@ export async function settleOffers(room: Room, offers: Offers, rule: SettlingRul
     old.flatMap((it) => (!isLookedFor(it) && rule.isDone(it) ? it.entry.id : [])),
   );
   const settles =
-    history.hasSettled || (!host.platform.readsAllFiles && done.size >= SETTLED_FILES_MIN);
+    history.hasSettled || (!deps.platform.readsAllFiles && done.size >= SETTLED_FILES_MIN);
   const marked = settles ? await logs.reader.positionsOf('file') : [];
   const unsettled = new Set(marked.map((it) => entryId(...it)));
   const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
@@ -39,10 +39,10 @@ export async function settleOffers(room: Room, offers: Offers, rule: SettlingRul
   if (!rows) return;
   const settled = old.filter(({ entry }) => done.has(entry.id) && unsettled.has(entry.id));
   const save = async () => {
-    await host.writer.putAll(rows);
+    await deps.writer.putAll(rows);
     if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled.map(placed));
   };
-  await save().catch(logOf(host.platform, 'backup').warning('The list of files was not stored.'));
+  await save().catch(logOf(deps.platform, 'backup').warning('The list of files was not stored.'));
 }
 
 /** Pages look for these entries among the files, also when they are not shown. */

@@ -67,7 +67,7 @@ export class StoredListing {
 
   /** A stored cursor means that offers were settled because the backup had their files. */
   async hasCursor(): Promise<boolean> {
-    return (await this.#room.host.platform.store.get(this.#cursorKey)) !== undefined;
+    return (await this.#room.deps.platform.store.get(this.#cursorKey)) !== undefined;
   }
 
   /** Returns the rows after which the backup is listed anew, and so compared with all offers. */
@@ -77,8 +77,8 @@ export class StoredListing {
   }
 
   async #load() {
-    const { host, self, history } = this.#room;
-    const { store } = host.platform;
+    const { deps, self, history } = this.#room;
+    const { store } = deps.platform;
     const row = decoded(await store.get(this.#cursorKey), cursorShape);
     const isPartial = history.hasUnreadFiles && row !== undefined;
     const streams = await this.#read(isPartial ? '/open/' : '/');
@@ -92,7 +92,7 @@ export class StoredListing {
 
   /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
   async #readRowOf050() {
-    const bytes = await this.#room.host.platform.store.get(`${this.#prefix}files`);
+    const bytes = await this.#room.deps.platform.store.get(`${this.#prefix}files`);
     const row = bytes && decodeCbor(bytes, listingShape, STORED_BOX_BYTES_MAX);
     if (bytes) this.#versions.set(`${this.#prefix}files`, undefined);
     if (!row?.ok) return undefined;
@@ -100,7 +100,7 @@ export class StoredListing {
   }
 
   async #read(part: string): Promise<Stream[]> {
-    const rows = await this.#room.host.platform.store.list(`${this.#prefix}file${part}`);
+    const rows = await this.#room.deps.platform.store.list(`${this.#prefix}file${part}`);
     return rows.flatMap(([key, row]) => {
       const stream = decoded(row, streamShape);
       this.#versions.set(key, stream?.version);

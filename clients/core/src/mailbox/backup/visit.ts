@@ -225,7 +225,7 @@ export class Visit implements BackupRoute {
   }
 
   #lookAtFilesLater(): void {
-    const { random } = this.#parts.room.host.platform;
+    const { random } = this.#parts.room.deps.platform;
     this.#laterFiles.runAfter(backoffMs(FILE_LOOK_PAUSES, this.#fileWaits, random));
   }
 
@@ -237,7 +237,7 @@ export class Visit implements BackupRoute {
 
   /** Looks soon whether the backup has all that is here. */
   checkSoon(): void {
-    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.room.host.platform.random));
+    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.room.deps.platform.random));
   }
 
   #task(name: Work, work: () => Promise<void>): Task {
@@ -273,7 +273,7 @@ export class Visit implements BackupRoute {
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting
-        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.room.host.platform.random)
+        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.room.deps.platform.random)
         : LOOK_PAUSES.maxMs,
     );
   }
@@ -282,7 +282,7 @@ export class Visit implements BackupRoute {
   #list(): Promise<boolean> {
     const { room, box, keys, index, setting } = this.#parts;
     return this.#listings.run(async () => {
-      this.#listedMs = room.host.session.nowMs();
+      this.#listedMs = room.deps.session.nowMs();
       await box.look();
       await keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
@@ -320,12 +320,12 @@ export class Visit implements BackupRoute {
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
     if (this.files.sent.size > 0) void this.tasks.upload.run();
-    const isFetched = room.host.platform.onlySends || (await this.#fetch());
+    const isFetched = room.deps.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
       return noteMoment(room, 'foundEmpty');
-    if (isFetched && !room.host.platform.onlySends && fetcher.contradicting.size === 0)
+    if (isFetched && !room.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await this.#parts.keys.stored() }));
     // Bodies may have come that were lacking.
     uploader.reconsider();
@@ -371,7 +371,7 @@ export class Visit implements BackupRoute {
     void this.tasks.others.run();
     await this.#carryOutDrops().finally(() => keys.grantAll());
     // After the grants, so that whoever could open a duplicate can open its survivor.
-    if (this.#hasSoughtDuplicates || !this.#mayUpload || room.host.platform.onlySends) return;
+    if (this.#hasSoughtDuplicates || !this.#mayUpload || room.deps.platform.onlySends) return;
     this.#hasSoughtDuplicates = true;
     void this.tasks.duplicates.run();
   }
@@ -401,14 +401,14 @@ export class Visit implements BackupRoute {
 
   async #uploadOthers(): Promise<void> {
     const { room, box, needs } = this.#parts;
-    if (room.host.platform.onlySends) return;
+    if (room.deps.platform.onlySends) return;
     // A new limit hides younger messages too, which must go again at once.
     const hasLimit = room.isOwner && (room.rules.current.keptDays > 0 || !!box.limit?.beforeMs);
     const isDue = (logKey: string) => {
       if (needs.isOwn(logKey) || (this.#isPatient && !hasLimit)) return false;
       const ms = room.logs.log(logKey)?.newest?.header.ms ?? 0;
       const isFresh =
-        ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.host.session.nowMs() + AUTHORS_TURN_MS;
+        ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.deps.session.nowMs() + AUTHORS_TURN_MS;
       if (isFresh) this.checkSoon();
       return !isFresh;
     };
@@ -441,7 +441,7 @@ export class Visit implements BackupRoute {
     const { room, box, service, fetcher } = this.#parts;
     if (!this.#mayUpload || !room.isOwner || this.stage !== 'fetched') return;
     const [nowMs, keptMs] = [
-      Math.floor(room.host.session.nowMs()),
+      Math.floor(room.deps.session.nowMs()),
       room.rules.current.keptDays * DAY_MS,
     ];
     // What an earlier, shorter limit has deleted stays deleted.
@@ -490,8 +490,8 @@ export class Visit implements BackupRoute {
 
   async #download(): Promise<void> {
     const { fetcher } = this.files;
-    if (this.#parts.room.host.platform.onlySends) return;
-    if (this.files.isPartial) await this.#parts.room.host.swarm.offersProcessed();
+    if (this.#parts.room.deps.platform.onlySends) return;
+    if (this.files.isPartial) await this.#parts.room.deps.swarm.offersProcessed();
     if (this.files.lacksRows) await this.files.look();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;

@@ -73,7 +73,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
         room.keeping.resume();
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
-        if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();
+        if (hasNews && !this.#isCatchingUp) room.deps.followUpRemovalsSoon();
         const mayHaveLost = this.parts.box.own('status', room.self.device) === undefined;
         for (const part of room.parts.values()) part.onCaughtUp?.(mayHaveLost);
       },
@@ -105,7 +105,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   onOpened(): void {
     const { room, left, drops, removals } = this.parts;
     const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
-    logOf(room.host.platform, 'mailbox').spawn(
+    logOf(room.deps.platform, 'mailbox').spawn(
       loaded,
       'What was left in the mailbox was not read.',
     );
@@ -165,7 +165,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   get #isUnread(): boolean {
     const { room, service } = this.parts;
     const isRead = this.#reader.stage === 'fetched' || service.isDown;
-    return this.#isInUse && !(room.host.session.online && isRead);
+    return this.#isInUse && !(room.deps.session.online && isRead);
   }
 
   hasUnsent(): boolean | undefined {
@@ -290,7 +290,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   /** The box can be read, and has not been since this room was opened. */
   get #isFirstRead(): boolean {
     const { room } = this.parts;
-    return room.host.session.online && room.isMember && !room.isPassive && this.#isUnread;
+    return room.deps.session.online && room.isMember && !room.isPassive && this.#isUnread;
   }
 
   view(): Partial<PoolView> {
@@ -301,7 +301,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
     if (!isOn && !waitsForKey && !isFetching) return {};
     const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
     const isLacking = (id: string) => {
-      const file = room.host.swarm.file(room.files.ofEntry(id)?.id ?? '');
+      const file = room.deps.swarm.file(room.files.ofEntry(id)?.id ?? '');
       // A pointer is no part of the file. The view of the backup says whether that has it.
       const hasBlock = ({ stream }: Source) => (stream.ranges[0]?.[0] ?? 0) < (file?.blocks ?? 1);
       return !file?.complete && index.ofFile(id).some(hasBlock);

@@ -76,7 +76,7 @@ export class Reader {
     if (
       ahead.size > 0 &&
       recordFetcher.contradicting.size === 0 &&
-      !this.#parts.room.host.platform.onlySends
+      !this.#parts.room.deps.platform.onlySends
     )
       await store(async () => ({
         itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
@@ -149,7 +149,7 @@ export class Reader {
 
   async #download(): Promise<void> {
     const { room, fileFetcher } = this.#parts;
-    if (room.host.platform.onlySends) return;
+    if (room.deps.platform.onlySends) return;
     await room.allEntries();
     if (fileFetcher.hasNewPointer()) this.#parts.backup().onPointer();
     if (!this.isUsable || !(await fileFetcher.fetch())) return;

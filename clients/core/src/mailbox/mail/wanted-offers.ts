@@ -32,7 +32,7 @@ export class WantedOffers {
     );
     const positions = [...unknown].map((tag) => this.#settled?.get(tag)).filter((it) => !!it);
     await reader.showAt(positions);
-    await room.host.swarm.offersProcessed();
+    await room.deps.swarm.offersProcessed();
     return positions.length > 0;
   }
 }

@@ -70,11 +70,11 @@ export class Writer {
 
   /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
   onDeletion(): void {
-    this.#deletionMs = this.#parts.room.host.platform.clock.nowMs();
+    this.#deletionMs = this.#parts.room.deps.platform.clock.nowMs();
   }
 
   #nameLoss(): void {
-    const sinceMs = this.#parts.room.host.platform.clock.nowMs() - this.#deletionMs;
+    const sinceMs = this.#parts.room.deps.platform.clock.nowMs() - this.#deletionMs;
     if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
     this.#mayHaveLost = false;
   }
@@ -123,7 +123,7 @@ export class Writer {
     if (box.switch?.on === 0) return false;
     await keys.grantAll();
     this.#hasKeptUp = true;
-    if (this.#parts.room.host.platform.onlySends) return false;
+    if (this.#parts.room.deps.platform.onlySends) return false;
     await this.#writeStatus();
     const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
     if (!hasUploaded) needs.onRefilled();

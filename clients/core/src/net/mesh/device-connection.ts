@@ -24,7 +24,7 @@ import type { PathTrouble } from '../../view/pool.ts';
 import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../limits.ts';
 import { openConnection } from '../paths/hidden-address.ts';
 import { explainTrouble, relayFaultOf } from '../paths/path-trouble.ts';
-import type { ConnectionHost } from './connection-host.ts';
+import type { ConnectionDeps } from './connection-deps.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
 import { MovableChannel } from './movable-channel.ts';
@@ -35,7 +35,7 @@ import type { Peer, PeerHandlers } from './peer.ts';
 import type { Score } from './scores.ts';
 import { signDescription, type VerifiedDescription } from './signal-proof.ts';
 
-type DeviceConnectionHost = ConnectionHost<DeviceConnection>;
+type DeviceConnectionDeps = ConnectionDeps<DeviceConnection>;
 
 const EARLY_FRAMES_MAX = 64;
 const PINGS_LOST_MAX = 3;
@@ -58,7 +58,7 @@ export class DeviceConnection implements Peer {
   trouble: PathTrouble | undefined;
   relayFault: RelayFault | undefined;
   readonly createdMs: number;
-  readonly #host: DeviceConnectionHost;
+  readonly #deps: DeviceConnectionDeps;
   readonly #relayOnly: boolean;
   readonly #knowsRelay: boolean;
   readonly #connection: PeerConnection;
@@ -79,25 +79,25 @@ export class DeviceConnection implements Peer {
   /** Defined once the channels have moved to TLS. */
   #measureMoved: (() => PathMeasurement) | undefined;
 
-  constructor(parties: ConnectionParties, host: DeviceConnectionHost, paths: IcePaths) {
+  constructor(parties: ConnectionParties, deps: DeviceConnectionDeps, paths: IcePaths) {
     this.parties = parties;
-    this.#host = host;
+    this.#deps = deps;
     this.pool = toHex(parties.pool);
     this.device = toHex(parties.remote);
     this.user = toHex(parties.remoteUser);
     this.#relayOnly = paths.relayOnly;
     this.#knowsRelay = paths.turn !== undefined;
     this.relayed = paths.relayOnly;
-    this.createdMs = host.platform.clock.nowMs();
-    this.#probe = new PathProbe(host.platform.clock, () => this.#handlers !== undefined);
-    this.#connection = openConnection(host.platform.peers, paths, {
+    this.createdMs = deps.platform.clock.nowMs();
+    this.#probe = new PathProbe(deps.platform.clock, () => this.#handlers !== undefined);
+    this.#connection = openConnection(deps.platform.peers, paths, {
       onNegotiationNeeded: () => this.#negotiation.onNegotiationNeeded(),
       onCandidate: (candidate, mid) => this.#negotiation.onLocalCandidate(candidate, mid),
       onChannel: (channel, listen) => this.#acceptChannel(channel, listen),
       onState: (state) => this.#stateChanged(state),
     });
     this.#recovery = new PathRecovery(
-      host.platform.clock,
+      deps.platform.clock,
       () => this.#findPath(),
       () => this.close(),
     );
@@ -106,7 +106,7 @@ export class DeviceConnection implements Peer {
       sendDescription: (role, sdp, offer) => this.#sendDescription(role, sdp, offer),
       sendCandidate: (candidate, mid) => {
         const { pool, connection } = parties;
-        void host.sendSignal({ type: 'candidate', pool, connection, candidate, mid });
+        void deps.sendSignal({ type: 'candidate', pool, connection, candidate, mid });
       },
       onBroken: () => this.close(),
     });
@@ -119,14 +119,14 @@ export class DeviceConnection implements Peer {
     this.#after(CONNECT_TIMEOUT_MS, () => {
       if (this.#handlers === undefined) this.#giveUp();
     });
-    if (!parties.initiator || host.answerTimeoutMs >= CONNECT_TIMEOUT_MS) return;
-    this.#after(host.answerTimeoutMs, () => {
+    if (!parties.initiator || deps.answerTimeoutMs >= CONNECT_TIMEOUT_MS) return;
+    this.#after(deps.answerTimeoutMs, () => {
       if (this.#negotiation.remoteFingerprint === undefined) this.close();
     });
   }
 
   get score(): Score {
-    return this.#host.score;
+    return this.#deps.score;
   }
 
   get controlBufferedBytes(): number {
@@ -156,7 +156,7 @@ export class DeviceConnection implements Peer {
 
   /** Restarts ICE after a network change, before the connection is lost. One that cannot change its path is closed. */
   networkChanged(): void {
-    if (this.#measureMoved || !this.#host.canRestartIce) this.close();
+    if (this.#measureMoved || !this.#deps.canRestartIce) this.close();
     else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
   }
 
@@ -174,8 +174,8 @@ export class DeviceConnection implements Peer {
 
   /** Restarts ICE with new relay credentials before the old ones expire. False if that is not possible. */
   renew(): boolean {
-    const paths = this.#host.paths();
-    if (this.closed || paths === undefined || !this.#host.canRestartIce) return false;
+    const paths = this.#deps.paths();
+    if (this.closed || paths === undefined || !this.#deps.canRestartIce) return false;
     if (!this.#connection.takePaths(paths)) return false;
     this.#connection.restartIce();
     return true;
@@ -190,11 +190,11 @@ export class DeviceConnection implements Peer {
     this.#connection.close();
     this.extra?.close();
     this.#handlers?.onClosed();
-    this.#host.onClosed(this);
+    this.#deps.onClosed(this);
   }
 
   #findPath(): void {
-    if (!this.#host.canRestartIce) this.#host.onStalled();
+    if (!this.#deps.canRestartIce) this.#deps.onStalled();
     else if (this.parties.initiator) this.#connection.restartIce();
   }
 
@@ -210,7 +210,7 @@ export class DeviceConnection implements Peer {
     };
     this.trouble = explainTrouble(attempt);
     // A timer that is this late shows that this device has slept.
-    const hasSlept = this.#host.platform.clock.nowMs() - this.createdMs > 1.5 * CONNECT_TIMEOUT_MS;
+    const hasSlept = this.#deps.platform.clock.nowMs() - this.createdMs > 1.5 * CONNECT_TIMEOUT_MS;
     this.relayFault = hasSlept ? undefined : relayFaultOf(attempt);
     this.close();
   }
@@ -229,11 +229,11 @@ export class DeviceConnection implements Peer {
       connection,
       role,
       sdp,
-      time: this.#host.platform.clock.nowMs(),
+      time: this.#deps.platform.clock.nowMs(),
       ...(offer === undefined ? {} : { offer }),
     };
-    const signed = await signDescription(unsigned, (message) => this.#host.sign(message));
-    await this.#host.sendSignal(signed);
+    const signed = await signDescription(unsigned, (message) => this.#deps.sign(message));
+    await this.#deps.sendSignal(signed);
   }
 
   /** Accepts the channels that the initiator created. */
@@ -279,13 +279,13 @@ export class DeviceConnection implements Peer {
   }
 
   async #sendHello(): Promise<void> {
-    const poolHead = this.#host.poolHead();
+    const poolHead = this.#deps.poolHead();
     const binding = bindingOf(this.parties, this.#negotiation, 'self', poolHead);
     if (binding === undefined) {
       this.close();
       return;
     }
-    const sig = await this.#host.sign(bindingSignInput(binding));
+    const sig = await this.#deps.sign(bindingSignInput(binding));
     this.send({
       type: 'hello',
       version: CHANNEL_VERSION,
@@ -326,14 +326,14 @@ export class DeviceConnection implements Peer {
     else if (frame.type === 'extra') this.extra?.onSignals(frame.signals);
     else if (frame.type === 'pong') {
       this.#pingsLost = 0;
-      const rtt = this.#host.platform.clock.nowMs() - frame.time;
+      const rtt = this.#deps.platform.clock.nowMs() - frame.time;
       if (rtt >= 0 && (this.#measureMoved || this.roundTripMs === undefined))
         this.roundTripMs = rtt;
     } else handlers.onFrame(frame);
   }
 
   async #verifyHello(hello: Extract<ChannelFrame, { type: 'hello' }>): Promise<void> {
-    const { crypto } = this.#host.platform;
+    const { crypto } = this.#deps.platform;
     const connection = this.#connection;
     if (!(await isHelloValid(hello, this.parties, this.#negotiation, connection, crypto))) {
       this.close();
@@ -341,7 +341,7 @@ export class DeviceConnection implements Peer {
     }
     await this.#helloSent;
     if (this.closed) return;
-    const handlers = this.#host.onAuthenticated(this, hello.poolHead);
+    const handlers = this.#deps.onAuthenticated(this, hello.poolHead);
     this.#handlers = handlers;
     this.extra = this.#createExtra(handlers);
     for (const frame of this.#earlyFrames.splice(0)) this.#handleFrame(frame, handlers);
@@ -351,7 +351,7 @@ export class DeviceConnection implements Peer {
 
   #createExtra(handlers: PeerHandlers): LazyExtra {
     return new LazyExtra(this, {
-      ...{ ...this.#host, parties: this.parties, first: this.#connection, handlers },
+      ...{ ...this.#deps, parties: this.parties, first: this.#connection, handlers },
       channels: [this.#control, this.#bulk],
       onMoved: (measure) => {
         this.#measureMoved = measure;
@@ -364,7 +364,7 @@ export class DeviceConnection implements Peer {
   /** The other device is authenticated, and both channels are open. */
   #onReady(handlers: PeerHandlers): void {
     handlers.onBulkOpen();
-    if (this.#host.isBetweenPrograms) this.extra?.move();
+    if (this.#deps.isBetweenPrograms) this.extra?.move();
   }
 
   #ping(): void {
@@ -376,13 +376,13 @@ export class DeviceConnection implements Peer {
       return;
     }
     this.#pingsLost++;
-    this.send({ type: 'ping', time: this.#host.platform.clock.nowMs() });
+    this.send({ type: 'ping', time: this.#deps.platform.clock.nowMs() });
     void this.measure().then(
       (stats) => {
         this.relayed = stats.relayed ?? this.relayed;
         this.roundTripMs = stats.roundTripMs ?? this.roundTripMs;
         const path = `${this.relayed} ${Math.round(this.roundTripMs ?? -1)}`;
-        if (path !== this.#reportedPath) this.#host.onPathChanged();
+        if (path !== this.#reportedPath) this.#deps.onPathChanged();
         this.#reportedPath = path;
       },
       () => {},
@@ -400,7 +400,7 @@ export class DeviceConnection implements Peer {
   }
 
   #after(delayMs: number, run: () => void): void {
-    const cancel = this.#host.platform.clock.after(delayMs, () => {
+    const cancel = this.#deps.platform.clock.after(delayMs, () => {
       this.#timers.delete(cancel);
       run();
     });

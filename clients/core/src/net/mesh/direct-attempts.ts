@@ -24,7 +24,7 @@ import {
 } from '../limits.ts';
 import { trouble } from '../paths/path-trouble.ts';
 import { DeviceConnection } from './device-connection.ts';
-import type { MeshDevice, MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MeshDeps, MeshDevice, MeshSelf } from './mesh-deps.ts';
 import type { MinuteLimit } from './minute-limit.ts';
 import type { PeerHandlers } from './peer.ts';
 import type { RecentIds } from './recent-ids.ts';
@@ -33,8 +33,8 @@ import { decodeSignal, sealSignal, signalInfo, verifyDescription } from './signa
 import type { Route, SignalRoutes } from './signal-routes.ts';
 import { Suspects } from './suspects.ts';
 
-export interface DirectAttemptsHost {
-  readonly mesh: MeshHost;
+export interface DirectAttemptsDeps {
+  readonly mesh: MeshDeps;
   readonly pool: Ref;
   readonly self: MeshSelf;
   readonly remote: MeshDevice;
@@ -63,7 +63,7 @@ export class DirectAttempts {
   /** An attempt has failed since the last connection. */
   hasFailed = false;
   readonly isInitiator: boolean;
-  readonly #host: DirectAttemptsHost;
+  readonly #deps: DirectAttemptsDeps;
   readonly #suspects: Suspects;
   readonly #movedMs: number[] = [];
   #attempt = 0;
@@ -76,10 +76,10 @@ export class DirectAttempts {
   #isClosed = false;
   #lastRelayFault: RelayFault | undefined;
 
-  constructor(host: DirectAttemptsHost) {
-    this.#host = host;
-    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
-    this.isInitiator = toHex(host.self.device) > toHex(host.remote.device);
+  constructor(deps: DirectAttemptsDeps) {
+    this.#deps = deps;
+    this.#suspects = new Suspects(deps.mesh.platform.clock, toHex(deps.remote.device));
+    this.isInitiator = toHex(deps.self.device) > toHex(deps.remote.device);
   }
 
   /** Whether the current attempt's signals travel through members. */
@@ -122,7 +122,7 @@ export class DirectAttempts {
 
   /** `back` is the route back to the sender of the signal. */
   async onSignal(body: Bytes, back: Route): Promise<void> {
-    const { pool, self, remote } = this.#host;
+    const { pool, self, remote } = this.#deps;
     const plain = await self.open(body, signalInfo(pool[1], remote.device, self.device));
     const signal = plain && decodeSignal(plain, pool[1]);
     if (!signal?.ok || this.#isClosed) return;
@@ -133,7 +133,7 @@ export class DirectAttempts {
   }
 
   #connect(way?: Route): void {
-    const { mesh, pool } = this.#host;
+    const { mesh, pool } = this.#deps;
     if (mesh.lacksRelay) this.trouble = trouble('noRelay');
     if (mesh.paths() === undefined) return;
     this.#begin(way);
@@ -151,7 +151,7 @@ export class DirectAttempts {
    * got no answer.
    */
   #begin(back: Route | undefined): void {
-    const { routes, remote } = this.#host;
+    const { routes, remote } = this.#deps;
     const last = this.#route?.way ?? 'server';
     const isLastLost = this.#unanswered > 0;
     if (isLastLost && last !== 'server' && last.first.device !== toHex(remote.device))
@@ -168,7 +168,7 @@ export class DirectAttempts {
   }
 
   #open(connection: Bytes): DeviceConnection | undefined {
-    const { mesh, pool, self, remote, score } = this.#host;
+    const { mesh, pool, self, remote, score } = this.#deps;
     const paths = mesh.paths();
     if (paths === undefined || this.#isClosed) return undefined;
     const before = this.pending;
@@ -182,7 +182,7 @@ export class DirectAttempts {
       initiator: this.isInitiator,
     };
     const isRemoteProgram = PROGRAM_KINDS.includes(remote.kind);
-    const host = {
+    const deps = {
       platform: mesh.platform,
       score,
       isBetweenPrograms: mesh.platform.direct !== undefined && isRemoteProgram,
@@ -196,13 +196,13 @@ export class DirectAttempts {
       onAuthenticated: (opened: DeviceConnection, head: Head) =>
         this.#onAuthenticated(opened, head),
       onClosed: (closed: DeviceConnection) => this.#onClosed(closed),
-      onPathChanged: () => this.#host.onChanged(),
+      onPathChanged: () => this.#deps.onChanged(),
       onStalled: () => void (this.pending ?? this.#connect()),
     };
     try {
-      this.pending = new DeviceConnection(parties, host, paths);
+      this.pending = new DeviceConnection(parties, deps, paths);
     } catch (cause) {
-      logOf(this.#host.mesh.platform, 'mesh').warn(
+      logOf(this.#deps.mesh.platform, 'mesh').warn(
         'A WebRTC connection could not be created.',
         cause,
       );
@@ -225,11 +225,11 @@ export class DirectAttempts {
     this.#lastRelayFault = undefined;
     this.#endPause();
     before?.close();
-    return this.#host.onAuthenticated(connection, head);
+    return this.#deps.onAuthenticated(connection, head);
   }
 
   #onClosed(connection: DeviceConnection): void {
-    this.#host.usedIds.add(connection.parties.connection);
+    this.#deps.usedIds.add(connection.parties.connection);
     if (this.pending === connection) {
       this.pending = undefined;
       this.trouble = connection.trouble ?? this.trouble;
@@ -240,21 +240,21 @@ export class DirectAttempts {
       this.trouble = undefined;
     } else return;
     if (!this.active && !this.pending) this.#retryLater();
-    this.#host.onChanged();
+    this.#deps.onChanged();
   }
 
   /** [ADM-5] A phone may be locked right after it has answered, but then it does not answer a second time. */
   #noteFailure(fault: RelayFault | undefined): void {
     const isRepeated = fault !== undefined && fault === this.#lastRelayFault;
     this.#lastRelayFault = fault;
-    if (isRepeated && this.hasFailed && !this.#host.hasCircuit())
-      this.#host.mesh.onUnconnected?.(fault);
+    if (isRepeated && this.hasFailed && !this.#deps.hasCircuit())
+      this.#deps.mesh.onUnconnected?.(fault);
   }
 
   #retryLater(): void {
     if (this.#isClosed) return;
-    const maxMs = this.#host.hasCircuit() ? DIRECT_RETRY_MAX_MS : CONNECT_RETRY_MAX_MS;
-    const { clock, random } = this.#host.mesh.platform;
+    const maxMs = this.#deps.hasCircuit() ? DIRECT_RETRY_MAX_MS : CONNECT_RETRY_MAX_MS;
+    const { clock, random } = this.#deps.mesh.platform;
     this.#endPause();
     // The side that asks for an offer waits longer, so that the offer can arrive.
     const waitMs =
@@ -262,7 +262,7 @@ export class DirectAttempts {
       (this.isInitiator ? 0 : RESTART_AFTER_MS);
     this.#cancelRetry = clock.after(waitMs, () => {
       this.#cancelRetry = undefined;
-      this.#host.onRetry();
+      this.#deps.onRetry();
     });
   }
 
@@ -272,7 +272,7 @@ export class DirectAttempts {
   }
 
   #send(signal: PeerSignal): Promise<void> {
-    const { mesh, pool, self, remote, routes } = this.#host;
+    const { mesh, pool, self, remote, routes } = this.#deps;
     const step = async () => {
       if (this.#isClosed) return;
       const info = signalInfo(pool[1], self.device, remote.device);
@@ -284,12 +284,12 @@ export class DirectAttempts {
     };
     this.#sending = this.#sending
       .then(step)
-      .catch(logOf(this.#host.mesh.platform, 'mesh').warning('A signal was not sent.'));
+      .catch(logOf(this.#deps.mesh.platform, 'mesh').warning('A signal was not sent.'));
     return this.#sending;
   }
 
   async #onDescription(description: SignedDescription, back: Route): Promise<void> {
-    const { mesh, pool, self, remote, usedIds } = this.#host;
+    const { mesh, pool, self, remote, usedIds } = this.#deps;
     const verified = await verifyDescription(mesh.platform.crypto, description, {
       pool: pool[1],
       from: remote.device,
@@ -313,12 +313,12 @@ export class DirectAttempts {
     const isNew = (held?: DeviceConnection) =>
       held !== undefined && this.#nowMs() - held.createdMs < RESTART_AFTER_MS;
     // Nobody signs a `restart`, so the member who brought it may have made it up.
-    const role = relayTo(toHex(this.#host.remote.device));
+    const role = relayTo(toHex(this.#deps.remote.device));
     if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;
     if (!this.isInitiator || isNew(this.active) || isNew(this.pending)) return;
     if (!this.#isOfferAllowed()) return;
     this.#begin(back);
-    this.#open(this.#host.mesh.platform.random.bytes(16));
+    this.#open(this.#deps.mesh.platform.random.bytes(16));
   }
 
   #withId(id: Bytes): DeviceConnection | undefined {
@@ -326,11 +326,11 @@ export class DirectAttempts {
   }
 
   #isOfferAllowed(): boolean {
-    const { offerLimit, pool, remote } = this.#host;
+    const { offerLimit, pool, remote } = this.#deps;
     return offerLimit.allows(`${toHex(pool[1])}/${toHex(remote.device)}`);
   }
 
   #nowMs(): number {
-    return this.#host.mesh.platform.clock.nowMs();
+    return this.#deps.mesh.platform.clock.nowMs();
   }
 }

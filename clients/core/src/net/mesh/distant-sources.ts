@@ -18,7 +18,7 @@ import { RecentIds } from './recent-ids.ts';
 
 type Locate = Extract<ChannelFrame, { type: 'locate' }>;
 
-export interface DistantSourcesHost {
+export interface DistantSourcesDeps {
   readonly platform: Pick<Platform, 'clock' | 'random'>;
   readonly self: Bytes;
   peers(): readonly Peer[];
@@ -34,7 +34,7 @@ export interface DistantSourcesHost {
 const FIRST_HOPS = [2, 3];
 
 export class DistantSources {
-  readonly #host: DistantSourcesHost;
+  readonly #deps: DistantSourcesDeps;
   readonly #seen = new RecentIds();
   readonly #limit: MinuteLimit;
   /** The devices that have asked for a file which is here. */
@@ -43,9 +43,9 @@ export class DistantSources {
   #asked = new Map<string, { questions: number; pause: number }>();
   #cancelCheck: (() => void) | undefined;
 
-  constructor(host: DistantSourcesHost) {
-    this.#host = host;
-    this.#limit = new MinuteLimit(host.platform.clock, LOCATES_PER_MINUTE_MAX);
+  constructor(deps: DistantSourcesDeps) {
+    this.#deps = deps;
+    this.#limit = new MinuteLimit(deps.platform.clock, LOCATES_PER_MINUTE_MAX);
   }
 
   /** The devices to connect to, and the relays through which they can be reached. */
@@ -56,7 +56,7 @@ export class DistantSources {
   /** Only in a large pool does a device have to ask for sources. */
   setAsking(isAsking: boolean): void {
     if (isAsking) {
-      this.#cancelCheck ??= this.#host.platform.clock.after(LOCATE_CHECK_MS, () => this.#check());
+      this.#cancelCheck ??= this.#deps.platform.clock.after(LOCATE_CHECK_MS, () => this.#check());
     } else {
       this.#cancelCheck?.();
       this.#cancelCheck = undefined;
@@ -71,7 +71,7 @@ export class DistantSources {
   onLocate(from: Peer, frame: Locate): void {
     if (this.#seen.has(frame.id) || !this.#limit.allows(from.device)) return;
     this.#seen.add(frame.id);
-    const lacking = frame.roots.filter((root) => !this.#host.serves(root));
+    const lacking = frame.roots.filter((root) => !this.#deps.serves(root));
     const isAnswered = lacking.length < frame.roots.length && this.#addAsker(frame);
     const roots = isAnswered ? lacking : frame.roots;
     if (roots.length > 0 && frame.hops > 1)
@@ -83,19 +83,19 @@ export class DistantSources {
     const device = toHex(from);
     if (!this.#askers.has(device) && this.#askers.size >= ASKERS_MAX) return false;
     this.#askers.get(device)?.cancel();
-    const cancel = this.#host.platform.clock.after(ASKER_KEPT_MS, () => {
+    const cancel = this.#deps.platform.clock.after(ASKER_KEPT_MS, () => {
       this.#askers.delete(device);
-      this.#host.onChanged();
+      this.#deps.onChanged();
     });
     this.#askers.set(device, { relays: relays.map(toHex), cancel });
-    this.#host.onChanged();
+    this.#deps.onChanged();
     return true;
   }
 
   #check(): void {
     this.#cancelCheck = undefined;
     this.setAsking(true);
-    const stalled = this.#host.stalled().map((root) => {
+    const stalled = this.#deps.stalled().map((root) => {
       return { root, state: this.#asked.get(toHex(root)) ?? { questions: 0, pause: 0 } };
     });
     this.#asked = new Map(stalled.map(({ root, state }) => [toHex(root), state]));
@@ -117,7 +117,7 @@ export class DistantSources {
 
   /** Most devices connect directly, so the first question names no relays. Each later question names different ones. */
   #ask(roots: readonly Bytes[], round: number): void {
-    const { platform, self, peers, mayRelay } = this.#host;
+    const { platform, self, peers, mayRelay } = this.#deps;
     const all = peers().filter(mayRelay);
     const first = (round * LOCATE_RELAYS_MAX) % all.length;
     const named = round === 0 ? [] : [...all.slice(first), ...all.slice(0, first)];
@@ -129,7 +129,7 @@ export class DistantSources {
   }
 
   #send(frame: Locate, except?: Peer): void {
-    for (const peer of this.#host.peers()) {
+    for (const peer of this.#deps.peers()) {
       if (peer !== except && peer.controlBufferedBytes <= RELAY_BUFFER_HIGH_BYTES) peer.send(frame);
     }
   }

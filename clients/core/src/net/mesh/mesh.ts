@@ -12,7 +12,7 @@ import {
 } from '../limits.ts';
 import { Relay } from './circuits/relay.ts';
 import type { DeviceConnection } from './device-connection.ts';
-import type { MeshHost } from './mesh-host.ts';
+import type { MeshDeps } from './mesh-deps.ts';
 import { MinuteLimit } from './minute-limit.ts';
 import type { OnlineDevice } from './online-devices.ts';
 import { type MeshParts, PoolMesh } from './pool-mesh.ts';
@@ -24,27 +24,27 @@ import type { DevicePath, Target } from './target.ts';
 type SignalFrame = Extract<ServerFrame, { type: 'signal' }>;
 
 export class Mesh {
-  readonly #host: MeshHost;
+  readonly #deps: MeshDeps;
   readonly #parts: MeshParts;
   /** By pool id in hex. */
   readonly #pools = new Map<string, PoolMesh>();
   #isStopped = false;
 
-  constructor(host: MeshHost) {
-    const { clock, deviceKind } = host.platform;
+  constructor(deps: MeshDeps) {
+    const { clock, deviceKind } = deps.platform;
     const max = deviceKind === 'anchor' ? ALWAYS_ON_CONNECTIONS_MAX : CONNECTIONS_MAX;
-    this.#host = host;
+    this.#deps = deps;
     this.#parts = {
-      mesh: host,
+      mesh: deps,
       scores: new Scores(
         clock,
         (device) => {
           for (const pool of this.#pools.values()) pool.onRestChanged(device);
         },
-        host.credibility,
+        deps.credibility,
       ),
-      relay: new Relay(host),
-      signals: new SignalQueues(logOf(host.platform, 'mesh')),
+      relay: new Relay(deps),
+      signals: new SignalQueues(logOf(deps.platform, 'mesh')),
       usedIds: new RecentIds(),
       offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
       passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
@@ -140,7 +140,7 @@ export class Mesh {
 
   /** This device has begun or ceased to relay for others. */
   onQuotaChanged(): void {
-    if (!this.#host.relayQuota.mayRelay) this.#parts.relay.endCircuits();
+    if (!this.#deps.relayQuota.mayRelay) this.#parts.relay.endCircuits();
     for (const pool of this.#pools.values()) pool.tellNeighboursSoon();
   }
 
@@ -169,13 +169,13 @@ export class Mesh {
   onSignal({ pool, user, from, body }: SignalFrame): void {
     const id = toHex(from);
     this.#meshOf(pool)?.onSignal(id, body, 'server', async () => {
-      if (this.#host.device(pool, id) === undefined) await this.#readChainsOf(pool, user, id);
+      if (this.#deps.device(pool, id) === undefined) await this.#readChainsOf(pool, user, id);
     });
   }
 
   #meshOf(pool: Ref): PoolMesh | undefined {
     const id = toHex(pool[1]);
-    const self = this.#pools.has(id) || this.#isStopped ? undefined : this.#host.self();
+    const self = this.#pools.has(id) || this.#isStopped ? undefined : this.#deps.self();
     if (self !== undefined) this.#pools.set(id, new PoolMesh(this.#parts, pool, self));
     return this.#pools.get(id);
   }
@@ -186,7 +186,7 @@ export class Mesh {
 
   /** Reads the chains again for a device that no chain lists so far. If a chain grows, the connections are updated. */
   async #readChainsOf(pool: Ref, user: Ref, id: string): Promise<void> {
-    await this.#host.pendingChainReads();
-    if (this.#host.device(pool, id) === undefined) await this.#host.refreshChains(pool, user);
+    await this.#deps.pendingChainReads();
+    if (this.#deps.device(pool, id) === undefined) await this.#deps.refreshChains(pool, user);
   }
 }

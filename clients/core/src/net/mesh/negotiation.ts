@@ -12,7 +12,7 @@ import { SeenCandidates } from '../../base/network/seen-candidates.ts';
 import type { PeerConnection } from '../../base/ports.ts';
 import type { VerifiedDescription } from './signal-proof.ts';
 
-export interface NegotiationHost {
+export interface NegotiationDeps {
   /** Signs and sends a description. Its candidates are sent after it. */
   sendDescription(
     role: SignedDescription['role'],
@@ -35,7 +35,7 @@ export class Negotiation {
   readonly localCandidates = new SeenCandidates();
   readonly remoteCandidates = new SeenCandidates();
   readonly #connection: PeerConnection;
-  readonly #host: NegotiationHost;
+  readonly #deps: NegotiationDeps;
   readonly #polite: boolean;
   #localOffer: Bytes | undefined;
   #isSendingDescription = false;
@@ -44,10 +44,10 @@ export class Negotiation {
   #queuedLocal: (readonly [candidate: string, mid: string])[] = [];
   #queuedRemote: (readonly [candidate: string, mid: string])[] = [];
 
-  constructor(connection: PeerConnection, polite: boolean, host: NegotiationHost) {
+  constructor(connection: PeerConnection, polite: boolean, deps: NegotiationDeps) {
     this.#connection = connection;
     this.#polite = polite;
-    this.#host = host;
+    this.#deps = deps;
   }
 
   close(): void {
@@ -66,7 +66,7 @@ export class Negotiation {
     if (candidate === '') return;
     this.localCandidates.note(candidate);
     if (!this.#isSendingDescription && this.#isDescriptionSent)
-      this.#host.sendCandidate(candidate, mid);
+      this.#deps.sendCandidate(candidate, mid);
     else if (this.#queuedLocal.length < CANDIDATES_QUEUED_MAX)
       this.#queuedLocal.push([candidate, mid]);
   }
@@ -94,7 +94,7 @@ export class Negotiation {
     fingerprint,
   }: VerifiedDescription): Promise<void> {
     if (this.remoteFingerprint !== undefined && !equalBytes(this.remoteFingerprint, fingerprint)) {
-      this.#host.onBroken('fingerprint');
+      this.#deps.onBroken('fingerprint');
       return;
     }
     this.remoteCandidates.noteDescription(sdp);
@@ -132,11 +132,11 @@ export class Negotiation {
       this.offerHash ??= offer;
       this.answerHash ??= hash;
     }
-    await this.#host.sendDescription(type, bytes, type === 'answer' ? offer : undefined);
+    await this.#deps.sendDescription(type, bytes, type === 'answer' ? offer : undefined);
     this.#isSendingDescription = false;
     this.#isDescriptionSent = true;
     for (const [candidate, mid] of this.#queuedLocal.splice(0)) {
-      this.#host.sendCandidate(candidate, mid);
+      this.#deps.sendCandidate(candidate, mid);
     }
   }
 
@@ -148,7 +148,7 @@ export class Negotiation {
       try {
         await step();
       } catch {
-        if (!this.#closed) this.#host.onBroken('platform');
+        if (!this.#closed) this.#deps.onBroken('platform');
       }
     });
   }

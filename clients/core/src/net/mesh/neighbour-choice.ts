@@ -1,7 +1,7 @@
 // Chooses the devices of one pool with which this one wants to be connected. All ids are hex.
 
 import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
-import type { MeshDevice } from './mesh-host.ts';
+import type { MeshDevice } from './mesh-deps.ts';
 import type { NeighbourMap } from './neighbour-map.ts';
 import { NextReachable } from './next-reachable.ts';
 import type { OnlineDevices } from './online-devices.ts';
@@ -9,7 +9,7 @@ import { type Role, relayTo } from './scores.ts';
 import { type Reach, Spares } from './spares.ts';
 import type { Target } from './target.ts';
 
-export interface NeighbourChoiceHost {
+export interface NeighbourChoiceDeps {
   readonly self: string;
   readonly online: OnlineDevices;
   readonly neighbourMap: NeighbourMap;
@@ -29,16 +29,16 @@ export class NeighbourChoice {
   neighbours: ReadonlySet<string> = new Set();
   /** Devices that stand in for unreachable neighbours. They count only if they are reached directly. */
   spares: ReadonlySet<string> = new Set();
-  readonly #host: NeighbourChoiceHost;
+  readonly #deps: NeighbourChoiceDeps;
   readonly #spares = new Spares();
   readonly #next = new NextReachable();
 
-  constructor(host: NeighbourChoiceHost) {
-    this.#host = host;
+  constructor(deps: NeighbourChoiceDeps) {
+    this.#deps = deps;
   }
 
   get isLarge(): boolean {
-    return this.#host.online.identifiedCount > FULL_MESH_DEVICES_MAX;
+    return this.#deps.online.identifiedCount > FULL_MESH_DEVICES_MAX;
   }
 
   has(id: string): boolean {
@@ -47,7 +47,7 @@ export class NeighbourChoice {
 
   /** [MESH-7] A neighbour that rests is left alone, unless this device would have no other. */
   isAvoided(id: string): boolean {
-    const { targets, rests } = this.#host;
+    const { targets, rests } = this.#deps;
     return rests(id) && [...targets.values()].some((it) => it.direct.active && !rests(it.id));
   }
 
@@ -57,7 +57,7 @@ export class NeighbourChoice {
   }
 
   update(): void {
-    const named = this.#host.online.neighbours((id) => this.#host.device(id) !== undefined);
+    const named = this.#deps.online.neighbours((id) => this.#deps.device(id) !== undefined);
     const chosen = this.isLarge ? named : [...named, ...this.#unreported(named.length)];
     this.neighbours = new Set(chosen.filter((id) => !this.isAvoided(id)));
     const reachOf = (id: string) => this.#reachOf(id);
@@ -73,10 +73,10 @@ export class NeighbourChoice {
 
   /** Empty for a device without a direct connection: it is not part of a cut-off group, and already tries all others. */
   #nextReachable(): readonly string[] {
-    const { self, online, targets } = this.#host;
+    const { self, online, targets } = this.#deps;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
     return this.#next.choose(online.identified(), self, (id, next) => {
-      if (!this.#counts(id) || this.#host.hasRested(id, relayTo(next))) return 'failed';
+      if (!this.#counts(id) || this.#deps.hasRested(id, relayTo(next))) return 'failed';
       if (targets.get(id)?.peer) return 'connected';
       return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';
     });
@@ -84,7 +84,7 @@ export class NeighbourChoice {
 
   /** [MESH-5] Devices that the servers do not report, but that this one or a neighbour is connected with. They fill the full mesh. */
   #unreported(named: number): readonly string[] {
-    const { targets, neighbourMap, online } = this.#host;
+    const { targets, neighbourMap, online } = this.#deps;
     const connected = [...targets.values()].flatMap(({ id, peer }) => (peer ? [id] : []));
     const all = [...new Set([...connected, ...neighbourMap.heard()])];
     const unreported = all.filter((id) => !online.has(id) && this.#isUsable(id));
@@ -92,7 +92,7 @@ export class NeighbourChoice {
   }
 
   #reachOf(id: string): Reach {
-    const { direct } = this.#host.targets.get(id) ?? {};
+    const { direct } = this.#deps.targets.get(id) ?? {};
     if (!this.#counts(id)) return 'failed';
     if (direct?.active) return 'direct';
     return direct?.hasFailed ? 'failed' : 'trying';
@@ -103,7 +103,7 @@ export class NeighbourChoice {
    * device then begins with the ids after its own, so that not all try the same ones.
    */
   #candidates(): readonly string[] {
-    const { self, online, neighbourMap, targets, device } = this.#host;
+    const { self, online, neighbourMap, targets, device } = this.#deps;
     const heard = neighbourMap.heard();
     const ids = [...new Set([...online.identified(), ...heard])]
       .filter((id) => this.#counts(id))
@@ -120,10 +120,10 @@ export class NeighbourChoice {
 
   /** A neighbour that had to rest as a source stays connected, but does not count: it must not be the only way to the others. */
   #counts(id: string): boolean {
-    return this.#isUsable(id) && !this.#host.hasRested(id, 'source');
+    return this.#isUsable(id) && !this.#deps.hasRested(id, 'source');
   }
 
   #isUsable(id: string): boolean {
-    return id !== this.#host.self && this.#host.device(id) !== undefined && !this.isAvoided(id);
+    return id !== this.#deps.self && this.#deps.device(id) !== undefined && !this.isAvoided(id);
   }
 }

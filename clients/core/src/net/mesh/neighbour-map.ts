@@ -2,7 +2,7 @@
 // where a signal goes next. All ids are hex.
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
-import type { MeshDevice } from './mesh-host.ts';
+import type { MeshDevice } from './mesh-deps.ts';
 import { isCloser } from './next-hops.ts';
 import type { Peer } from './peer.ts';
 import { relayTo } from './scores.ts';

@@ -23,7 +23,7 @@ import {
 import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
 import { DistantSources } from './distant-sources.ts';
-import type { MeshHost, MeshSelf } from './mesh-host.ts';
+import type { MeshDeps, MeshSelf } from './mesh-deps.ts';
 import type { MinuteLimit } from './minute-limit.ts';
 import { NeighbourChoice } from './neighbour-choice.ts';
 import { NeighbourMap } from './neighbour-map.ts';
@@ -37,7 +37,7 @@ import { type DevicePath, Target } from './target.ts';
 
 /** What the pools share. */
 export interface MeshParts {
-  readonly mesh: MeshHost;
+  readonly mesh: MeshDeps;
   readonly scores: Scores;
   readonly relay: Relay;
   readonly signals: SignalQueues;

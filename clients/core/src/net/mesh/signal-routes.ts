@@ -15,7 +15,7 @@ export interface PeerRoute {
 
 export type Route = 'server' | PeerRoute;
 
-export interface SignalRoutesHost {
+export interface SignalRoutesDeps {
   readonly self: Bytes;
   readonly neighbourMap: NeighbourMap;
   /** The connection with a device (hex). */
@@ -31,25 +31,25 @@ export interface SignalRoutesHost {
 }
 
 export class SignalRoutes {
-  readonly #host: SignalRoutesHost;
+  readonly #deps: SignalRoutesDeps;
 
-  constructor(host: SignalRoutesHost) {
-    this.#host = host;
+  constructor(deps: SignalRoutesDeps) {
+    this.#deps = deps;
   }
 
   /** `unanswered` counts the consecutive attempts that got no answer. Such attempts rotate through the possible routes. */
   choose(to: Bytes, unanswered: number): Route {
-    const { neighbourMap, self } = this.#host;
+    const { neighbourMap, self } = this.#deps;
     const id = toHex(to);
-    const peer = this.#host.peerOf(id);
-    const isOnline = this.#host.isServerOnline();
+    const peer = this.#deps.peerOf(id);
+    const isOnline = this.#deps.isServerOnline();
     // A direct connection needs signals only when its path is broken, and the connections to members may then be broken too.
     if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
     if (isOnline && unanswered % 2 === 1) return 'server';
     if (peer?.through !== undefined) return { first: peer, ahead: [to] };
     // No member must learn who fetches a whispered file.
-    if (isOnline && !this.#host.isChosen(id)) return 'server';
-    const carriers = this.#host.carriersTo(id);
+    if (isOnline && !this.#deps.isChosen(id)) return 'server';
+    const carriers = this.#deps.carriersTo(id);
     const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
     const carrier = carriers[turn % carriers.length];
     // If no neighbour is connected with the device, only the servers are sure to reach it.
@@ -58,17 +58,17 @@ export class SignalRoutes {
   }
 
   async send(route: Route, to: Bytes, body: Bytes): Promise<void> {
-    const passed = [this.#host.self];
+    const passed = [this.#deps.self];
     if (
       route !== 'server' &&
       route.first.send({ type: 'signal', passed, ahead: route.ahead, body })
     )
       return;
-    await this.#host.sendThroughServer(to, body);
+    await this.#deps.sendThroughServer(to, body);
   }
 
   onFrame(from: Peer, { passed, ahead, body }: SignalFrame): void {
-    const { self, neighbourMap } = this.#host;
+    const { self, neighbourMap } = this.#deps;
     const passedIds = passed.map(toHex);
     const own = toHex(self);
     if (passedIds.at(-1) !== from.device || passedIds.includes(own)) return;
@@ -76,9 +76,9 @@ export class SignalRoutes {
     const [origin] = passed;
     const [next, to] = [rest[0], rest.at(-1)].map((id) => id && toHex(id));
     if (next === undefined || to === undefined) {
-      if (origin) this.#host.onSignal(origin, body, { first: from, ahead: passed.toReversed() });
+      if (origin) this.#deps.onSignal(origin, body, { first: from, ahead: passed.toReversed() });
     } else if (passed.length < SIGNAL_HOPS_MAX) {
-      const hop = this.#host.peerOf(next) ?? neighbourMap.towards(to, [...passedIds, own]);
+      const hop = this.#deps.peerOf(next) ?? neighbourMap.towards(to, [...passedIds, own]);
       if (hop === undefined || hop.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return;
       hop.send({ type: 'signal', passed: [...passed, self], ahead: rest, body });
     }

@@ -3,8 +3,8 @@
 import { type Head, toHex } from '@rockpool/protocol';
 import type { DeviceView } from '../../view/pool.ts';
 import { CONNECT_TIMEOUT_MS, IDLE_CONNECTION_MS } from '../limits.ts';
-import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
-import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
+import { CircuitAttempts, type CircuitAttemptsDeps } from './circuits/circuit-attempts.ts';
+import { DirectAttempts, type DirectAttemptsDeps } from './direct-attempts.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
@@ -12,9 +12,9 @@ export type DevicePath = Pick<
   'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isSilent'
 >;
 
-export interface TargetHost
-  extends Omit<DirectAttemptsHost, 'hasCircuit' | 'onAuthenticated'>,
-    Pick<CircuitAttemptsHost, 'circuits' | 'relays'> {
+export interface TargetDeps
+  extends Omit<DirectAttemptsDeps, 'hasCircuit' | 'onAuthenticated'>,
+    Pick<CircuitAttemptsDeps, 'circuits' | 'relays'> {
   onPeer(peer: Peer, head: Head): PeerHandlers;
 }
 
@@ -27,18 +27,18 @@ export class Target {
   neededMs: number;
   /** When it began, or last carried records, a file or a circuit. */
   busyMs: number;
-  readonly #host: TargetHost;
+  readonly #deps: TargetDeps;
   readonly #handlers = new WeakMap<Peer, PeerHandlers>();
   #circuitDelayMs: number | undefined;
 
-  constructor(host: TargetHost) {
-    this.#host = host;
-    this.id = toHex(host.remote.device);
-    this.neededMs = host.mesh.platform.clock.nowMs();
+  constructor(deps: TargetDeps) {
+    this.#deps = deps;
+    this.id = toHex(deps.remote.device);
+    this.neededMs = deps.mesh.platform.clock.nowMs();
     this.busyMs = this.neededMs;
     const onChanged = () => this.#onChanged();
     this.direct = new DirectAttempts({
-      ...host,
+      ...deps,
       onChanged,
       hasCircuit: () => this.circuit.active !== undefined,
       onAuthenticated: (connection, head) => {
@@ -48,7 +48,7 @@ export class Target {
       },
     });
     this.circuit = new CircuitAttempts({
-      ...host,
+      ...deps,
       onChanged,
       isInitiator: this.direct.isInitiator,
       onOpen: (circuit, head) => this.#onPeer(circuit, head),
@@ -64,7 +64,7 @@ export class Target {
     const { peer } = this;
     const sinceMs = Math.max(this.busyMs, peer?.bulkMovedMs ?? 0);
     const limitMs = peer === undefined ? CONNECT_TIMEOUT_MS : IDLE_CONNECTION_MS;
-    return this.#host.mesh.platform.clock.nowMs() - sinceMs >= limitMs;
+    return this.#deps.mesh.platform.clock.nowMs() - sinceMs >= limitMs;
   }
 
   /** `isOnline`: the servers report the device. */
@@ -104,7 +104,7 @@ export class Target {
   }
 
   #onPeer(peer: Peer, head: Head): PeerHandlers {
-    const handlers = this.#host.onPeer(peer, head);
+    const handlers = this.#deps.onPeer(peer, head);
     this.#handlers.set(peer, handlers);
     this.#onChanged();
     return handlers;
@@ -112,6 +112,6 @@ export class Target {
 
   #onChanged(): void {
     this.wantCircuit(this.#circuitDelayMs);
-    this.#host.onChanged();
+    this.#deps.onChanged();
   }
 }

@@ -6,9 +6,9 @@ import { loadDeviceSettings, saveDeviceSettings } from '../../base/store/device-
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Text } from '../../base/text/wording.ts';
 import { say } from '../texts.ts';
-import { Relays, type RelaysHost } from './relays.ts';
+import { Relays, type RelaysDeps } from './relays.ts';
 
-export interface PathChoiceHost extends Omit<RelaysHost, 'isUsable' | 'onRelays'> {
+export interface PathChoiceDeps extends Omit<RelaysDeps, 'isUsable' | 'onRelays'> {
   readonly peers: PeerConnectionPort;
   readonly store: StorePort;
   readonly writer: RowWriter;
@@ -20,26 +20,26 @@ export interface PathChoiceHost extends Omit<RelaysHost, 'isUsable' | 'onRelays'
 }
 
 export class PathChoice {
-  readonly #host: PathChoiceHost;
+  readonly #deps: PathChoiceDeps;
   readonly #relays: Relays;
   #hidesAddress = false;
 
-  constructor(host: PathChoiceHost) {
-    this.#host = host;
+  constructor(deps: PathChoiceDeps) {
+    this.#deps = deps;
     this.#relays = new Relays({
-      ...host,
-      nowMs: () => host.nowMs(),
-      ask: (frame) => host.ask(frame),
-      isUsable: (url) => host.peers.canRelay(url),
+      ...deps,
+      nowMs: () => deps.nowMs(),
+      ask: (frame) => deps.ask(frame),
+      isUsable: (url) => deps.peers.canRelay(url),
       onRelays: (change) => {
-        if (change === 'renewed') host.onCredentialsRenewed();
-        else if (this.#hidesAddress) host.onPathsChanged();
+        if (change === 'renewed') deps.onCredentialsRenewed();
+        else if (this.#hidesAddress) deps.onPathsChanged();
       },
     });
   }
 
   async load(): Promise<void> {
-    this.#hidesAddress = (await loadDeviceSettings(this.#host.store)).hidesAddress;
+    this.#hidesAddress = (await loadDeviceSettings(this.#deps.store)).hidesAddress;
   }
 
   /**
@@ -48,7 +48,7 @@ export class PathChoice {
    */
   async refresh(): Promise<void> {
     const { stun } = this.current() ?? { stun: [] };
-    await Promise.all([this.#relays.refresh(), this.#host.peers.prepare?.(stun)]);
+    await Promise.all([this.#relays.refresh(), this.#deps.peers.prepare?.(stun)]);
   }
 
   get hidesAddress(): boolean {
@@ -58,14 +58,14 @@ export class PathChoice {
   async hideAddress(hidesAddress: boolean): Promise<void> {
     if (hidesAddress === this.#hidesAddress) return;
     this.#hidesAddress = hidesAddress;
-    this.#host.onPathsChanged();
-    await saveDeviceSettings(this.#host.writer, { hidesAddress });
+    this.#deps.onPathsChanged();
+    await saveDeviceSettings(this.#deps.writer, { hidesAddress });
   }
 
   /** Undefined while no connection is allowed. */
   current(): IcePaths | undefined {
     const { turn } = this.#relays;
-    if (!this.#hidesAddress) return { stun: this.#host.stunUrls(), turn, relayOnly: false };
+    if (!this.#hidesAddress) return { stun: this.#deps.stunUrls(), turn, relayOnly: false };
     return turn === undefined ? undefined : { stun: [], turn, relayOnly: true };
   }
 

@@ -10,7 +10,7 @@ import type { NodeRequest } from '../session/node-request.ts';
 const RENEW_AFTER_SHARE = 0.75;
 const RETRY_MS = 60_000;
 
-export interface RelaysHost {
+export interface RelaysDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** The servers' time. */
   nowMs(): number;
@@ -21,13 +21,13 @@ export interface RelaysHost {
 }
 
 export class Relays {
-  readonly #host: RelaysHost;
+  readonly #deps: RelaysDeps;
   #answer: { readonly turn: TurnServer | undefined; readonly renewAtMs: number } | undefined;
   #asking: Promise<void> | undefined;
   #cancelTimer: () => void = () => {};
 
-  constructor(host: RelaysHost) {
-    this.#host = host;
+  constructor(deps: RelaysDeps) {
+    this.#deps = deps;
   }
 
   /** False until the servers have answered. */
@@ -48,21 +48,21 @@ export class Relays {
   }
 
   get #isDue(): boolean {
-    return this.#answer?.turn === undefined || this.#host.nowMs() >= this.#answer.renewAtMs;
+    return this.#answer?.turn === undefined || this.#deps.nowMs() >= this.#answer.renewAtMs;
   }
 
   async #ask(): Promise<void> {
-    const answer = await this.#host.ask({ type: 'relays' });
-    if (this.#host.scope.isClosed) return;
+    const answer = await this.#deps.ask({ type: 'relays' });
+    if (this.#deps.scope.isClosed) return;
     if (answer === 'offline' || !answer.ok || answer.value.type !== 'relays') {
       this.#refreshAfter(RETRY_MS);
       return;
     }
     const { urls: all, username, credential, expiry } = answer.value;
-    const urls = all.filter((url) => this.#host.isUsable(url));
+    const urls = all.filter((url) => this.#deps.isUsable(url));
     const turn = urls.length === 0 ? undefined : { urls, username, credential };
     const before = this.#answer;
-    const now = this.#host.nowMs();
+    const now = this.#deps.nowMs();
     // Open connections keep their credentials until those are due.
     const kept = this.#isDue ? undefined : before;
     const lifeMs = (expiry ?? Infinity) - now;
@@ -70,11 +70,11 @@ export class Relays {
     this.#answer = { turn, renewAtMs };
     if (renewAtMs !== Infinity) this.#refreshAfter(Math.max(RETRY_MS, renewAtMs - now));
     if (kept || (before !== undefined && before.turn === undefined && turn === undefined)) return;
-    this.#host.onRelays(before?.turn === undefined ? 'first' : 'renewed');
+    this.#deps.onRelays(before?.turn === undefined ? 'first' : 'renewed');
   }
 
   #refreshAfter(delayMs: number): void {
     this.#cancelTimer();
-    this.#cancelTimer = this.#host.scope.after(delayMs, () => void this.refresh());
+    this.#cancelTimer = this.#deps.scope.after(delayMs, () => void this.refresh());
   }
 }

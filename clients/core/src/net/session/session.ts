@@ -47,7 +47,7 @@ import {
 } from './refusals.ts';
 import { ServerClock } from './server-clock.ts';
 
-export interface SessionHost {
+export interface SessionDeps {
   device(): SessionDevice | undefined;
   /** The socket is authenticated. Subscriptions and presence must be requested again. */
   onOnline(): void;
@@ -74,7 +74,7 @@ const SILENT_ATTEMPTS_MAX = 3;
 
 export class Session {
   readonly #platform: Platform;
-  readonly #host: SessionHost;
+  readonly #deps: SessionDeps;
   readonly #serverClock: ServerClock;
   #connection: NodeConnection | undefined;
   #ready: Promise<void> | undefined;
@@ -100,10 +100,10 @@ export class Session {
   #cancelRecoveryTimer: () => void = () => {};
   readonly #waiters = new Set<Waiter>();
 
-  constructor(platform: Platform, host: SessionHost) {
+  constructor(platform: Platform, deps: SessionDeps) {
     this.#platform = platform;
-    this.#host = host;
-    this.#serverClock = new ServerClock(platform, () => host.onServerTime());
+    this.#deps = deps;
+    this.#serverClock = new ServerClock(platform, () => deps.onServerTime());
   }
 
   /** The socket connects and authenticates at once, but counts as online only after `ready`. */
@@ -135,7 +135,7 @@ export class Session {
       ...(this.#versionError && { versionError: this.#versionError }),
       ...(this.#isAdmin && !this.#refused && { isAdmin: true as const }),
     };
-    if (hello === undefined || (this.#host.device() !== undefined && !this.#isAuthenticated)) {
+    if (hello === undefined || (this.#deps.device() !== undefined && !this.#isAuthenticated)) {
       const isOffline = this.#attempt >= SILENT_ATTEMPTS_MAX || this.#versionError !== undefined;
       return { ...base, status: isOffline ? 'offline' : 'connecting' };
     }
@@ -146,7 +146,7 @@ export class Session {
   setBehind(isBehind: boolean): void {
     if (isBehind === this.#isBehind) return;
     this.#isBehind = isBehind;
-    this.#host.onChange();
+    this.#deps.onChange();
   }
 
   get hello(): ServerHello | undefined {
@@ -214,7 +214,7 @@ export class Session {
 
   /** Authenticates the current socket after an account was created on this device. */
   async authenticate(): Promise<void> {
-    const device = this.#host.device();
+    const device = this.#deps.device();
     const connection = this.#connection;
     if (device === undefined || connection?.hello === undefined) return;
     if (this.#isAuthenticated || (await this.#auth(connection, connection.hello, device)))
@@ -293,7 +293,7 @@ export class Session {
     const connection = new NodeConnection(sockets, clock, path, events, helloMs);
     // The socket may have ended while it was opened.
     if (!connection.ended) this.#connection = connection;
-    this.#host.onChange();
+    this.#deps.onChange();
   }
 
   /** Nodes are upgraded one by one, so the device counts as refused only when it has tried the others. */
@@ -313,7 +313,7 @@ export class Session {
 
   async #onHello(connection: NodeConnection, hello: ServerHello): Promise<void> {
     this.#connection = connection;
-    const device = this.#host.device();
+    const device = this.#deps.device();
     this.#versionError = undefined;
     this.#ofOtherVersion.clear();
     if (device !== undefined && !equalBytes(device.realm, hello.realm)) {
@@ -325,7 +325,7 @@ export class Session {
     this.#serverClock.readHello(hello);
     if (hello.grace !== undefined) {
       const remainingMs = Math.max(0, hello.grace - this.nowMs());
-      const changed = () => this.#host.onChange();
+      const changed = () => this.#deps.onChange();
       this.#cancelRecoveryTimer();
       this.#cancelRecoveryTimer = this.#platform.clock.after(remainingMs, changed);
     }
@@ -335,7 +335,7 @@ export class Session {
     this.#settleWaiters('hello');
     if (device !== undefined && (await this.#auth(connection, hello, device)))
       this.#onAuthenticated();
-    this.#host.onChange();
+    this.#deps.onChange();
   }
 
   async #auth(
@@ -347,7 +347,7 @@ export class Session {
     const answer = await authenticateDevice(connection, hello, device, {
       origin: this.#platform.sockets.origin,
       nowMs: () => this.nowMs(),
-      restoreLinks: notifies ? (ask) => this.#host.onDeviceUnknown(ask) : undefined,
+      restoreLinks: notifies ? (ask) => this.#deps.onDeviceUnknown(ask) : undefined,
     });
     await this.#ready;
     if (connection !== this.#connection || connection.ended) return false;
@@ -367,15 +367,15 @@ export class Session {
   }
 
   #onAuthenticated(): void {
-    this.#host.onOnline();
-    this.#host.onChange();
+    this.#deps.onOnline();
+    this.#deps.onChange();
   }
 
   #onPush(connection: NodeConnection, frame: ServerFrame): void {
     if (connection !== this.#connection) return;
     if (frame.type === 'nodes') {
       this.#updateNodes(frame.nodes);
-      this.#host.onChange();
+      this.#deps.onChange();
     } else if (frame.type === 'drain') {
       this.#cancelRetry();
       this.#attempt = 0;
@@ -384,9 +384,9 @@ export class Session {
       this.#open(to === undefined ? '/ws' : `/n/${to}/ws`);
     } else if (frame.type === 'online') {
       const { also = [], ...list } = frame;
-      for (const pool of [frame.pool, ...also]) this.#host.onPush({ ...list, pool });
+      for (const pool of [frame.pool, ...also]) this.#deps.onPush({ ...list, pool });
     } else {
-      this.#host.onPush(frame);
+      this.#deps.onPush(frame);
     }
   }
 
@@ -416,7 +416,7 @@ export class Session {
     this.#cancelRetry = this.#platform.clock.after(wait, () =>
       this.#open(nextPath(this.#otherNodes(connection), this.#attempt, this.#platform.random)),
     );
-    this.#host.onChange();
+    this.#deps.onChange();
   }
 
   #otherNodes(than?: NodeConnection): NodeStatuses {
@@ -442,16 +442,16 @@ export class Session {
   #applyNodeChange(change: NodeStatusChange): void {
     this.#nodes = change.statuses;
     if (change.restarted.length > 0) {
-      this.#platform.clock.after(NODE_BACK_SHOWN_MS, () => this.#host.onChange());
+      this.#platform.clock.after(NODE_BACK_SHOWN_MS, () => this.#deps.onChange());
     }
-    if (change.stopped.length + change.restarted.length > 0) this.#host.onChange();
-    if (change.stopped.length > 0) this.#host.onNodeStopped();
+    if (change.stopped.length + change.restarted.length > 0) this.#deps.onChange();
+    if (change.stopped.length > 0) this.#deps.onNodeStopped();
     for (const name of change.stopped) {
       if (mayLackMajority(this.#nodes)) {
-        this.#host.notify('bad', say('tooFewNodes', { node: name }));
-      } else this.#host.notify('info', say('nodeStopped', { node: name }));
+        this.#deps.notify('bad', say('tooFewNodes', { node: name }));
+      } else this.#deps.notify('info', say('nodeStopped', { node: name }));
     }
-    for (const name of change.restarted) this.#host.notify('good', say('nodeBack', { node: name }));
+    for (const name of change.restarted) this.#deps.notify('good', say('nodeBack', { node: name }));
   }
 
   #settleWaiters(need: Readiness): void {
@@ -467,7 +467,7 @@ export class Session {
     }
     // A device that counts as signed out is offered to delete its data, so in doubt the next attempt decides.
     const mayBeLost = refused === 'device' && this.#refused !== 'device';
-    const why = mayBeLost ? await this.#host.whyUnknown(askOver(connection)) : refused;
+    const why = mayBeLost ? await this.#deps.whyUnknown(askOver(connection)) : refused;
     if (why === undefined || this.#isAuthenticated) return;
     this.#refused = why;
     this.#settleWaiters('auth');
@@ -477,6 +477,6 @@ export class Session {
   #notifyTrouble(text: Text): void {
     if (this.#isTroubleShown) return;
     this.#isTroubleShown = true;
-    this.#host.notify('bad', text);
+    this.#deps.notify('bad', text);
   }
 }

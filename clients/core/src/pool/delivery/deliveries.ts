@@ -22,7 +22,7 @@ import { DELIVERY_DELAY_MS } from '../limits.ts';
 
 const ROW_BYTES_MAX = 4096;
 
-export interface DeliveriesHost {
+export interface DeliveriesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
@@ -57,7 +57,7 @@ interface Claim {
 }
 
 export class Deliveries {
-  readonly #host: DeliveriesHost;
+  readonly #deps: DeliveriesDeps;
   /** By log and recipient. */
   readonly #lengths = new Map<string, Map<number, Claim>>();
   readonly #listeners = new Map<Peer, Listener>();
@@ -70,12 +70,12 @@ export class Deliveries {
   readonly #changes = new Map<string, number>();
   #cancelTimer: (() => void) | undefined;
 
-  constructor(host: DeliveriesHost) {
-    this.#host = host;
+  constructor(deps: DeliveriesDeps) {
+    this.#deps = deps;
   }
 
   async load(): Promise<void> {
-    const { platform, pool } = this.#host;
+    const { platform, pool } = this.#deps;
     for (const [, row] of await platform.store.list(rowKeys.deliveries(pool[1]))) {
       const decoded = decodeCbor(row, deliveredLogShape, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
@@ -115,9 +115,9 @@ export class Deliveries {
 
   /** A connected device (hex) has this much of these logs. It now accepts claims up to these lengths, so they are sent to it. */
   onHeld(holder: string, lengths: readonly LogLength[]): void {
-    if (this.#host.recipients.all().size === 0) return;
-    const recipient = this.#host.recipients.ofDevice(holder);
-    if (recipient === undefined || !this.#host.recipients.all().has(recipient)) return;
+    if (this.#deps.recipients.all().size === 0) return;
+    const recipient = this.#deps.recipients.ofDevice(holder);
+    if (recipient === undefined || !this.#deps.recipients.all().has(recipient)) return;
     const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
     for (const [logKey, length] of lengths) {
       this.#raise(logKey, [[recipient, length]]);
@@ -137,14 +137,14 @@ export class Deliveries {
   }
 
   #isOnWay(from: Peer, logKey: string): boolean {
-    const { device, authorDevices } = this.#host;
+    const { device, authorDevices } = this.#deps;
     return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
   }
 
   /** Takes over the lengths that have grown, and passes only those on. Returns false if none has. */
   #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
-    const recipients = this.#host.recipients.all();
-    const held = this.#host.lengthOf(logKey);
+    const recipients = this.#deps.recipients.all();
+    const held = this.#deps.lengthOf(logKey);
     const change = (this.#changes.get(logKey) ?? 0) + 1;
     let isRaised = false;
     for (const [recipient, claimed] of claims) {
@@ -160,12 +160,12 @@ export class Deliveries {
     this.#due.add(logKey);
     this.#unsaved.add(logKey);
     this.#flushSoon();
-    this.#host.changed(logKey);
+    this.#deps.changed(logKey);
     return true;
   }
 
   #flushSoon(): void {
-    this.#cancelTimer ??= this.#host.platform.clock.after(DELIVERY_DELAY_MS, () => {
+    this.#cancelTimer ??= this.#deps.platform.clock.after(DELIVERY_DELAY_MS, () => {
       this.save();
       this.#tellDue();
     });
@@ -189,7 +189,7 @@ export class Deliveries {
 
   /** The neighbours (hex) that are told about a log now. */
   #routeOf(logKey: string, neighbours: readonly string[]): readonly string[] {
-    const { device, authorDevices } = this.#host;
+    const { device, authorDevices } = this.#deps;
     const targets = authorDevices(logKey);
     if (targets.length === 0 || this.#spreading.has(logKey)) return neighbours;
     const others = targets.filter((target) => target !== device);
@@ -219,7 +219,7 @@ export class Deliveries {
 
   /** Saves the changed claims. If the store is full, other devices send them again. */
   save(): void {
-    const { writer, pool } = this.#host;
+    const { writer, pool } = this.#deps;
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     for (const key of this.#unsaved) {
@@ -230,7 +230,7 @@ export class Deliveries {
 
   #logOf(logKey: string, isNamed = (_: Claim) => true): DeliveredLog {
     const [device, incarnation] = logIdOf(logKey);
-    const recipients = this.#host.recipients.all();
+    const recipients = this.#deps.recipients.all();
     const lengths: (readonly [number, number])[] = [];
     for (const [id, claim] of this.#lengths.get(logKey) ?? []) {
       if (isNamed(claim) && recipients.has(id)) lengths.push([id, claim.length]);

@@ -47,7 +47,7 @@ interface Copies {
   readonly ascending: number[];
 }
 
-export interface RecordHoldersHost {
+export interface RecordHoldersDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Bytes;
@@ -60,7 +60,7 @@ export interface RecordHoldersHost {
 }
 
 export class RecordHolders {
-  readonly #host: RecordHoldersHost;
+  readonly #deps: RecordHoldersDeps;
   readonly #self: string;
   /** By device. */
   readonly #vectors = new Map<string, Vector>();
@@ -78,13 +78,13 @@ export class RecordHolders {
   #checkedMs = -Infinity;
   #cancelSave: (() => void) | undefined;
 
-  constructor(host: RecordHoldersHost) {
-    this.#host = host;
-    this.#self = toHex(host.self);
+  constructor(deps: RecordHoldersDeps) {
+    this.#deps = deps;
+    this.#self = toHex(deps.self);
   }
 
   async load(): Promise<void> {
-    const { platform, pool } = this.#host;
+    const { platform, pool } = this.#deps;
     const prefix = rowKeys.vectors(pool);
     for (const [key, row] of await platform.store.list(prefix)) {
       const [device = '', page = '0'] = key.slice(prefix.length).split('/');
@@ -105,15 +105,15 @@ export class RecordHolders {
 
   /** [CLI-52] The newest id of a device (hex) whose copies count. */
   readonly counted = (device: string): string | undefined => {
-    const id = this.#host.deviceInUse(device);
+    const id = this.#deps.deviceInUse(device);
     if (id === undefined || id === this.#self) return id;
-    const heardMs = Math.max(this.#heardMs.get(id) ?? 0, this.#host.addedMs(id));
-    return this.#host.nowMs() - heardMs < SILENT_DEVICE_MS ? id : undefined;
+    const heardMs = Math.max(this.#heardMs.get(id) ?? 0, this.#deps.addedMs(id));
+    return this.#deps.nowMs() - heardMs < SILENT_DEVICE_MS ? id : undefined;
   };
 
   /** A device (hex) has existed at this time. True if its copies count again because of that. */
   heardOf(device: string, claimedMs: number): boolean {
-    const ms = Math.floor(Math.min(claimedMs, this.#host.nowMs()));
+    const ms = Math.floor(Math.min(claimedMs, this.#deps.nowMs()));
     if (ms < (this.#heardMs.get(device) ?? 0) + HEARD_STEP_MS) return false;
     const before = this.counted(device);
     this.#heardMs.set(device, ms);
@@ -128,7 +128,7 @@ export class RecordHolders {
 
   /** Whether `devicesChanged` is due, because a device is back or may have fallen silent. */
   get isOutdated(): boolean {
-    return this.#host.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
+    return this.#deps.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
   }
 
   /** Updates what a device stores. `onNewlyHeld` gets the range [from, to) of new records in each log. */
@@ -178,7 +178,7 @@ export class RecordHolders {
   /** Like `count`, but with the silent devices, because a record need not go to them again. */
   reached(logKey: string, seq: number): number {
     const devices = [deviceOf(logKey), ...this.devicesWith(logKey, seq)];
-    const inUse = devices.flatMap((device) => this.#host.deviceInUse(device) ?? []);
+    const inUse = devices.flatMap((device) => this.#deps.deviceInUse(device) ?? []);
     return new Set(inUse.filter((device) => device !== this.#self)).size;
   }
 
@@ -200,7 +200,7 @@ export class RecordHolders {
 
   /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
   devicesChanged(): boolean {
-    this.#checkedMs = this.#host.nowMs();
+    this.#checkedMs = this.#deps.nowMs();
     const isSame = ([device, before]: [string, string | undefined]) =>
       this.counted(device) === before;
     if ([...this.#inUse].every(isSame)) return false;
@@ -291,11 +291,11 @@ export class RecordHolders {
   }
 
   #saveSoon(): void {
-    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+    this.#cancelSave ??= this.#deps.platform.clock.after(SAVE_DELAY_MS, () => this.save());
   }
 
   save(): void {
-    const { writer, pool } = this.#host;
+    const { writer, pool } = this.#deps;
     this.#cancelSave?.();
     this.#cancelSave = undefined;
     for (const [device, pages] of this.#unsaved) {

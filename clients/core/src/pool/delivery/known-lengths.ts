@@ -13,7 +13,7 @@ const rowShape = array(tuple(text(128), uint()), RECORD_LOGS_MAX);
 const ROW_BYTES_MAX = 2 * 1024 * 1024;
 const SAVE_DELAY_MS = 300;
 
-export interface KnownLengthsHost {
+export interface KnownLengthsDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
@@ -21,17 +21,17 @@ export interface KnownLengthsHost {
 }
 
 export class KnownLengths {
-  readonly #host: KnownLengthsHost;
+  readonly #deps: KnownLengthsDeps;
   /** By log key. */
   #lengths = new Map<string, number>();
   #cancelSave: (() => void) | undefined;
 
-  constructor(host: KnownLengthsHost) {
-    this.#host = host;
+  constructor(deps: KnownLengthsDeps) {
+    this.#deps = deps;
   }
 
   async load(): Promise<void> {
-    const row = await this.#host.platform.store.get(rowKeys.knownLengths(this.#host.pool[1]));
+    const row = await this.#deps.platform.store.get(rowKeys.knownLengths(this.#deps.pool[1]));
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (decoded?.ok) this.#lengths = new Map(decoded.value);
   }
@@ -44,7 +44,7 @@ export class KnownLengths {
 
   /** The number of records that are known to exist, and not stored here, or without their texts. */
   missing(): number {
-    const logs = this.#host.logs();
+    const logs = this.#deps.logs();
     let missing = logs.missingBodies.countAwaited((logKey) => !logs.isSecond(logKey));
     for (const [logKey, known] of this.#lengths) {
       const length = Math.min(known, logs.endOf(logKey)?.count ?? known);
@@ -62,14 +62,14 @@ export class KnownLengths {
   }
 
   #saveSoon(): void {
-    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+    this.#cancelSave ??= this.#deps.platform.clock.after(SAVE_DELAY_MS, () => this.save());
   }
 
   save(): void {
     if (this.#cancelSave === undefined) return;
     this.#cancelSave();
     this.#cancelSave = undefined;
-    const { writer, pool } = this.#host;
+    const { writer, pool } = this.#deps;
     writer.putUnawaited(rowKeys.knownLengths(pool[1]), encodeCbor([...this.#lengths]));
   }
 }

@@ -24,7 +24,7 @@ import { EarlierEntries } from './earlier-entries.ts';
 const SLACK = 1 / 20;
 const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
 
-export interface EntryWindowHost {
+export interface EntryWindowDeps {
   /** The most entries in the view at first, and the most that `showOlder` adds. */
   readonly size: number;
   /** What is needed of `size` before the person asks for older entries. */
@@ -55,7 +55,7 @@ export class EntryWindow {
   readonly timeline = new Timeline();
   readonly earlier = new EarlierEntries(this.timeline, () => this.#onJumped());
   isReading = false;
-  readonly #host: EntryWindowHost;
+  readonly #deps: EntryWindowDeps;
   readonly #older = new Map<string, OlderPart>();
   /** The newest part in `#older`. Entries in memory that are older than it may have gaps between them, and are not shown. */
   #next: OlderPart | undefined;
@@ -66,12 +66,12 @@ export class EntryWindow {
   #filled: Promise<void> = Promise.resolve();
   #state: 'opening' | 'open' | 'closed' = 'opening';
 
-  constructor(host: EntryWindowHost) {
-    this.#host = host;
+  constructor(deps: EntryWindowDeps) {
+    this.#deps = deps;
   }
 
   get #size(): number {
-    const size = Math.min(this.#host.size, this.#host.unshownSize());
+    const size = Math.min(this.#deps.size, this.#deps.unshownSize());
     if (this.#shownSize === undefined) return size;
     // Entries must not vanish from the screen because they have been read.
     this.#shownSize = Math.max(this.#shownSize, size);
@@ -152,17 +152,17 @@ export class EntryWindow {
 
   onShown(): void {
     if (this.#shownSize !== undefined) return;
-    this.#shownSize = Math.min(this.#host.size, Math.max(this.#size, ENTRIES_ON_SCREEN_MIN));
+    this.#shownSize = Math.min(this.#deps.size, Math.max(this.#size, ENTRIES_ON_SCREEN_MIN));
     this.fill();
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   showOlder(): void {
     if (!this.hasOlder || this.#lacks(this.#size)) return;
     // A small window only doubles, because reading a whole `size` keeps a page busy for many seconds.
-    this.#shownSize = this.#size + Math.min(this.#size, this.#host.size);
+    this.#shownSize = this.#size + Math.min(this.#size, this.#deps.size);
     this.fill();
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   insert(items: readonly TimelineItem[]): void {
@@ -174,7 +174,7 @@ export class EntryWindow {
   #onJumped(): void {
     this.#lengthAfterDrop = 0;
     this.insert([]);
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   /** Reads entries if the view has room for them. */
@@ -190,10 +190,10 @@ export class EntryWindow {
     } catch (cause) {
       this.#older.clear();
       this.#next = undefined;
-      if (this.#state === 'open') this.#host.failed(cause);
+      if (this.#state === 'open') this.#deps.failed(cause);
     }
     this.isReading = false;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   get #gapless(): number {
@@ -208,17 +208,17 @@ export class EntryWindow {
   async #readNext(): Promise<void> {
     if (this.#next === undefined) return;
     const { logKey } = this.#next;
-    const length = this.#host.lengthOf(logKey);
+    const length = this.#deps.lengthOf(logKey);
     const to = Math.min(this.#next.length, length);
     // With many authors, few records of each are among the newest, so the reads of a log start short and grow.
     const count = Math.min(Math.max(2 * (length - to), RECORDS_PER_SHORT_READ), RECORDS_PER_READ);
-    const [oldest] = await this.#host.read(logKey, Math.max(0, to - count), to);
+    const [oldest] = await this.#deps.read(logKey, Math.max(0, to - count), to);
     // Without records, the log has become shorter, and is read again from its new end.
     if (oldest !== undefined) this.#setOlder(logKey, oldest);
     else if (to === 0) this.#older.delete(logKey);
     this.#findNext();
     this.#dropOldest();
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   /** Notes that this record and all later ones of its log are in memory. */
@@ -232,9 +232,9 @@ export class EntryWindow {
     const { timeline } = this;
     if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
     const isDropped = (entry: Entry) =>
-      isDroppable(entry) && !this.#host.isKept(entry) && !this.earlier.keeps(entry);
+      isDroppable(entry) && !this.#deps.isKept(entry) && !this.earlier.keeps(entry);
     for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
-      this.#host.onDropped(entry.id);
+      this.#deps.onDropped(entry.id);
       const [logKey, seq] = recordPlace(entry.id);
       const older = this.#older.get(logKey);
       const isCovered = older !== undefined && seq < older.length;
@@ -250,7 +250,7 @@ export class EntryWindow {
     for (const older of this.#older.values()) {
       if (next === undefined || compareKeys(older.newest, next.newest) > 0) next = older;
     }
-    this.#next = next !== undefined && next.newest.ms >= this.#host.startMs() ? next : undefined;
+    this.#next = next !== undefined && next.newest.ms >= this.#deps.startMs() ? next : undefined;
   }
 }
 

@@ -57,18 +57,18 @@ export class FileKeepers {
 
 /** The other devices in use that have confirmed a copy. If keys were renewed twice, a restore may have taken that copy. */
 function holdersOf(room: Room, entryId: string, fileId: string): readonly string[] {
-  const { members, authors, host, deviceId } = room;
-  return host.swarm.exchange
+  const { members, authors, deps, deviceId } = room;
+  return deps.swarm.exchange
     .copiesOf(fileId)
-    .flatMap((device) => members.deviceInUse(device, host.session.nowMs()) ?? [])
+    .flatMap((device) => members.deviceInUse(device, deps.session.nowMs()) ?? [])
     .filter((device) => device !== deviceId && !authors.isReplaced(device))
     .filter((device) => mayHave(room, entryId, device));
 }
 
 /** The full devices in use. */
 function candidatesIn(room: Room): ReadonlySet<string> {
-  const { members, host, self, deviceId } = room;
-  const nowMs = host.session.nowMs();
+  const { members, deps, self, deviceId } = room;
+  const nowMs = deps.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
   // This device keeps its place after its sign-in has expired.
   const isCandidate = (device: string) =>

@@ -40,7 +40,7 @@ import type { Keeping } from '../rules/keeping.ts';
 import type { Rules, Written } from '../rules/rules.ts';
 import { EntryWindow } from './entry-window.ts';
 import { PoolFiles } from './pool-files.ts';
-import type { BareEntry, RecordEntriesHost } from './record-entries.ts';
+import type { BareEntry, RecordEntriesDeps } from './record-entries.ts';
 import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './record-entries.ts';
 import { RenameLines } from './rename-lines.ts';
 import { SettingLines } from './setting-lines.ts';
@@ -69,7 +69,7 @@ export interface PrivateMessages {
   onRemoved(entryId: Id): void;
 }
 
-export interface PoolEntriesHost {
+export interface PoolEntriesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly swarm: Swarm;
@@ -105,12 +105,12 @@ export class PoolEntries {
   readonly stored: StoredMessages;
   /** Which records the other devices store. */
   readonly holders: RecordHolders;
-  readonly #host: PoolEntriesHost;
+  readonly #deps: PoolEntriesDeps;
   readonly #selfUser: string;
   readonly #names: PoolNames;
   readonly #renameLines: RenameLines;
   readonly settingLines: SettingLines;
-  readonly #records: RecordEntriesHost;
+  readonly #records: RecordEntriesDeps;
   readonly #timeline: Timeline;
   /** The file entries of the timeline. */
   readonly #fileEntries = new Timeline<FileEntry>();
@@ -120,22 +120,22 @@ export class PoolEntries {
   #isAddingStored = false;
   #linksRead = 0;
 
-  constructor(host: PoolEntriesHost) {
-    this.#host = host;
-    const { platform, writer, pool, self, authors, logs } = host;
+  constructor(deps: PoolEntriesDeps) {
+    this.#deps = deps;
+    const { platform, writer, pool, self, authors, logs } = deps;
     this.#selfUser = toHex(self.user[1]);
     this.window = new EntryWindow({
-      size: host.entriesShown,
-      unshownSize: host.entriesUnshown,
+      size: deps.entriesShown,
+      unshownSize: deps.entriesUnshown,
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
-      startMs: () => host.keeping.startMs,
+      startMs: () => deps.keeping.startMs,
       // The window could not read a loose message again.
       isKept: (entry) =>
         this.marks.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
-      changed: host.changed,
-      failed: host.failed,
+      changed: deps.changed,
+      failed: deps.failed,
     });
     this.#timeline = this.window.timeline;
     this.holders = new RecordHolders({
@@ -144,15 +144,15 @@ export class PoolEntries {
       pool: pool[1],
       self: self.device,
       deviceInUse: this.#deviceInUse,
-      addedMs: (device) => host.members.addedMs(device),
-      nowMs: () => host.nowMs(),
+      addedMs: (device) => deps.members.addedMs(device),
+      nowMs: () => deps.nowMs(),
     });
     this.#names = new PoolNames({
       userOf: (device) => authors.userOf(toHex(device)),
-      isMember: (user) => host.members.all().has(user),
+      isMember: (user) => deps.members.all().has(user),
       onRenamed: (user) => {
         this.#renamed.add(user);
-        host.memberChanged(user);
+        deps.memberChanged(user);
       },
       show: (rename) => this.#renameLines.show(rename, this.#isAddingStored),
     });
@@ -166,10 +166,10 @@ export class PoolEntries {
     };
     const naming = () => this.#names.poolNaming;
     const wasSilenced = (user: string, key: TimelineKey) =>
-      host.rules.at(key).silenced?.includes(user) === true && !authors.isOrWasOwner(user, key.ms);
+      deps.rules.at(key).silenced?.includes(user) === true && !authors.isOrWasOwner(user, key.ms);
     const lines = { ...this.#records, window: this.window, wasSilenced };
     this.#renameLines = new RenameLines(lines);
-    this.settingLines = new SettingLines({ ...lines, naming }, host);
+    this.settingLines = new SettingLines({ ...lines, naming }, deps);
     this.files = this.#createFiles();
     this.marks = this.#createMarks();
     this.stored = new StoredMessages({
@@ -188,10 +188,10 @@ export class PoolEntries {
   }
 
   readonly #deviceInUse = (device: string) =>
-    this.#host.members.deviceInUse(device, this.#host.nowMs());
+    this.#deps.members.deviceInUse(device, this.#deps.nowMs());
 
   #createFiles(): PoolFiles {
-    const { pool, self, swarm, members, authors, onAwaited, onRequested } = this.#host;
+    const { pool, self, swarm, members, authors, onAwaited, onRequested } = this.#deps;
     return new PoolFiles({
       pool: toHex(pool[1]),
       self: this.#selfUser,
@@ -212,7 +212,7 @@ export class PoolEntries {
   }
 
   #createMarks(): EntryMarks {
-    const { platform, members, authors, rules, nowMs, changed } = this.#host;
+    const { platform, members, authors, rules, nowMs, changed } = this.#deps;
     const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
     return new EntryMarks({
       ...authors,
@@ -236,7 +236,7 @@ export class PoolEntries {
   }
 
   get poolName(): string | undefined {
-    return this.#host.rules.name ?? this.#names.poolNaming?.setting.value;
+    return this.#deps.rules.name ?? this.#names.poolNaming?.setting.value;
   }
 
   /** The newest entries, up to the number that is shown. */
@@ -313,7 +313,7 @@ export class PoolEntries {
     this.#insert([isNew ? item : markStored(item)]);
     if (isNew) {
       this.window.onArrived(item);
-      this.#host.onPrivateMessage(item.entry);
+      this.#deps.onPrivateMessage(item.entry);
     }
     return true;
   }
@@ -328,7 +328,7 @@ export class PoolEntries {
       ...bare.file,
       timeMs: bare.entry.timeMs,
       written: origin.written,
-      isAutomatic: !this.#host.ignored.isBlocked(author.userId),
+      isAutomatic: !this.#deps.ignored.isBlocked(author.userId),
       whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
     });
     return { key: origin.key, entry: this.marks.add<Entry>({ ...bare.entry, transfer }, origin) };
@@ -339,7 +339,7 @@ export class PoolEntries {
     return {
       ...(whisper?.preview && { preview }),
       id: toHex(record.id),
-      formerId: this.#host.logs().formerId(record),
+      formerId: this.#deps.logs().formerId(record),
       key: keyOf(record),
       written: { poolSeq: record.header.poolSeq, ms: record.header.ms },
       text: entry.kind === 'text' ? entry.text : undefined,
@@ -361,7 +361,7 @@ export class PoolEntries {
   #insert(items: readonly TimelineItem[]): void {
     this.window.insert(items);
     this.#fileEntries.insertAll(items.filter(isOffer));
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   remove(record: HeldRecord): void {
@@ -373,8 +373,8 @@ export class PoolEntries {
 
   /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
   async deleteFileOf(record: HeldRecord, ready: (root: Bytes) => Promise<unknown>): Promise<void> {
-    const from = this.#host.authors.authorOf(record);
-    const content = await this.#host.privateMessages()?.contentOf(record);
+    const from = this.#deps.authors.authorOf(record);
+    const content = await this.#deps.privateMessages()?.contentOf(record);
     const offer = record.header.kind === 'file' ? bareEntry(this.#records, record) : content;
     if (offer?.file === undefined || from === undefined) return;
     await ready(offer.file.root);
@@ -413,7 +413,7 @@ export class PoolEntries {
 
   /** [CON-4] Removes the lines for deleted messages that are hidden here. They have no body with which they would go. */
   removeWithheldLines(): void {
-    const { keeping, self } = this.#host;
+    const { keeping, self } = this.#deps;
     const isWithheld = ({ kind, mine, id }: Entry) => {
       const written = kind === 'retracted' && !mine ? this.marks.writtenOf(id) : undefined;
       return written !== undefined && keeping.isHiddenFrom(toHex(self.device), written);
@@ -433,12 +433,12 @@ export class PoolEntries {
     }
     // Afterwards, because an entry that is replaced comes back at once.
     void Promise.resolve().then(() => this.window.fill());
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #forget(id: string): void {
     this.marks.remove(id);
-    this.#host.privateMessages()?.onRemoved(id);
+    this.#deps.privateMessages()?.onRemoved(id);
   }
 
   /** Adds what is new in the pool's chain. */
@@ -454,33 +454,33 @@ export class PoolEntries {
     // If more records have changed than there are entries, it is faster to recount all entries.
     let stepsLeft = this.#timeline.length;
     let isSecondHeld = false;
-    const [openingLog, openingSeq = -1] = this.#host.rules.opened ?? [];
+    const [openingLog, openingSeq = -1] = this.#deps.rules.opened ?? [];
     this.holders.update(device, lengths, (logKey, from, to) => {
-      const end = Math.min(to, this.#host.logs().reachOf(logKey));
+      const end = Math.min(to, this.#deps.logs().reachOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       // The device has got the record that opened the history, so it may now count as holding all earlier messages.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
       }
-      isSecondHeld ||= this.#host.logs().isSecond(logKey);
-      this.#host.changed();
+      isSecondHeld ||= this.#deps.logs().isSecond(logKey);
+      this.#deps.changed();
     });
     if (stepsLeft < 0) this.#recountAll();
     if (!isSecondHeld) return;
     this.marks.outdateUnreached();
-    this.#host.privateMessages()?.onHeld();
+    this.#deps.privateMessages()?.onHeld();
   }
 
   heardOf(device: string, ms: number): void {
-    if (this.holders.heardOf(device, ms)) this.#host.changed();
+    if (this.holders.heardOf(device, ms)) this.#deps.changed();
   }
 
   forgetHolder(device: string): void {
     this.holders.forget(device);
     this.marks.outdateAll();
     this.#recountAll();
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   /** Counts the copies of the entries again if a device has renewed its keys or is not in use any more. */
@@ -520,7 +520,7 @@ export class PoolEntries {
   #copiesOf(entry: Entry): number {
     const position = recordPlace(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
-    if (to !== undefined) return this.#host.privateMessages()?.copiesOf(position, to) ?? 0;
+    if (to !== undefined) return this.#deps.privateMessages()?.copiesOf(position, to) ?? 0;
     const written = this.marks.writtenOf(entry.id);
     // A device that lacks the newest edit shows another text.
     const edit = this.marks.editOf(entry.id);
@@ -530,7 +530,7 @@ export class PoolEntries {
 
   /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
   #copiesWithBody(position: Position, written: Written | undefined): number {
-    const { rules, keeping, authors } = this.#host;
+    const { rules, keeping, authors } = this.#deps;
     const { holders } = this;
     const all = holders.count(...position);
     const mayHide = rules.hasHiddenHistory || authors.hasMemberWithoutHistory;
@@ -546,7 +546,7 @@ export class PoolEntries {
   }
 
   #lengthOf(logKey: string): number {
-    return this.#host.logs().log(logKey)?.length ?? 0;
+    return this.#deps.logs().log(logKey)?.length ?? 0;
   }
 
   #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
@@ -580,7 +580,7 @@ export class PoolEntries {
 
   #showTransfer(entryId: string, transfer: FileEntry['transfer']): void {
     this.#update(entryId, (entry) => (entry.kind === 'file' ? { ...entry, transfer } : entry));
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #update(id: string, change: (entry: Entry) => Entry): void {

@@ -41,7 +41,7 @@ export interface OfferedFile {
   readonly entries: Set<string>;
 }
 
-export interface PoolFilesHost extends TransferPeople {
+export interface PoolFilesDeps extends TransferPeople {
   /** The pool's id in hex. */
   readonly pool: string;
   /** This person (hex). */
@@ -58,7 +58,7 @@ export interface PoolFilesHost extends TransferPeople {
 }
 
 export class PoolFiles {
-  readonly #host: PoolFilesHost;
+  readonly #deps: PoolFilesDeps;
   readonly #byId = new Map<string, OfferedFile>();
   readonly #byEntry = new Map<string, OfferedFile>();
   /** By entry. */
@@ -68,8 +68,8 @@ export class PoolFiles {
   /** By entry. */
   readonly #unshown = new Map<string, UnshownEntry>();
 
-  constructor(host: PoolFilesHost) {
-    this.#host = host;
+  constructor(deps: PoolFilesDeps) {
+    this.#deps = deps;
   }
 
   /** Adds a file entry. Returns its transfer state; later changes are passed to `show`. */
@@ -100,7 +100,7 @@ export class PoolFiles {
 
   /** [FILE-9] The devices with which a file is exchanged. */
   audiences(whispered: Whispered | undefined): readonly string[] {
-    const { pool, self } = this.#host;
+    const { pool, self } = this.#deps;
     if (whispered === undefined) return [pool];
     const users = whispered.from === self ? [self, whispered.to] : [whispered.from];
     return users.map((user) => memberAudience(pool, user));
@@ -112,7 +112,7 @@ export class PoolFiles {
 
   async #offer(entryId: string, file: OfferedFile, offeredMs = 0): Promise<void> {
     const { root, size, isAutomatic } = file;
-    const { swarm, pool } = this.#host;
+    const { swarm, pool } = this.#deps;
     const offer = { root, size, offeredMs, ...(isAutomatic && { automaticIn: pool }) };
     await Promise.all(
       this.#audiencesOf(entryId).map((audience) => swarm.addOffer({ ...offer, audience })),
@@ -124,9 +124,9 @@ export class PoolFiles {
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
-    this.#host.onRequested(entryId, file.root);
+    this.#deps.onRequested(entryId, file.root);
     for (const audience of this.#audiencesOf(entryId)) {
-      await this.#host.swarm.fetch(audience, file.root, file.size);
+      await this.#deps.swarm.fetch(audience, file.root, file.size);
     }
     this.#onOffered(entryId, file);
     return true;
@@ -137,12 +137,12 @@ export class PoolFiles {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return;
     for (const audience of this.#audiencesOf(entryId)) {
-      await this.#host.swarm.register(audience, file.root, file.size);
+      await this.#deps.swarm.register(audience, file.root, file.size);
     }
   }
 
   #onOffered(entryId: string, { id }: OfferedFile): void {
-    const { swarm, self, onAwaited } = this.#host;
+    const { swarm, self, onAwaited } = this.#deps;
     const whispered = this.#whispered.get(entryId);
     // Each device of the author passes the file on, whichever of them it came from.
     if (whispered?.from === self) for (const to of this.audiences(whispered)) swarm.serve(id, to);
@@ -153,7 +153,7 @@ export class PoolFiles {
   /** The authors (hex) of whispered files that this device waits for. Nobody else can pass those on. */
   awaitedAuthors(): ReadonlySet<string> {
     const isAwaited = ([entryId]: [string, Whispered]) => {
-      const file = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
+      const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
       return file?.wanted === true && !file.complete;
     };
     return new Set([...this.#whispered].filter(isAwaited).map(([, { from }]) => from));
@@ -166,7 +166,7 @@ export class PoolFiles {
 
   /** [FILE-5] Whether the file is complete here, and served to the audience of this entry. Anybody can offer a root. */
   hasCome(entryId: string): boolean {
-    const file = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
+    const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
     return (
       file?.complete === true && this.#audiencesOf(entryId).every((it) => file.servedPools.has(it))
     );
@@ -180,12 +180,12 @@ export class PoolFiles {
 
   /** Whether somebody on this device has asked for the file of an entry. */
   isRequested(entryId: string): boolean {
-    const requests = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '')?.use.requests;
+    const requests = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '')?.use.requests;
     return this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
   }
 
   #comesByItself({ isAutomatic, size }: OfferedFile): boolean {
-    return isAutomatic && this.#host.swarm.settings.comesByItself(this.#host.pool, size);
+    return isAutomatic && this.#deps.swarm.settings.comesByItself(this.#deps.pool, size);
   }
 
   /** Adds the content of an offered file, which comes from an export. */
@@ -194,7 +194,7 @@ export class PoolFiles {
     const entries = [...(file?.entries ?? [])];
     if (file === undefined) return content.removeContent();
     const audiences = new Set(entries.flatMap((entryId) => this.#audiencesOf(entryId)));
-    await this.#host.swarm.shareFile([...audiences], content);
+    await this.#deps.swarm.shareFile([...audiences], content);
     // A large file that nobody asked for is not known to the pool's devices yet.
     await Promise.all(entries.map((entryId) => this.#offer(entryId, file)));
   }
@@ -205,7 +205,7 @@ export class PoolFiles {
       const file = this.#byEntry.get(id);
       if (file === undefined) continue;
       file.isAutomatic = isAutomatic;
-      if (!isAutomatic) this.#host.swarm.pause(file.id, false);
+      if (!isAutomatic) this.#deps.swarm.pause(file.id, false);
       void this.#offer(id, file);
     }
   }
@@ -213,7 +213,7 @@ export class PoolFiles {
   /** Decides again on the files that have not come for lack of room. */
   retryWithoutRoom(): void {
     for (const [entryId, file] of this.#byEntry) {
-      if (this.#host.swarm.transferFacts(file.id)?.marks.lacksRoom) void this.#offer(entryId, file);
+      if (this.#deps.swarm.transferFacts(file.id)?.marks.lacksRoom) void this.#offer(entryId, file);
     }
   }
 
@@ -230,7 +230,7 @@ export class PoolFiles {
 
   /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
   async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
-    const { swarm, pool } = this.#host;
+    const { swarm, pool } = this.#deps;
     const offering = swarm.runningOffer(id);
     // Not awaited, because that offer may wait for the log that this deletion is changing.
     if (offering) return void offering.then(() => this.withdraw(id, whispered)).catch(() => {});
@@ -268,12 +268,12 @@ export class PoolFiles {
   changed(id: string): void {
     const file = this.#byId.get(id);
     if (file === undefined) return;
-    const { swarm, pool } = this.#host;
+    const { swarm, pool } = this.#deps;
     const forAll = this.#transfer(file);
     for (const entryId of file.entries) {
       const whispered = this.#whispered.get(entryId);
       const transfer = whispered === undefined ? forAll : this.#transfer(file, whispered);
-      this.#host.show(entryId, transfer);
+      this.#deps.show(entryId, transfer);
       if (transfer.delivery.devices > 0) swarm.markSent(id, offerKey(pool, whispered?.to));
     }
   }
@@ -286,17 +286,17 @@ export class PoolFiles {
   }
 
   #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
-    const { swarm, pool, self } = this.#host;
+    const { swarm, pool, self } = this.#deps;
     const { id, size } = file;
     const isAutomatic = this.#comesByItself(file);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
-    const isRecipient = (device: string) => this.#host.userOf(device) === whispered?.to;
+    const isRecipient = (device: string) => this.#deps.userOf(device) === whispered?.to;
     // The card of an own whisper must not say that it went to somebody else.
     const nameOf = (user: string) =>
       whispered?.to === self || [whispered?.to, self].includes(user)
-        ? this.#host.nameOf(user)
+        ? this.#deps.nameOf(user)
         : undefined;
-    const people = whispered === undefined ? this.#host : { ...this.#host, isRecipient, nameOf };
+    const people = whispered === undefined ? this.#deps : { ...this.#deps, isRecipient, nameOf };
     const view = transferView(swarm.transferFacts(id), offer, people);
     return swarm.stored.isLoaded(file.root) ? view : { ...view, isLoading: true };
   }

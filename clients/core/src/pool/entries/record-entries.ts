@@ -8,7 +8,7 @@ import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { Entry, FileEntry, PersonView } from '../../view/entries.ts';
 
-export interface RecordEntriesHost {
+export interface RecordEntriesDeps {
   /** This person (hex). */
   readonly self: string;
   /** The member (hex) who wrote the record. */
@@ -26,44 +26,44 @@ export type BareEntry =
   | { readonly entry: Omit<FileEntry, 'transfer'>; readonly file: FileBody };
 
 /** Undefined if the record has no entry, or its author is unknown. Not for whispers. */
-export function bareEntry(host: RecordEntriesHost, record: HeldRecord): BareEntry | undefined {
+export function bareEntry(deps: RecordEntriesDeps, record: HeldRecord): BareEntry | undefined {
   const { header, wire } = record;
   if (header.flags !== undefined) {
     const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
-    return isShown ? unreadableEntry(host, record) : undefined;
+    return isShown ? unreadableEntry(deps, record) : undefined;
   }
   if (header.kind !== 'text' && header.kind !== 'file') return undefined;
-  if (wire.body === undefined) return retractedEntry(host, record);
+  if (wire.body === undefined) return retractedEntry(deps, record);
   if (header.kind === 'text') {
     const body = decodeRecordBody('text', wire.body);
-    return body.ok ? messageEntry(baseOf(host, record), body.value) : undefined;
+    return body.ok ? messageEntry(baseOf(deps, record), body.value) : undefined;
   }
   const body = decodeRecordBody('file', wire.body);
-  return body.ok ? messageEntry(baseOf(host, record), { file: body.value }) : undefined;
+  return body.ok ? messageEntry(baseOf(deps, record), { file: body.value }) : undefined;
 }
 
 export function whisperEntry(
-  host: RecordEntriesHost,
+  deps: RecordEntriesDeps,
   record: HeldRecord,
   content: WhisperContent,
 ): BareEntry | undefined {
-  const base = baseOf(host, record);
-  const whispered = base && { ...base, whisperTo: host.person(toHex(content.to)) };
+  const base = baseOf(deps, record);
+  const whispered = base && { ...base, whisperTo: deps.person(toHex(content.to)) };
   return messageEntry(whispered, content);
 }
 
 /** The entry for a record that only a newer version can read. */
 export function unreadableEntry(
-  host: RecordEntriesHost,
+  deps: RecordEntriesDeps,
   record: HeldRecord,
 ): BareEntry | undefined {
-  const base = baseOf(host, record);
+  const base = baseOf(deps, record);
   return base && { entry: { ...base, kind: 'unreadable' } };
 }
 
 /** The entry for a record whose body was deleted. */
-export function retractedEntry(host: RecordEntriesHost, record: HeldRecord): BareEntry | undefined {
-  const base = host.isRetracted(record) ? baseOf(host, record) : undefined;
+export function retractedEntry(deps: RecordEntriesDeps, record: HeldRecord): BareEntry | undefined {
+  const base = deps.isRetracted(record) ? baseOf(deps, record) : undefined;
   return base && { entry: { ...base, kind: 'retracted' } };
 }
 
@@ -82,18 +82,18 @@ function messageEntry(
   };
 }
 
-function baseOf(host: RecordEntriesHost, record: HeldRecord) {
-  const user = host.authorOf(record);
+function baseOf(deps: RecordEntriesDeps, record: HeldRecord) {
+  const user = deps.authorOf(record);
   if (user === undefined) return undefined;
-  const [joining, timeMs] = [host.joining(), shownTime(record).ms];
+  const [joining, timeMs] = [deps.joining(), shownTime(record).ms];
   const isAfterJoining = joining && timeMs < joining.timeMs && record.header.poolSeq >= joining.seq;
   return {
     id: entryId(record.logKey, record.header.seq),
-    author: host.person(user),
+    author: deps.person(user),
     deviceId: deviceOf(record.logKey),
-    mine: user === host.self,
+    mine: user === deps.self,
     timeMs,
     ...(isAfterJoining && { isAfterJoining }),
-    heldByOthers: host.heldByOthers(record),
+    heldByOthers: deps.heldByOthers(record),
   };
 }

@@ -5,7 +5,7 @@ import type { PersonView } from '../../view/entries.ts';
 import type { Rename } from '../members/renames.ts';
 import type { EntryWindow } from './entry-window.ts';
 
-interface RenameLinesHost {
+interface RenameLinesDeps {
   /** This person (hex). */
   readonly self: string;
   readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
@@ -14,16 +14,16 @@ interface RenameLinesHost {
 }
 
 export class RenameLines {
-  readonly #host: RenameLinesHost;
+  readonly #deps: RenameLinesDeps;
   /** These lines are kept by their ids, because the end of a silence may arrive after them. */
   readonly #withheld = new Map<string, TimelineItem>();
 
-  constructor(host: RenameLinesHost) {
-    this.#host = host;
+  constructor(deps: RenameLinesDeps) {
+    this.#deps = deps;
   }
 
   show({ record: { id, user, key, name }, nameBefore }: Rename, wasStored: boolean): void {
-    const { self, window, person, wasSilenced } = this.#host;
+    const { self, window, person, wasSilenced } = this.#deps;
     window.timeline.remove(id);
     this.#withheld.delete(id);
     if (nameBefore === undefined) return;
@@ -41,7 +41,7 @@ export class RenameLines {
   }
 
   onRulesChanged(): void {
-    const { window, person, wasSilenced } = this.#host;
+    const { window, person, wasSilenced } = this.#deps;
     for (const [id, { key, entry }] of this.#withheld) {
       if (entry.kind !== 'renamed' || wasSilenced(entry.author.userId, key)) continue;
       this.#withheld.delete(id);

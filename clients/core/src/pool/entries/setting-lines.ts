@@ -12,7 +12,7 @@ export type ToldChange = Pick<
   'position' | 'poolSeq' | 'key' | 'setting' | 'author' | 'wasStored'
 >;
 
-interface SettingLinesHost {
+interface SettingLinesDeps {
   /** This person (hex). */
   readonly self: string;
   readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
@@ -29,12 +29,12 @@ interface Sources {
 }
 
 export class SettingLines {
-  readonly #host: SettingLinesHost & Sources;
+  readonly #deps: SettingLinesDeps & Sources;
   #ids: ReadonlySet<string> = new Set();
   #ofFolders: readonly ToldChange[] = [];
 
-  constructor(host: SettingLinesHost, { rules, keeping, changed }: Sources) {
-    this.#host = { ...host, rules, keeping, changed };
+  constructor(deps: SettingLinesDeps, { rules, keeping, changed }: Sources) {
+    this.#deps = { ...deps, rules, keeping, changed };
   }
 
   showFolders(changes: readonly ToldChange[]): void {
@@ -43,7 +43,7 @@ export class SettingLines {
   }
 
   update(): void {
-    const { window, rules, keeping, naming, wasSilenced } = this.#host;
+    const { window, rules, keeping, naming, wasSilenced } = this.#deps;
     const changes = [
       (rules.name === undefined && naming()) || [],
       rules.changes,
@@ -66,11 +66,11 @@ export class SettingLines {
     });
     if (added.length + gone.length === 0) return;
     window.insert(added.map((it) => this.#itemOf(it)));
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #itemOf({ position, key, setting, author, wasStored }: ToldChange): TimelineItem {
-    const { self, person } = this.#host;
+    const { self, person } = this.#deps;
     const { whom, ...said } = setting;
     const entry: SettingEntry = {
       kind: 'setting',

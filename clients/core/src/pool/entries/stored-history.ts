@@ -7,7 +7,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { markOfRoot, type PlacedOffer } from '../../records/logs/record-index.ts';
 import type { EntryWindow } from './entry-window.ts';
 
-export interface StoredHistoryHost {
+export interface StoredHistoryDeps {
   readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly window: EntryWindow;
@@ -31,19 +31,19 @@ export class StoredHistory {
   hasSettled = false;
   #readingSettled: Promise<void> | undefined;
   #settled: 'unread' | 'reading' | 'read' = 'unread';
-  readonly #host: StoredHistoryHost;
+  readonly #deps: StoredHistoryDeps;
   #isReading = false;
   /** The latest start that the window has had; undefined until it is open. */
   #startMs: number | undefined;
   #wasWithholding = false;
 
-  constructor(host: StoredHistoryHost) {
-    this.#host = host;
+  constructor(deps: StoredHistoryDeps) {
+    this.#deps = deps;
   }
 
   /** Entries or offers of files are still being read. */
   get isReading(): boolean {
-    return this.#isReading || this.isReadingSettled || this.#host.window.isReading;
+    return this.#isReading || this.isReadingSettled || this.#deps.window.isReading;
   }
 
   get isReadingSettled(): boolean {
@@ -63,13 +63,13 @@ export class StoredHistory {
   /** Resolves once all offers of the file with this root are known. */
   async readOffersOf(root: Bytes): Promise<void> {
     await this.read;
-    const { reader } = this.#host.logs;
+    const { reader } = this.#deps.logs;
     if (this.hasUnreadFiles) await reader.showAt(await reader.positionsOf(markOfRoot(root)));
   }
 
   /** A download must go on at the next start, however old its offer is. */
   unsettle(offer: PlacedOffer): void {
-    const { logs, onFailed } = this.#host;
+    const { logs, onFailed } = this.#deps;
     if (this.hasSettled && !logs.isSecond(offer.position[0]))
       logs.reader.settle([offer], false).catch(onFailed);
   }
@@ -78,7 +78,7 @@ export class StoredHistory {
   settle(offers: readonly PlacedOffer[]): Promise<void> {
     if (!this.hasSettled) this.#settled = 'read';
     this.hasSettled = true;
-    return this.#host.logs.reader.settle(offers, true);
+    return this.#deps.logs.reader.settle(offers, true);
   }
 
   #readSettledOnce(): Promise<void> {
@@ -88,28 +88,28 @@ export class StoredHistory {
 
   async #readSettled(): Promise<void> {
     this.#settled = 'reading';
-    await this.#readPages(this.#host.logs.reader.showMarked('settled'));
+    await this.#readPages(this.#deps.logs.reader.showMarked('settled'));
     this.#settled = 'read';
-    this.#host.onEnd();
+    this.#deps.onEnd();
   }
 
   async load(): Promise<void> {
-    const { logs, window } = this.#host;
+    const { logs, window } = this.#deps;
     await logs.load();
     const [settled] = await Promise.all([
       logs.reader.positionsOf('hasSettled'),
       window.open(logs.logs()),
     ]);
     this.hasSettled = settled.length > 0;
-    this.#startMs = this.#host.startMs();
-    this.#wasWithholding = this.#host.isWithholding();
+    this.#startMs = this.#deps.startMs();
+    this.#wasWithholding = this.#deps.isWithholding();
     this.#isReading = true;
     this.read = this.#readRest();
   }
 
   /** Reads the logs again if this device may now have earlier messages. Reading finds the missing bodies to ask for. */
   onStartChanged(): void {
-    const { scope, logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
+    const { scope, logs, window, startMs, isWithholding, onEnd, onFailed } = this.#deps;
     if (this.#startMs === undefined) return;
     const isEarlier = startMs() < this.#startMs || (this.#wasWithholding && !isWithholding());
     this.#startMs = startMs();
@@ -121,26 +121,26 @@ export class StoredHistory {
   }
 
   async #readRest(): Promise<void> {
-    await this.#readPages(this.#host.logs.reader.readRest());
-    if (this.hasSettled && this.#host.needsAllFiles()) await this.#readSettledOnce();
+    await this.#readPages(this.#deps.logs.reader.readRest());
+    if (this.hasSettled && this.#deps.needsAllFiles()) await this.#readSettledOnce();
     this.#isReading = false;
-    this.#host.onEnd();
+    this.#deps.onEnd();
   }
 
   async #readPages(pages: AsyncIterable<void>): Promise<void> {
-    const { scope, swarm } = this.#host;
+    const { scope, swarm } = this.#deps;
     try {
       for await (const _ of pages) if (scope.isClosed) break;
       // [FILE-27] Until their rows are read, the files look as if they were not here.
       if (swarm.stored.hasUnread) await swarm.offersProcessed();
     } catch (cause) {
-      if (!scope.isClosed) this.#host.onFailed(cause);
+      if (!scope.isClosed) this.#deps.onFailed(cause);
     }
   }
 
   /** Resolves once nothing is read any more. */
   async stop(): Promise<void> {
-    this.#host.window.close();
+    this.#deps.window.close();
     await this.read;
     await this.#readingSettled;
   }

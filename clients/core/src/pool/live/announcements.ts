@@ -14,7 +14,7 @@ import {
   FORGED_ANNOUNCEMENTS_MAX,
   TOPICS_PER_DEVICE_MAX,
 } from './limits.ts';
-import type { AnnounceOptions, LiveHost, LivePeer } from './topic.ts';
+import type { AnnounceOptions, LiveDeps, LivePeer } from './topic.ts';
 
 interface Held {
   readonly frame: LiveAnnouncement;
@@ -35,7 +35,7 @@ interface Own {
 const WITHDRAWN = new Uint8Array(0);
 
 export class Announcements {
-  readonly #host: LiveHost;
+  readonly #deps: LiveDeps;
   readonly #peers: ReadonlyMap<string, LivePeer>;
   readonly #onChanged: (topic: string, device: string) => void;
   /** By device and topic. */
@@ -47,15 +47,15 @@ export class Announcements {
   #lastTime = 0;
 
   constructor(
-    host: LiveHost,
+    deps: LiveDeps,
     peers: ReadonlyMap<string, LivePeer>,
     onChanged: (topic: string, device: string) => void,
   ) {
-    this.#host = host;
+    this.#deps = deps;
     this.#peers = peers;
     this.#onChanged = onChanged;
-    this.#limit = new MinuteLimit(host.clock, ANNOUNCEMENTS_PER_MINUTE_MAX);
-    this.#forged = new MinuteLimit(host.clock, FORGED_ANNOUNCEMENTS_MAX);
+    this.#limit = new MinuteLimit(deps.clock, ANNOUNCEMENTS_PER_MINUTE_MAX);
+    this.#forged = new MinuteLimit(deps.clock, FORGED_ANNOUNCEMENTS_MAX);
   }
 
   topics(): readonly string[] {
@@ -67,7 +67,7 @@ export class Announcements {
     const bodies = new Map<string, Bytes>();
     for (const [device, topics] of this.#held) {
       const held = topics.get(topic);
-      if (held?.cancelEnd && device !== this.#host.self && this.#host.device(device))
+      if (held?.cancelEnd && device !== this.#deps.self && this.#deps.device(device))
         bodies.set(device, held.frame.body);
     }
     return bodies;
@@ -85,7 +85,7 @@ export class Announcements {
   }
 
   onPeer(peer: LivePeer): void {
-    const { clock, self, isReachable } = this.#host;
+    const { clock, self, isReachable } = this.#deps;
     for (const [device, topics] of this.#held) {
       // The receiver restarts the lifetime, so forwarding would keep an offline device's announcement alive.
       const isThere = device === self || isReachable(device);
@@ -102,11 +102,11 @@ export class Announcements {
   }
 
   async onFrame(peer: LivePeer, frame: LiveAnnouncement): Promise<void> {
-    const { crypto, pool, self } = this.#host;
+    const { crypto, pool, self } = this.#deps;
     const from = toHex(frame.from);
-    const point = this.#host.device(from)?.sign;
+    const point = this.#deps.device(from)?.sign;
     const checks = this.#checks.get(peer) ?? 0;
-    const isRecent = Math.abs(frame.time - this.#host.serverMs()) <= ANNOUNCEMENT_SKEW_MS;
+    const isRecent = Math.abs(frame.time - this.#deps.serverMs()) <= ANNOUNCEMENT_SKEW_MS;
     if (point === undefined || !isRecent || !this.#isNew(frame)) return;
     if (checks >= ANNOUNCEMENT_CHECKS_MAX || this.#forged.isUsedUp(peer.device)) return;
     this.#checks.set(peer, checks + 1);
@@ -134,19 +134,19 @@ export class Announcements {
   /** Sends the announcement `pauseMs` after it was last sent, and restarts its repetitions with the shortest pause. */
   #beginAgain(topic: string, own: Own, pauseMs: number): void {
     own.sends = 0;
-    this.#sendAfter(topic, own, pauseMs - Math.abs(this.#host.clock.nowMs() - own.sentMs));
+    this.#sendAfter(topic, own, pauseMs - Math.abs(this.#deps.clock.nowMs() - own.sentMs));
   }
 
   #sendAfter(topic: string, own: Own, delayMs: number): void {
     own.cancel?.();
-    if (this.#host.scope.isClosed) return;
+    if (this.#deps.scope.isClosed) return;
     if (delayMs <= 0)
-      void this.#send(topic, own).catch(this.#host.log.warning('An announcement was not sent.'));
-    else own.cancel = this.#host.scope.after(delayMs, () => this.#sendAfter(topic, own, 0));
+      void this.#send(topic, own).catch(this.#deps.log.warning('An announcement was not sent.'));
+    else own.cancel = this.#deps.scope.after(delayMs, () => this.#sendAfter(topic, own, 0));
   }
 
   async #send(topic: string, own: Own): Promise<void> {
-    const { clock, pool, self } = this.#host;
+    const { clock, pool, self } = this.#deps;
     const { body } = own;
     own.sentMs = clock.nowMs();
     const pauseMs = nextPauseMs(own);
@@ -154,10 +154,10 @@ export class Announcements {
     // The lifetime is long enough that one repetition may be lost.
     const life = pauseMs + 1.5 * nextPauseMs(own);
     if (body.length > 0) this.#sendAfter(topic, own, pauseMs);
-    const time = Math.max(this.#lastTime + 1, Math.floor(this.#host.serverMs()));
+    const time = Math.max(this.#lastTime + 1, Math.floor(this.#deps.serverMs()));
     this.#lastTime = time;
     const unsigned = { from: fromHex(self) ?? WITHDRAWN, topic, time, life, body };
-    const sig = await this.#host.sign(announcementSignInput(pool, unsigned));
+    const sig = await this.#deps.sign(announcementSignInput(pool, unsigned));
     const frame = { type: 'announcement', ...unsigned, sig } as const;
     if (this.#isNew(frame)) this.#keep(frame);
   }
@@ -165,21 +165,21 @@ export class Announcements {
   #isNew({ from, topic, time }: LiveAnnouncement): boolean {
     const topics = this.#held.get(toHex(from));
     const held = topics?.get(topic)?.frame;
-    if (this.#host.scope.isClosed) return false;
+    if (this.#deps.scope.isClosed) return false;
     if (held === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
     // A time far ahead was written before a clock was put right.
-    return time > held.time || held.time > this.#host.serverMs() + ANNOUNCEMENT_SKEW_MS;
+    return time > held.time || held.time > this.#deps.serverMs() + ANNOUNCEMENT_SKEW_MS;
   }
 
   #keep(frame: LiveAnnouncement, sender?: LivePeer): void {
-    const { clock, scope, self } = this.#host;
+    const { clock, scope, self } = this.#deps;
     const [device, { topic, body }] = [toHex(frame.from), frame];
     const topics = this.#held.get(device) ?? new Map<string, Held>();
     const before = topics.get(topic);
     const held: Held = { frame, heardMs: clock.nowMs() };
     const changed = () => {
       if (device !== self) this.#onChanged(topic, device);
-      this.#host.changed();
+      this.#deps.changed();
     };
     this.#held.set(device, topics.set(topic, held));
     before?.cancelEnd?.();

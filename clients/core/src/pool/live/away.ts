@@ -2,7 +2,7 @@
 
 import { encodeCbor } from '@rockpool/protocol';
 import type { PoolPart } from '../pool-part.ts';
-import type { Topic, TopicHost } from './topic.ts';
+import type { Topic, TopicDeps } from './topic.ts';
 
 interface AwayRoom {
   readonly isHidden: boolean;
@@ -10,12 +10,12 @@ interface AwayRoom {
 }
 
 export class AwayDevices implements Topic {
-  readonly #host: TopicHost;
+  readonly #deps: TopicDeps;
   readonly #room: AwayRoom;
   #devices: ReadonlyMap<string, unknown> = new Map();
 
-  constructor(host: TopicHost, room: AwayRoom) {
-    this.#host = host;
+  constructor(deps: TopicDeps, room: AwayRoom) {
+    this.#deps = deps;
     this.#room = room;
   }
 
@@ -26,9 +26,9 @@ export class AwayDevices implements Topic {
 
   /** Most of a phone's pools have no connection, and nothing is signed for those. */
   announce(): void {
-    const host = this.#host;
-    if (!this.#room.isHidden) host.announce();
-    else if (host.peers.size > 0) host.announce(encodeCbor({ v: 1 }), { isLasting: true });
+    const deps = this.#deps;
+    if (!this.#room.isHidden) deps.announce();
+    else if (deps.peers.size > 0) deps.announce(encodeCbor({ v: 1 }), { isLasting: true });
   }
 
   onPeer(): void {
@@ -36,7 +36,7 @@ export class AwayDevices implements Topic {
   }
 
   onAnnounced(): void {
-    this.#devices = this.#host.announced();
+    this.#devices = this.#deps.announced();
     for (const part of this.#room.parts.values()) part.onAwayChanged?.();
   }
 

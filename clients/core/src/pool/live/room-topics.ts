@@ -9,12 +9,12 @@ import { letsWrite } from '../../view/default-rules.ts';
 import type { IgnoredPeople } from '../members/ignored-people.ts';
 import type { Members } from '../members/members.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
-import type { PoolRoomHost } from '../pool-room-host.ts';
+import type { PoolRoomDeps } from '../pool-room-deps.ts';
 import type { Rules } from '../rules/rules.ts';
 import { Topics } from './topics.ts';
 
 interface LiveRoom {
-  readonly host: PoolRoomHost;
+  readonly deps: PoolRoomDeps;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
@@ -26,28 +26,28 @@ interface LiveRoom {
 }
 
 export function createTopics(room: LiveRoom): Topics {
-  const { host, scope, ref, members, authors, rules, ignored, changed } = room;
+  const { deps, scope, ref, members, authors, rules, ignored, changed } = room;
   const { clock, random, crypto } = scope.platform;
   const userOf = (device: string) => authors.userOf(device) ?? '';
   const isOwner = (device: string) =>
     members.isOwn || members.all().get(userOf(device))?.entry.role === 'owner';
   return new Topics({
     ...{ scope, clock, random, crypto, isOwner, changed },
-    log: logOf(host.platform, 'live'),
+    log: logOf(deps.platform, 'live'),
     pool: ref[1],
     self: room.deviceId,
-    sign: (message) => host.sign(message),
-    serverMs: () => host.session.nowMs(),
-    device: (id) => members.activeDevice(id, host.session.nowMs()),
-    isReachable: (device) => host.mesh.isReachable(toHex(ref[1]), device),
+    sign: (message) => deps.sign(message),
+    serverMs: () => deps.session.nowMs(),
+    device: (id) => members.activeDevice(id, deps.session.nowMs()),
+    isReachable: (device) => deps.mesh.isReachable(toHex(ref[1]), device),
     mayWrite: (device) => letsWrite(rules.current, userOf(device)) || isOwner(device),
     whyUnwritable: () =>
       rules.current.silenced?.includes(userOf(room.deviceId))
         ? 'POOL_SILENCED'
         : 'POOL_OWNERS_WRITE',
     isBlocked: (device) => ignored.isBlocked(userOf(device)),
-    relayQuota: host.relayQuota,
+    relayQuota: deps.relayQuota,
     // The update runs later, because the mesh may be in the middle of one.
-    onWantedChanged: new Soon(clock, 0, () => host.mesh.updateConnections(ref)).request,
+    onWantedChanged: new Soon(clock, 0, () => deps.mesh.updateConnections(ref)).request,
   });
 }

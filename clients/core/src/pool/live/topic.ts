@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import type { Clock, CryptoPort, Random } from '../../base/ports.ts';
 import type { Scope } from '../../base/scope.ts';
-import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 
 export type LivePeer = Pick<
@@ -13,7 +13,7 @@ export type LivePeer = Pick<
 >;
 
 /** What the pool gives to everything that is live. */
-export interface LiveHost {
+export interface LiveDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   readonly clock: Clock;
   readonly random: Random;
@@ -50,7 +50,7 @@ export interface AnnounceOptions {
   readonly isLasting?: boolean;
 }
 
-export interface TopicHost extends LiveHost {
+export interface TopicDeps extends LiveDeps {
   /** The connections, by device. */
   readonly peers: ReadonlyMap<string, LivePeer>;
   /** Sends a frame of this topic, in CBOR. False if the connection is closed. */

@@ -2,24 +2,24 @@
 
 import { type ChannelFrame, encodeCbor } from '@rockpool/protocol';
 import { Announcements } from './announcements.ts';
-import type { LiveHost, LivePeer, Topic, TopicHost } from './topic.ts';
+import type { LiveDeps, LivePeer, Topic, TopicDeps } from './topic.ts';
 
 export class Topics {
-  readonly #host: LiveHost;
+  readonly #deps: LiveDeps;
   readonly #peers = new Map<string, LivePeer>();
   readonly #topics = new Map<string, Topic>();
   readonly #announcements: Announcements;
 
-  constructor(host: LiveHost) {
-    this.#host = host;
-    this.#announcements = new Announcements(host, this.#peers, (topic, device) =>
+  constructor(deps: LiveDeps) {
+    this.#deps = deps;
+    this.#announcements = new Announcements(deps, this.#peers, (topic, device) =>
       this.#topics.get(topic)?.onAnnounced(device),
     );
   }
 
-  add<T extends Topic>(topic: string, create: (host: TopicHost) => T): T {
+  add<T extends Topic>(topic: string, create: (deps: TopicDeps) => T): T {
     const created = create({
-      ...this.#host,
+      ...this.#deps,
       peers: this.#peers,
       send: (peer, frame) => peer.send({ type: 'live', topic, body: encodeCbor(frame) }),
       announce: (body, options) => this.#announcements.announce(topic, body, options),
@@ -44,7 +44,7 @@ export class Topics {
 
   /** Members, roles, rules or blocked people have changed. */
   onMembersChanged(): void {
-    const isMember = this.#host.device(this.#host.self) !== undefined;
+    const isMember = this.#deps.device(this.#deps.self) !== undefined;
     for (const topic of this.#topics.values()) {
       if (!isMember) topic.stop();
       topic.onMembersChanged?.();
@@ -73,7 +73,7 @@ export class Topics {
     else
       void this.#announcements
         .onFrame(peer, frame)
-        .catch(this.#host.log.warning('An announcement was not read.'));
+        .catch(this.#deps.log.warning('An announcement was not read.'));
     return true;
   }
 }

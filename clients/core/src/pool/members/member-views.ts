@@ -10,7 +10,7 @@ import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
 import type { Programs } from './programs.ts';
 
-export interface MemberViewsHost {
+export interface MemberViewsDeps {
   readonly pool: Ref;
   readonly members: Members;
   readonly people: People;
@@ -30,7 +30,7 @@ export interface MemberViewsHost {
 }
 
 export class MemberViews {
-  readonly #host: MemberViewsHost;
+  readonly #deps: MemberViewsDeps;
   readonly #pool: string;
   readonly #views = new Map<string, MemberView>();
   /** Members (hex) whose view must be built again. */
@@ -44,9 +44,9 @@ export class MemberViews {
   /** By user (hex). Somebody who joins again gets another place in the list. */
   readonly #joinedSeqs = new Map<string, number>();
 
-  constructor(host: MemberViewsHost) {
-    this.#host = host;
-    this.#pool = toHex(host.pool[1]);
+  constructor(deps: MemberViewsDeps) {
+    this.#deps = deps;
+    this.#pool = toHex(deps.pool[1]);
   }
 
   memberChanged(user: string): void {
@@ -54,18 +54,18 @@ export class MemberViews {
   }
 
   deviceChanged(device: string): void {
-    const owner = this.#host.members.device(device)?.user;
+    const owner = this.#deps.members.device(device)?.user;
     if (owner !== undefined) this.#changed.add(toHex(owner[1]));
   }
 
   /** The view of this device's user, as of the last call of `list`. */
   get own(): MemberView | undefined {
-    return this.#views.get(this.#host.selfUser);
+    return this.#views.get(this.#deps.selfUser);
   }
 
   /** Returns the same array if nothing changed. */
   list(): readonly MemberView[] {
-    const { members, selfUser, nowMs, selfOnline } = this.#host;
+    const { members, selfUser, nowMs, selfOnline } = this.#deps;
     const all = members.all();
     const isOnline = selfOnline();
     if (isOnline !== this.#wasOnline) this.#changed.add(selfUser);
@@ -99,7 +99,7 @@ export class MemberViews {
   }
 
   #listed(id: string): Member | undefined {
-    const { members, selfUser } = this.#host;
+    const { members, selfUser } = this.#deps;
     const member = members.all().get(id);
     const isSuspended = member !== undefined && id !== selfUser && members.isSuspended(member);
     if (isSuspended) this.#suspended.add(id);
@@ -108,30 +108,30 @@ export class MemberViews {
   }
 
   #view(id: string, { entry: member, devices: held }: Member): MemberView {
-    const { people, deviceNames, selfUser, selfDevice } = this.#host;
-    const nowMs = this.#host.nowMs();
+    const { people, deviceNames, selfUser, selfDevice } = this.#deps;
+    const nowMs = this.#deps.nowMs();
     const devices: DeviceView[] = [];
-    const isDeleted = this.#host.isDeleted(member.user);
+    const isDeleted = this.#deps.isDeleted(member.user);
     for (const [deviceId, { entry }] of isDeleted ? [] : held) {
       const isThis = deviceId === selfDevice;
-      const isActive = this.#host.members.activeDevice(deviceId, nowMs) !== undefined;
+      const isActive = this.#deps.members.activeDevice(deviceId, nowMs) !== undefined;
       if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);
       if (!isThis && !isActive) continue;
       const path = this.#pathOf(deviceId, isThis);
       // Devices that have new keys by now are listed with those only.
-      if (path.path === 'offline' && this.#host.members.renewedAs(deviceId)) continue;
+      if (path.path === 'offline' && this.#deps.members.renewedAs(deviceId)) continue;
       const name = deviceNames.of(deviceId);
       const named = name === undefined ? {} : { name };
-      const program = isThis ? { version: VERSION } : this.#host.programs.view(deviceId);
+      const program = isThis ? { version: VERSION } : this.#deps.programs.view(deviceId);
       devices.push({ deviceId, kind: entry.keys.kind, isThis, ...named, ...program, ...path });
     }
     const online = devices.some((device) => device.path !== 'offline');
-    const self = this.#host.members.all().get(selfUser)?.entry;
-    const inviteId = this.#host.inviteAt(member.joinedSeq);
+    const self = this.#deps.members.all().get(selfUser)?.entry;
+    const inviteId = this.#deps.inviteAt(member.joinedSeq);
     return {
       ...people.person(id),
       ...(inviteId !== undefined && { inviteId }),
-      ...this.#host.additions(id),
+      ...this.#deps.additions(id),
       ...(people.aliases.of(id) !== undefined && { hasAlias: true }),
       ...(isDeleted && { isDeleted }),
       role: member.role,
@@ -147,6 +147,6 @@ export class MemberViews {
     isThis: boolean,
   ): Omit<DeviceView, 'deviceId' | 'kind' | 'isThis' | 'name'> {
     if (isThis) return { path: this.#wasOnline ? 'direct' : 'offline' };
-    return this.#host.mesh.path(this.#pool, device);
+    return this.#deps.mesh.path(this.#pool, device);
   }
 }

@@ -17,7 +17,7 @@ import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceEndings, type Ending } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
-import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { OpenInviteView } from '../../view/pool.ts';
 
 type MemberEntry = PoolState['members'][number];

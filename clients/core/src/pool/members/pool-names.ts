@@ -9,7 +9,7 @@ import type { ToldChange } from '../entries/setting-lines.ts';
 import { People } from './people.ts';
 import { type Rename, Renames } from './renames.ts';
 
-export interface PoolNamesHost {
+export interface PoolNamesDeps {
   /** The member (hex) who owns the device. */
   userOf(device: Bytes): string | undefined;
   isMember(user: string): boolean;
@@ -20,8 +20,8 @@ export interface PoolNamesHost {
 }
 
 export class PoolNames {
-  readonly people = new People((user) => this.#host.isMember(user));
-  readonly #host: PoolNamesHost;
+  readonly people = new People((user) => this.#deps.isMember(user));
+  readonly #deps: PoolNamesDeps;
   readonly #renames = new Renames();
   /** By id (hex). */
   readonly #records = new Map<string, HeldRecord>();
@@ -29,8 +29,8 @@ export class PoolNames {
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #pool: ToldChange | undefined;
 
-  constructor(host: PoolNamesHost) {
-    this.#host = host;
+  constructor(deps: PoolNamesDeps) {
+    this.#deps = deps;
   }
 
   /** The newest `pool` record. */
@@ -43,7 +43,7 @@ export class PoolNames {
     this.#addFullName(record, wasStored);
     this.#addAlias(record);
     if (wire.body === undefined || !isName(record)) return;
-    const user = this.#host.userOf(header.device);
+    const user = this.#deps.userOf(header.device);
     if (user === undefined || this.#records.has(toHex(record.id))) return;
     this.#records.set(toHex(record.id), record);
     const key = keyOf(record);
@@ -61,7 +61,7 @@ export class PoolNames {
     const name = this.#inFull(record, body.value.name);
     if (this.people.setTag(user, key, { ...body.value, name })) this.#onRenamed(user);
     const id = entryId(record.logKey, header.seq);
-    for (const rename of this.#renames.add({ id, user, key, name })) this.#host.show(rename);
+    for (const rename of this.#renames.add({ id, user, key, name })) this.#deps.show(rename);
   }
 
   /** The current names stay until newer records replace them. */
@@ -70,10 +70,10 @@ export class PoolNames {
     if (record.header.kind === 'alias') this.#removeAliases((other) => other === id);
     if (!isName(record)) return;
     const held = this.#records.get(toHex(record.id));
-    const user = this.#host.userOf(record.header.device);
+    const user = this.#deps.userOf(record.header.device);
     this.#records.delete(toHex(record.id));
     if (held === undefined || user === undefined) return;
-    for (const rename of this.#renames.remove(user, keyOf(held))) this.#host.show(rename);
+    for (const rename of this.#renames.remove(user, keyOf(held))) this.#deps.show(rename);
   }
 
   /** Removes the records of a log from seq `length` on. */
@@ -87,13 +87,13 @@ export class PoolNames {
   /** These users (hex) may have joined or left. */
   onMembersChanged(users: readonly string[]): void {
     for (const user of users)
-      for (const it of this.people.onMemberChanged(user)) this.#host.onRenamed(it);
+      for (const it of this.people.onMemberChanged(user)) this.#deps.onRenamed(it);
   }
 
   #addAlias(record: HeldRecord): void {
     const { logKey, header } = record;
     const body = header.kind === 'alias' ? secondBodyOf(record) : undefined;
-    const user = body && this.#host.userOf(header.device);
+    const user = body && this.#deps.userOf(header.device);
     if (body?.kind !== 'alias' || user === undefined) return;
     const alias = { id: entryId(logKey, header.seq), user, key: keyOf(record), name: body.name };
     if (this.people.aliases.add(alias)) this.#onRenamed(user);
@@ -105,8 +105,8 @@ export class PoolNames {
 
   #onRenamed(user: string): void {
     const { people } = this;
-    for (const it of [user, ...people.onRenamed(user)]) this.#host.onRenamed(it);
-    for (const it of people.aliases.renames(user, people.usual(user).name)) this.#host.show(it);
+    for (const it of [user, ...people.onRenamed(user)]) this.#deps.onRenamed(it);
+    for (const it of people.aliases.renames(user, people.usual(user).name)) this.#deps.show(it);
   }
 
   #addFullName(record: HeldRecord, wasStored: boolean): void {

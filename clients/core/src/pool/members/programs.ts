@@ -24,7 +24,7 @@ export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>)
 }
 
 /** Devices are hex throughout. */
-export interface ProgramsHost {
+export interface ProgramsDeps {
   newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value>;
   /** The device's id, followed by the one that it had before its last renewal. */
   idsOf(device: string): readonly string[];
@@ -36,25 +36,25 @@ export interface ProgramsHost {
 }
 
 export class Programs {
-  readonly #host: ProgramsHost;
+  readonly #deps: ProgramsDeps;
   readonly #named: NewestRecords<Named>;
   readonly #withdrawn: NewestRecords<number>;
 
-  constructor(host: ProgramsHost) {
-    this.#host = host;
-    this.#named = host.newestRecords({ read: programIn, changed: (_, id) => host.changed(id) });
-    this.#withdrawn = host.newestRecords({
+  constructor(deps: ProgramsDeps) {
+    this.#deps = deps;
+    this.#named = deps.newestRecords({ read: programIn, changed: (_, id) => deps.changed(id) });
+    this.#withdrawn = deps.newestRecords({
       read: withdrawalIn,
       changed: (ms, device, isNew) => {
-        if (isNew) host.onNewWithdrawal(device);
-        for (const id of host.idsOf(device)) host.onWithdrawn(id, ms);
+        if (isNew) deps.onNewWithdrawal(device);
+        for (const id of deps.idsOf(device)) deps.onWithdrawn(id, ms);
       },
     });
   }
 
   /** [CLI-47] Whether the device has named its program last in another log than this one. */
   isNamedElsewhere(device: string, incarnation: Bytes): boolean {
-    const [named] = this.#host.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
+    const [named] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
     return named !== undefined && !equalBytes(named.incarnation, incarnation);
   }
 
@@ -71,7 +71,7 @@ export class Programs {
 
   /** Empty for a device that has named no program. Renewed keys run the program of the former ones until they name their own. */
   view(device: string): Pick<DeviceView, 'version' | 'lacks'> {
-    const [program] = this.#host.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
+    const [program] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
     if (program === undefined) return {};
     const { version, abilities } = program;
     return abilities.includes('chats') ? { version } : { version, lacks: ['chats'] };

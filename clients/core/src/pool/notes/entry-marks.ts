@@ -20,10 +20,10 @@ import {
   quoteOf,
   RETRACT,
 } from './marked-entry.ts';
-import { type Note, Notes, type NotesHost } from './notes.ts';
+import { type Note, Notes, type NotesDeps } from './notes.ts';
 
-export interface EntryMarksHost
-  extends NotesHost,
+export interface EntryMarksDeps
+  extends NotesDeps,
     Omit<MarkContext, 'markers' | 'notesAbout' | 'quote'> {
   readonly window: {
     readonly timeline: Pick<Timeline, 'find'>;
@@ -48,7 +48,7 @@ interface Answered {
 }
 
 export class EntryMarks {
-  readonly #host: EntryMarksHost;
+  readonly #deps: EntryMarksDeps;
   readonly #notes: Notes;
   readonly #markers: Marker[] = [];
   readonly #context: MarkContext;
@@ -73,12 +73,12 @@ export class EntryMarks {
   readonly #edits = new Map<string, Position>();
   readonly #keptEntries = new Map<Marker['keeps'], readonly Message[]>();
 
-  constructor(host: EntryMarksHost) {
-    this.#host = host;
-    this.#notes = new Notes(host);
+  constructor(deps: EntryMarksDeps) {
+    this.#deps = deps;
+    this.#notes = new Notes(deps);
     for (const kind of MESSAGE_NOTES) this.#notes.addKind(kind);
     this.#context = {
-      ...host,
+      ...deps,
       markers: this.#markers,
       notesAbout: (id) => this.#notes.about(id),
       quote: (id, by) => this.#quote(id, by),
@@ -149,7 +149,7 @@ export class EntryMarks {
   /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
   idsWithUnreadNotes(entryId: string): readonly string[] {
     const origin = this.#origins.get(entryId);
-    if (origin === undefined || this.#host.window.covers(origin.key)) return [];
+    if (origin === undefined || this.#deps.window.covers(origin.key)) return [];
     return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
   }
 
@@ -213,7 +213,7 @@ export class EntryMarks {
   onRenamed(): void {
     this.onMembersChanged();
     for (const [id, { quote }] of this.#answered) {
-      const author = quote.author && this.#host.person(quote.author.userId);
+      const author = quote.author && this.#deps.person(quote.author.userId);
       if (author !== undefined) this.#setQuote(id, { ...quote, author });
     }
   }
@@ -223,7 +223,7 @@ export class EntryMarks {
     for (const id of this.#outdated) {
       this.#outdated.delete(id);
       const origin = this.#origins.get(id);
-      if (origin !== undefined) this.#host.update(id, (entry) => this.#mark(entry, origin));
+      if (origin !== undefined) this.#deps.update(id, (entry) => this.#mark(entry, origin));
     }
   }
 
@@ -240,7 +240,7 @@ export class EntryMarks {
   /** The entries that are kept in memory, all or those of one marker, oldest first. Returns the same array until they change. */
   kept(keeps?: Marker['keeps']): readonly Message[] {
     const entries = [...this.#kept]
-      .map((id) => this.#host.window.timeline.find(id))
+      .map((id) => this.#deps.window.timeline.find(id))
       .filter(isTextOrFile)
       .filter((entry) => keeps?.(entry) ?? true);
     entries.sort((a, b) => a.timeMs - b.timeMs || (a.id < b.id ? -1 : 1));
@@ -263,12 +263,12 @@ export class EntryMarks {
     const edit = isOwnEdit ? editOf(entry, origin, this.#context) : undefined;
     const wasEdited = this.#edits.delete(entry.id);
     if (edit !== undefined) this.#edits.set(entry.id, edit.position);
-    return wasEdited || edit !== undefined ? this.#host.recount(marked) : marked;
+    return wasEdited || edit !== undefined ? this.#deps.recount(marked) : marked;
   }
 
   #quote(id: string, by: string): Quote {
     const known = this.#answered.get(id);
-    const shown = known ? undefined : this.#host.window.timeline.find(this.#entryIds.get(id) ?? '');
+    const shown = known ? undefined : this.#deps.window.timeline.find(this.#entryIds.get(id) ?? '');
     const answered = known ?? { quote: shown ? quoteOf(shown) : {}, by: new Set<string>() };
     if (known === undefined) this.#want(id);
     answered.by.add(by);
@@ -282,7 +282,7 @@ export class EntryMarks {
     if (answered === undefined || reuseIfEqual(answered.quote, quote) === answered.quote) return;
     answered.quote = quote;
     for (const by of answered.by) this.#outdated.add(by);
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #want(id: string): void {
@@ -296,7 +296,7 @@ export class EntryMarks {
    * edits.
    */
   async #fetchWanted(): Promise<void> {
-    const { window, fetch } = this.#host;
+    const { window, fetch } = this.#deps;
     for (const id of this.#wanted) {
       await window.filled;
       if (window.isClosed) return;

@@ -49,7 +49,7 @@ export function noteKind<Kind extends KindOfNote, Value>(
   return { ...rules, kind, has: (note): note is Note<Value> => note.kind === kind };
 }
 
-export interface NotesHost {
+export interface NotesDeps {
   /** The member (hex) who wrote the record. */
   authorOf(record: HeldRecord): string | undefined;
   isByOwner(record: HeldRecord): boolean;
@@ -57,14 +57,14 @@ export interface NotesHost {
 }
 
 export class Notes {
-  readonly #host: NotesHost;
+  readonly #deps: NotesDeps;
   readonly #kinds = new Map<string, NoteKind>();
   /** By the record id of the message (hex), then by author. */
   readonly #notes = new Map<string, Map<string, readonly Note[]>>();
   readonly #countOf = new Map<string, number>();
 
-  constructor(host: NotesHost) {
-    this.#host = host;
+  constructor(deps: NotesDeps) {
+    this.#deps = deps;
   }
 
   addKind(kind: NoteKind): void {
@@ -82,14 +82,14 @@ export class Notes {
   /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
   add(record: HeldRecord): readonly [id: string, note: Note, kind: NoteKind] | undefined {
     const { kind, body, id } = this.#parse(record) ?? {};
-    const user = body && this.#host.authorOf(record);
+    const user = body && this.#deps.authorOf(record);
     const value = body && kind?.read(body);
     if (!kind || id === undefined || user === undefined || value === undefined) return undefined;
-    if (!kind.countsUnconfirmed && this.#host.isUnconfirmed(positionOf(record))) return undefined;
+    if (!kind.countsUnconfirmed && this.#deps.isUnconfirmed(positionOf(record))) return undefined;
     const note: Note = {
       kind: kind.kind,
       user,
-      isByOwner: this.#host.isByOwner(record),
+      isByOwner: this.#deps.isByOwner(record),
       key: keyOf(record),
       position: positionOf(record),
       value,

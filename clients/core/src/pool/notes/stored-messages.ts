@@ -7,7 +7,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
 import { quoteOf } from './marked-entry.ts';
 
-export interface StoredMessagesHost {
+export interface StoredMessagesDeps {
   logs(): PoolLogs;
   /** The entry, if it is in memory. */
   find(entryId: string): Entry | undefined;
@@ -18,10 +18,10 @@ export interface StoredMessagesHost {
 }
 
 export class StoredMessages {
-  readonly #host: StoredMessagesHost;
+  readonly #deps: StoredMessagesDeps;
 
-  constructor(host: StoredMessagesHost) {
-    this.#host = host;
+  constructor(deps: StoredMessagesDeps) {
+    this.#deps = deps;
   }
 
   /** Returns the messages that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
@@ -29,7 +29,7 @@ export class StoredMessages {
     entryIds: readonly string[],
     readNotes: (ids: readonly string[]) => Promise<void>,
   ): Promise<readonly Entry[]> {
-    const { find, logs, idsWithUnreadNotes } = this.#host;
+    const { find, logs, idsWithUnreadNotes } = this.#deps;
     const before = entryIds.flatMap((id) => find(id) ?? []);
     const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
     const records = await logs().reader.readAt(others);
@@ -59,7 +59,7 @@ export class StoredMessages {
 
   /** Adds the notes about these record ids (hex) to those in memory. */
   readonly readNotes = async (ids: readonly string[]): Promise<void> => {
-    const { logs, addNotes } = this.#host;
+    const { logs, addNotes } = this.#deps;
     for (const id of ids) addNotes(await logs().notesOn(fromHex(id) ?? new Uint8Array(0)));
   };
 
@@ -67,12 +67,12 @@ export class StoredMessages {
   async show(id: string): Promise<Entry | undefined> {
     await this.readNotes([id]);
     const record = await this.#find(id);
-    if (record !== undefined) await this.#host.logs().reader.showAt([positionOf(record)]);
+    if (record !== undefined) await this.#deps.logs().reader.showAt([positionOf(record)]);
     return record && this.#withoutQuote(record);
   }
 
   async #find(id: string): Promise<HeldRecord | undefined> {
-    const { logs, addNotes } = this.#host;
+    const { logs, addNotes } = this.#deps;
     const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
     addNotes(edits);
     if (record !== undefined) await this.#showOffer(record);
@@ -82,15 +82,15 @@ export class StoredMessages {
   /** [FILE-26] A file has an entry only in memory, and a settled offer is not there until somebody needs it. */
   async #showOffer(record: HeldRecord): Promise<void> {
     const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
-    if (isUnread) await this.#host.logs().reader.showAt([positionOf(record)]);
+    if (isUnread) await this.#deps.logs().reader.showAt([positionOf(record)]);
   }
 
   #shown({ logKey, header }: HeldRecord): Entry | undefined {
-    return this.#host.find(entryId(logKey, header.seq));
+    return this.#deps.find(entryId(logKey, header.seq));
   }
 
   #withoutQuote(record: HeldRecord): Entry | undefined {
-    return this.#shown(record) ?? this.#host.entryOf(record, () => ({}));
+    return this.#shown(record) ?? this.#deps.entryOf(record, () => ({}));
   }
 
   /**
@@ -99,7 +99,7 @@ export class StoredMessages {
    */
   async of(record: HeldRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
     let answers: string | undefined;
-    const entry = this.#host.entryOf(record, (id) => {
+    const entry = this.#deps.entryOf(record, (id) => {
       const quoted = known?.get(id);
       if (quoted !== undefined) return quoteOf(quoted);
       answers = id;
@@ -107,6 +107,6 @@ export class StoredMessages {
     });
     const original = answers && (await this.#find(answers));
     const answered = original && this.#withoutQuote(original);
-    return answered ? this.#host.entryOf(record, () => quoteOf(answered)) : entry;
+    return answered ? this.#deps.entryOf(record, () => quoteOf(answered)) : entry;
   }
 }

@@ -16,7 +16,7 @@ import { deviceOf, logKeyOf } from '../../records/logs/device-log.ts';
 import { type End, NOTHING, type Removal } from '../../records/logs/log-ends.ts';
 import { endsByName, mixedName } from './end-names.ts';
 
-export interface ChainEndsHost {
+export interface ChainEndsDeps {
   /** The member or former member (hex) who owns the device (hex). */
   userOf(device: string): string | undefined;
   isMember(user: string): boolean;
@@ -67,7 +67,7 @@ function namedBy(statement: PoolEnd) {
 }
 
 export class ChainEnds {
-  readonly #host: ChainEndsHost;
+  readonly #deps: ChainEndsDeps;
   readonly #headOf: (logKey: string) => Bytes | undefined;
   /** By the id of a device or user, in hex. */
   readonly #ended = new Map<string, Ended>();
@@ -76,8 +76,8 @@ export class ChainEnds {
   #linksRead = 0;
 
   /** `headOf`: the id of the last record that this device holds of a log. */
-  constructor(host: ChainEndsHost, headOf: (logKey: string) => Bytes | undefined) {
-    this.#host = host;
+  constructor(deps: ChainEndsDeps, headOf: (logKey: string) => Bytes | undefined) {
+    this.#deps = deps;
     this.#headOf = headOf;
   }
 
@@ -157,7 +157,7 @@ export class ChainEnds {
 
   #about(logKey: string): readonly [ofDevice: Ended | undefined, ofUser: Ended | undefined] {
     const device = deviceOf(logKey);
-    return [this.#ended.get(device), this.#ended.get(this.#host.userOf(device) ?? '')];
+    return [this.#ended.get(device), this.#ended.get(this.#deps.userOf(device) ?? '')];
   }
 
   /** Whether a statement ends the logs of this device (hex). */
@@ -182,10 +182,10 @@ export class ChainEnds {
   /** [POOL-15] Where a log ends. A statement about a person's lost device takes priority over a statement about the person. */
   endOf(logKey: string): End | undefined {
     if (this.#ended.size === 0) return undefined;
-    const user = this.#host.userOf(deviceOf(logKey)) ?? '';
+    const user = this.#deps.userOf(deviceOf(logKey)) ?? '';
     const [ofDevice, ofUser] = this.#about(logKey);
     const named = this.#endIn(ofDevice?.logs, logKey) ?? this.#endIn(ofUser?.logs, logKey);
-    const isOut = ofDevice !== undefined || (ofUser !== undefined && !this.#host.isMember(user));
+    const isOut = ofDevice !== undefined || (ofUser !== undefined && !this.#deps.isMember(user));
     return named ?? (isOut ? NOTHING : undefined);
   }
 
@@ -200,7 +200,7 @@ export class ChainEnds {
       logs.get(logKey) ?? logs.get(toHex(mixedName(logKey))) ?? logs.get(incarnation) ?? [];
     const head = ends.length > 1 ? this.#headOf(logKey) : undefined;
     const held = ends.find(({ id }) => head !== undefined && equalBytes(id, head));
-    if (held || ends.length < 2 || !this.#host.isReplaced(deviceOf(logKey))) return held ?? ends[0];
+    if (held || ends.length < 2 || !this.#deps.isReplaced(deviceOf(logKey))) return held ?? ends[0];
     const among = ends.flatMap(({ count, id }) => (count > 0 ? [id] : []));
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }
@@ -208,7 +208,7 @@ export class ChainEnds {
   /** Undefined unless a statement is about the log's device or its user. From a member's removal on, it is always the user. */
   subjectOf(logKey: string, atSeq = Number.MAX_SAFE_INTEGER): Subject | undefined {
     const device = deviceOf(logKey);
-    const user = this.#host.userOf(device);
+    const user = this.#deps.userOf(device);
     const ofDevice = this.#ended.get(device);
     const id = ofDevice && atSeq < (ofDevice.removedSeq ?? Infinity) ? device : user;
     const ended = id === undefined ? undefined : this.#ended.get(id);

@@ -52,7 +52,7 @@ export interface Tail extends End {
   readonly hasMailbox?: boolean;
 }
 
-export interface TailHost {
+export interface TailDeps {
   readonly platform: Platform;
   signingPoint(device: Bytes): Bytes | undefined;
   citesOwnership(record: HeldRecord): boolean;
@@ -66,7 +66,7 @@ export interface TailHost {
 
 /** Stops before the first record that is not valid. `onRecord` gets those before it. */
 export async function readTail(
-  host: TailHost,
+  deps: TailDeps,
   witness: Witness,
   { logKey, end, length }: { logKey: string; end: End; length: number },
   onRecord?: (record: HeldRecord) => void,
@@ -86,22 +86,22 @@ export async function readTail(
   for (let before = -1; before < tail.count && tail.count < upTo; ) {
     before = tail.count;
     for (const wire of await witness.read(logKey, tail.count)) {
-      const record = await nextRecord(host, wire, logKey, tail);
+      const record = await nextRecord(deps, wire, logKey, tail);
       if (record === undefined) return tail;
       onRecord?.(record);
       const { afterRemoval, counted } = meaningOf(record.header);
       tail.hasContent ||= afterRemoval !== 'ignored';
-      if (host.citesOwnership(record)) {
+      if (deps.citesOwnership(record)) {
         Object.assign(tail.rules, ruleIn(record));
         Object.assign(tail, switchIn(record));
         const setting = settingOf(record);
         if (setting?.key === 'name') Object.assign(tail, { poolName: setting.value });
       }
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
-      const message = hasRoom ? await messageOf(host, record) : undefined;
+      const message = hasRoom ? await messageOf(deps, record) : undefined;
       if (message !== undefined) messages.push([record, message]);
       else if (wire.body !== undefined && counted === 'always') tail.more++;
-      else if (counted !== 'never' && !host.isGone(record)) tail.unlisted++;
+      else if (counted !== 'never' && !deps.isGone(record)) tail.unlisted++;
       Object.assign(tail, poolNameIn(record));
       tail.count++;
       tail.id = record.id;
@@ -123,7 +123,7 @@ function switchIn(record: HeldRecord): Pick<Tail, 'hasMailbox'> {
 }
 
 async function nextRecord(
-  host: TailHost,
+  deps: TailDeps,
   wire: WireRecord,
   logKey: string,
   end: End,
@@ -133,16 +133,16 @@ async function nextRecord(
   const { header, headerBytes } = signed.value;
   const isNext = header.seq === end.count && equalBytes(header.previous, end.id);
   if (!isNext || logKeyOf(header.device, header.incarnation) !== logKey) return undefined;
-  if (!(await isSigned(host, signed.value))) return undefined;
+  if (!(await isSigned(deps, signed.value))) return undefined;
   return { id: recordLink(headerBytes), header, wire, logKey };
 }
 
 async function messageOf(
-  host: TailHost,
+  deps: TailDeps,
   record: HeldRecord,
 ): Promise<UnconfirmedMessage | undefined> {
   const { header, wire } = record;
-  const nowMs = host.platform.clock.nowMs();
+  const nowMs = deps.platform.clock.nowMs();
   const shown = (kind: UnconfirmedMessage['kind'], whole: string) => {
     const start = whole.slice(0, UNCONFIRMED_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
     return {
@@ -156,7 +156,7 @@ async function messageOf(
     if (body?.kind === 'edit') return shown('edit', body.text);
     // The deleted message's text is left out: it must not stay here if the message is deleted or expires before the person
     // answers.
-    const deleted = body?.kind === 'retract' ? await host.messageWithId(body.of) : undefined;
+    const deleted = body?.kind === 'retract' ? await deps.messageWithId(body.of) : undefined;
     return deleted && { ...shown('deletion', deleted.author), writtenMs: deleted.timeMs };
   }
   if (wire.body === undefined) return undefined;

@@ -8,7 +8,7 @@ import { DEVICE_REMOVALS_TOLD_MAX, FRAMES_HELD_MAX } from './limits.ts';
 import type { StoredChains } from './signed-removal.ts';
 import type { Suspensions } from './suspensions.ts';
 
-export interface RemovalExchangeHost {
+export interface RemovalExchangeDeps {
   readonly chains: StoredChains;
   readonly suspensions: Suspensions;
   readonly pool: Ref;
@@ -30,12 +30,12 @@ interface Listener {
 }
 
 export class RemovalExchange {
-  readonly #host: RemovalExchangeHost;
+  readonly #deps: RemovalExchangeDeps;
   readonly #listeners = new Map<Peer, Listener>();
   #links: readonly Link[] | undefined;
 
-  constructor(host: RemovalExchangeHost) {
-    this.#host = host;
+  constructor(deps: RemovalExchangeDeps) {
+    this.#deps = deps;
   }
 
   /** To be called when members, their devices or the suspensions have changed. */
@@ -62,7 +62,7 @@ export class RemovalExchange {
       if (waiting !== undefined) {
         if (waiting.push([frame, via]) > FRAMES_HELD_MAX) peer.close();
       } else if (frame.type === 'removal') {
-        const verified = this.#host.suspensions.add(frame.envelope);
+        const verified = this.#deps.suspensions.add(frame.envelope);
         if (verified === undefined) return;
         waiting = [];
         verified.then(resume, () => resume(false));
@@ -86,7 +86,7 @@ export class RemovalExchange {
 
   /** Removals of devices come first, because a removed device may have signed one of the other removals. */
   #findLinks(): readonly Link[] {
-    const { chains, pool, suspensions } = this.#host;
+    const { chains, pool, suspensions } = this.#deps;
     const chain = chains.pool(pool);
     if (chain === undefined) return [];
     const state = newestState(chain);
@@ -105,9 +105,9 @@ export class RemovalExchange {
 
   /** The links that end devices of a user which would not have expired yet. */
   #deviceRemovals(user: Ref): readonly (Link & { readonly time: number })[] {
-    const chain = this.#host.chains.user(user);
+    const chain = this.#deps.chains.user(user);
     if (chain === undefined) return [];
-    const unexpired = newestState(chain).devices.filter((it) => it.expiry > this.#host.nowMs());
+    const unexpired = newestState(chain).devices.filter((it) => it.expiry > this.#deps.nowMs());
     return [...new Set(unexpired.flatMap(({ ended }) => ended?.seq ?? []))].flatMap((seq) => {
       const [link, after] = [chain.links[seq], chain.states[seq]];
       return link && after ? [{ ...link, id: toHex(after.head) }] : [];

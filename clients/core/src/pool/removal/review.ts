@@ -28,10 +28,10 @@ import type { PersonView } from '../../view/entries.ts';
 import type { UnconfirmedQuestion } from '../../view/pool.ts';
 import type { ChainEnds } from './chain-ends.ts';
 import { UNCONFIRMED_SHOWN_MAX, WITNESS_TIMEOUT_MS } from './limits.ts';
-import { readTail, type Tail, type TailHost, type Witness } from './read-tail.ts';
+import { readTail, type Tail, type TailDeps, type Witness } from './read-tail.ts';
 import { takeWitnessedRules } from './witnessed-rules.ts';
 
-export interface ReviewHost extends TailHost {
+export interface ReviewDeps extends TailDeps {
   readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly chainEnds: ChainEnds;
@@ -68,16 +68,16 @@ interface Neighbour extends Witness {
 }
 
 export class Review {
-  readonly #host: ReviewHost;
+  readonly #deps: ReviewDeps;
   readonly #neighbours = new Map<Peer, Neighbour>();
   /** By log. They stay when their witness leaves, so that the person can answer later. */
   readonly #tails = new Map<string, Tail>();
   readonly #reads: Turns;
   #isReadingDue = false;
 
-  constructor(host: ReviewHost) {
-    this.#host = host;
-    this.#reads = host.scope.turns();
+  constructor(deps: ReviewDeps) {
+    this.#deps = deps;
+    this.#reads = deps.scope.turns();
   }
 
   addPeer(peer: Peer): void {
@@ -109,7 +109,7 @@ export class Review {
   update(): void {
     for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
     for (const [logKey, tail] of this.#tails) {
-      const isDisowned = tail.count > (this.#host.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
+      const isDisowned = tail.count > (this.#deps.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
       if (isDisowned || this.openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
     }
     this.#readSoon();
@@ -127,7 +127,7 @@ export class Review {
       this.#readSoon();
     } else if (frame.type === 'askUnconfirmed') {
       const [device, incarnation, from] = frame.log;
-      this.#answer(peer, logKeyOf(device, incarnation), from).catch(this.#host.failed);
+      this.#answer(peer, logKeyOf(device, incarnation), from).catch(this.#deps.failed);
     } else if (frame.type === 'unconfirmedRecords') neighbour?.onPage?.(frame.records);
     else return false;
     return true;
@@ -135,14 +135,14 @@ export class Review {
 
   /** Those of these devices (hex) that this one must meet, because they may rule on what it holds. */
   wantedAmong(devices: () => Iterable<string>): readonly string[] {
-    const held = this.#host.logs.unconfirmed.awaitingRuling();
+    const held = this.#deps.logs.unconfirmed.awaitingRuling();
     if (held.length === 0) return [];
-    return [...devices()].filter((device) => held.some(([key]) => this.#host.hasSay(device, key)));
+    return [...devices()].filter((device) => held.some(([key]) => this.#deps.hasSay(device, key)));
   }
 
   #tell(peer: Peer, neighbour: Neighbour): void {
-    const { logs, hasSay } = this.#host;
-    this.#tellRules(peer, neighbour).catch(this.#host.failed);
+    const { logs, hasSay } = this.#deps;
+    this.#tellRules(peer, neighbour).catch(this.#deps.failed);
     const all = logs.unconfirmed.awaitingRuling().filter(([key]) => hasSay(peer.device, key));
     const held = all.slice(0, RULING_LOGS_MAX);
     if (held.join() === neighbour.told) return;
@@ -152,16 +152,16 @@ export class Review {
   }
 
   async #tellRules(peer: Peer, neighbour: Neighbour): Promise<void> {
-    const positions = this.#host.unconfirmedRules().slice(-RECORDS_PER_FRAME_MAX);
+    const positions = this.#deps.unconfirmedRules().slice(-RECORDS_PER_FRAME_MAX);
     if (positions.join() === neighbour.toldRules) return;
     neighbour.toldRules = positions.join();
-    const records = firstPage(await this.#host.logs.reader.readAt(positions));
+    const records = firstPage(await this.#deps.logs.reader.readAt(positions));
     if (records.length > 0) peer.send({ type: 'unconfirmedRules', records });
   }
 
   async #answer(peer: Peer, logKey: string, from: number): Promise<void> {
-    const { logs, hasSay, sentTo } = this.#host;
-    const mayRead = hasSay(peer.device, logKey) && !this.#host.scope.isClosed;
+    const { logs, hasSay, sentTo } = this.#deps;
+    const mayRead = hasSay(peer.device, logKey) && !this.#deps.scope.isClosed;
     const held = mayRead ? await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX) : [];
     peer.send({ type: 'unconfirmedRecords', records: firstPage(await sentTo(peer.device, held)) });
   }
@@ -170,7 +170,7 @@ export class Review {
     const neighbour = this.#neighbours.get(peer);
     if (neighbour === undefined) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const cancelTimeout = this.#host.scope.after(WITNESS_TIMEOUT_MS, () => peer.close());
+      const cancelTimeout = this.#deps.scope.after(WITNESS_TIMEOUT_MS, () => peer.close());
       neighbour.onPage = (records) => {
         cancelTimeout();
         neighbour.onPage = undefined;
@@ -182,7 +182,7 @@ export class Review {
 
   /** The end of a log beyond which this person may still rule. */
   openEndOf(logKey: string): End | undefined {
-    const { logs, hasSay, device } = this.#host;
+    const { logs, hasSay, device } = this.#deps;
     const isOpen = hasSay(device, logKey) && !logs.ends.isDisowned(logKey);
     return isOpen ? logs.ends.removalEndOf(logKey) : undefined;
   }
@@ -190,13 +190,13 @@ export class Review {
   #readSoon(): void {
     if (this.#isReadingDue) return;
     this.#isReadingDue = true;
-    this.#reads.run(() => this.#readAll()).catch(this.#host.failed);
+    this.#reads.run(() => this.#readAll()).catch(this.#deps.failed);
   }
 
   async #readAll(): Promise<void> {
-    const { logs, user } = this.#host;
+    const { logs, user } = this.#deps;
     this.#isReadingDue = false;
-    if (this.#host.scope.isClosed) return;
+    if (this.#deps.scope.isClosed) return;
     for (const { rules } of [...this.#neighbours.values()]) await takeWitnessedRules(logs, rules);
     await this.#keepUnnamed();
     const read = async (logKey: string, from: number) => {
@@ -213,24 +213,24 @@ export class Review {
   async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
     for (const [logKey, claimed] of claims) {
-      const end = this.#host.scope.isClosed ? undefined : this.openEndOf(logKey);
+      const end = this.#deps.scope.isClosed ? undefined : this.openEndOf(logKey);
       if (end === undefined) continue;
-      const length = Math.min(claimed, this.#host.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
+      const length = Math.min(claimed, this.#deps.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
       if (length <= end.count || !this.#isBetter(witness, logKey, length)) continue;
-      const tail = await readTail(this.#host, witness, { logKey, end, length });
+      const tail = await readTail(this.#deps, witness, { logKey, end, length });
       if (tail.hasContent) found.set(logKey, tail);
     }
     for (const [logKey, tail] of found) {
       const isOpen = this.openEndOf(logKey)?.count === tail.from;
       if (isOpen && this.#isBetter(witness, logKey, tail.count)) this.#tails.set(logKey, tail);
     }
-    if (found.size > 0) this.#host.changed();
+    if (found.size > 0) this.#deps.changed();
   }
 
   /** Of two witnesses with the same records, the person trusts their own devices most, and the mailbox least. */
   #isBetter({ user }: Witness, logKey: string, length: number): boolean {
     const before = this.#tails.get(logKey);
-    const trustIn = (it: string | undefined) => (it === this.#host.user ? 2 : it ? 1 : 0);
+    const trustIn = (it: string | undefined) => (it === this.#deps.user ? 2 : it ? 1 : 0);
     if (before?.count === length) return trustIn(user) > trustIn(before.witness);
     return length > (before?.count ?? 0);
   }
@@ -248,10 +248,10 @@ export class Review {
     for (const [logKey, length] of claims) {
       const end = this.openEndOf(logKey);
       // A thief may have had such a device long before the membership ended.
-      if (end === undefined || this.#host.isShutOut(deviceOf(logKey))) continue;
+      if (end === undefined || this.#deps.isShutOut(deviceOf(logKey))) continue;
       let keepable: Kept = { ...end, from: end.count, hasContent: false };
       let proven = keepable;
-      await readTail(this.#host, witness, { logKey, end, length }, ({ id, header, wire }) => {
+      await readTail(this.#deps, witness, { logKey, end, length }, ({ id, header, wire }) => {
         const { afterRemoval } = meaningOf(header);
         if (header.seq === keepable.count && afterRemoval !== 'asked') {
           const hasContent = keepable.hasContent || afterRemoval !== 'ignored';
@@ -262,12 +262,12 @@ export class Review {
       if (proven.hasContent) kept.push([logKey, proven]);
     }
     const isOpen = ([logKey, { from }]: [string, Kept]) => this.openEndOf(logKey)?.count === from;
-    if (!this.#host.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
+    if (!this.#deps.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
   }
 
   /** A statement has room for only so many logs. If this device holds further logs itself, it rules to keep them without asking. */
   async #keepUnnamed(): Promise<void> {
-    const { logs, chainEnds } = this.#host;
+    const { logs, chainEnds } = this.#deps;
     const unnamed = [...logs.logs()].filter(({ key, length }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
       if (subject === undefined || !chainEnds.isFull(subject.id)) return false;
@@ -286,20 +286,20 @@ export class Review {
     const all = ends.map(entryOf);
     for (let at = 0; at < all.length; at += RULING_LOGS_MAX) {
       const logs = all.slice(at, at + RULING_LOGS_MAX);
-      await this.#host.writeRuling({ v: 1, keeps: keeps ? 1 : 0, logs });
+      await this.#deps.writeRuling({ v: 1, keeps: keeps ? 1 : 0, logs });
     }
   }
 
   /** One for each removed member, and one for each person's lost devices. A person's own name or picture is worth none. */
   questions(): readonly UnconfirmedQuestion[] {
     return [...this.#byQuestion()].flatMap(([id, tails]) => {
-      const { person, chainEnds } = this.#host;
+      const { person, chainEnds } = this.#deps;
       const [logKey = ''] = tails[0] ?? [];
       const all = tails
         .flatMap(([, { messages }]) => messages)
-        .flatMap(([record, message]) => (this.#host.logs.showsRetraction(record) ? [] : message))
+        .flatMap(([record, message]) => (this.#deps.logs.showsRetraction(record) ? [] : message))
         .sort((a, b) => a.timeMs - b.timeMs);
-      const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
+      const kept = all.filter(({ timeMs }) => timeMs >= this.#deps.expiredBeforeMs());
       const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
       const rules = Object.assign({}, ...tails.map(([, tail]) => tail.rules));
       const hasMailbox = tails.map(([, it]) => it.hasMailbox).findLast((it) => it !== undefined);
@@ -330,20 +330,20 @@ export class Review {
     const tails = this.#byQuestion().get(questionId);
     if (tails === undefined) return false;
     await this.#rule(tails, keeps);
-    await this.#host.logs.settled();
+    await this.#deps.logs.settled();
     return true;
   }
 
   /** Owners rule on a removed member's lost devices too, and must be able to discard a thief's records alone. */
   #isOfLostDevice(logKey: string): boolean {
-    return this.#host.chainEnds.names(deviceOf(logKey)) || this.#host.isShutOut(deviceOf(logKey));
+    return this.#deps.chainEnds.names(deviceOf(logKey)) || this.#deps.isShutOut(deviceOf(logKey));
   }
 
   /** The id of a question changes with the records that it covers. */
   #byQuestion(): ReadonlyMap<string, readonly (readonly [logKey: string, Tail])[]> {
     const groups = Map.groupBy(
       this.#tails,
-      ([key]) => `${this.#host.chainEnds.subjectOf(key)?.user}/${this.#isOfLostDevice(key)}`,
+      ([key]) => `${this.#deps.chainEnds.subjectOf(key)?.user}/${this.#isOfLostDevice(key)}`,
     );
     const idOf = (tails: readonly [string, Tail][]) =>
       tails.map(([, { id }]) => toHex(id.subarray(0, 8))).join('');
@@ -352,7 +352,7 @@ export class Review {
 
   /** By device or user (hex), then by log: the ends that rulings have moved beyond those of the chain, where this device has the say. */
   keptEnds(): ReadonlyMap<string, ReadonlyMap<string, End>> {
-    const { logs, chainEnds, hasSay, device } = this.#host;
+    const { logs, chainEnds, hasSay, device } = this.#deps;
     const kept = new Map<string, Map<string, End>>();
     for (const logKey of logs.ends.ruledLogs()) {
       const [subject, end] = [chainEnds.subjectOf(logKey), logs.ends.removalEndOf(logKey)];

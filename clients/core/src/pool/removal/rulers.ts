@@ -11,7 +11,7 @@ import type { RecordAuthors } from '../members/record-authors.ts';
 import type { Keeping } from '../rules/keeping.ts';
 import type { Rules } from '../rules/rules.ts';
 import type { ChainEnds } from './chain-ends.ts';
-import type { ReviewHost } from './review.ts';
+import type { ReviewDeps } from './review.ts';
 import { Review } from './review.ts';
 
 interface Room {
@@ -63,7 +63,7 @@ interface ReviewedRoom extends Room {
   onReadFailed(cause: unknown): void;
 }
 
-export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeRuling']): Review {
+export function createReview(room: ReviewedRoom, writeRuling: ReviewDeps['writeRuling']): Review {
   const { scope, logs, chainEnds, keeping, changed } = room;
   return new Review({
     ...{ scope, platform: scope.platform, logs, chainEnds, changed },

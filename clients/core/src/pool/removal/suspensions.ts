@@ -25,7 +25,7 @@ import {
   type SignedRemoval,
 } from './signed-removal.ts';
 
-export interface SuspensionsHost {
+export interface SuspensionsDeps {
   readonly platform: Pick<Platform, 'store'>;
   readonly writer: RowWriter;
   readonly chains: Pick<Chains, 'pool' | 'user' | 'verify' | 'refreshPool' | 'refreshUser'>;
@@ -36,18 +36,18 @@ const rowShape = map({ v: oneOf(1), envelope: bytesUpTo(ENVELOPE_BYTES_MAX) });
 const ROW_BYTES_MAX = 2 * ENVELOPE_BYTES_MAX;
 
 export class Suspensions {
-  readonly #host: SuspensionsHost;
+  readonly #deps: SuspensionsDeps;
   readonly #onChanged: () => void;
   readonly #held = new Map<string, SignedRemoval>();
 
-  constructor(host: SuspensionsHost, onChanged: () => void) {
-    this.#host = host;
+  constructor(deps: SuspensionsDeps, onChanged: () => void) {
+    this.#deps = deps;
     this.#onChanged = onChanged;
   }
 
   /** The signatures were verified before the rows were written. */
   async load(): Promise<void> {
-    const { platform, chains } = this.#host;
+    const { platform, chains } = this.#deps;
     for (const [, row] of await platform.store.list(rowKeys.suspensions)) {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const removal = decoded.ok ? readRemoval(chains, decoded.value.envelope) : undefined;
@@ -70,7 +70,7 @@ export class Suspensions {
    * neither verified nor read from a node, so that this device does not know whom it must keep out.
    */
   add(envelope: Bytes): Promise<boolean> | undefined {
-    const { chains, session } = this.#host;
+    const { chains, session } = this.#deps;
     const removal = readRemoval(chains, envelope);
     if (removal === undefined || isSettled(chains, removal)) return undefined;
     const { pool, user } = removal;
@@ -81,7 +81,7 @@ export class Suspensions {
   }
 
   async #verify(removal: SignedRemoval): Promise<boolean> {
-    const { chains, session } = this.#host;
+    const { chains, session } = this.#deps;
     const { id, envelope, pool, user } = removal;
     const checks = this.#checksOf(removal);
     const isValid = checks !== undefined && (await chains.verify(checks));
@@ -104,7 +104,7 @@ export class Suspensions {
    * that signs itself out takes nothing back.
    */
   onChainChanged(): void {
-    const { chains } = this.#host;
+    const { chains } = this.#deps;
     const forced = this.all().filter(({ isSignOut }) => !isSignOut);
     const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it, forced));
     for (const { id } of over) {
@@ -115,7 +115,7 @@ export class Suspensions {
   }
 
   #checksOf(removal: SignedRemoval, others = this.all()) {
-    const { chains, session } = this.#host;
+    const { chains, session } = this.#deps;
     const { pool, author, user } = removal;
     // A member who leaves is suspended by this very link, so that suspension must not make the link invalid.
     const isOwn = author !== undefined && equalRefs(author.user, user);
@@ -126,7 +126,7 @@ export class Suspensions {
 
   /** If the store fails, neighbours pass the link on again at the next start, and a row that stays is dropped again. */
   #save(id: string, row: Bytes | undefined): void {
-    this.#host.writer.putUnawaited(rowKeys.suspensions + id, row);
+    this.#deps.writer.putUnawaited(rowKeys.suspensions + id, row);
   }
 }
 

@@ -46,7 +46,7 @@ const DONE_VERSION = '2:';
 const DONE_WITHHELD = `${DONE_VERSION}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
-export interface KeepingHost {
+export interface KeepingDeps {
   readonly scope: Scope;
   readonly writer: RowWriter;
   readonly session: Pick<Session, 'nowMs' | 'isClockRight'>;
@@ -69,7 +69,7 @@ export class Keeping {
   daysHere = 0;
   /** Whether records may wait on a server that this device has yet to read. The mailbox sets it. */
   hasUnreadBox = () => false;
-  readonly #host: KeepingHost;
+  readonly #deps: KeepingDeps;
   /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
   #hereBeforeMs = 0;
   /** Entries older than this time are deleted, by the time limit of the pool or of this device. */
@@ -80,13 +80,13 @@ export class Keeping {
   #cancelCheck: (() => void) | undefined;
   #deletions = 0;
 
-  constructor(host: KeepingHost) {
-    this.#host = host;
-    host.scope.own({ stop: () => this.#running });
+  constructor(deps: KeepingDeps) {
+    this.#deps = deps;
+    deps.scope.own({ stop: () => this.#running });
   }
 
   async load(): Promise<void> {
-    const row = await this.#host.scope.platform.store.get(rowKeys.keeping(this.#host.pool[1]));
+    const row = await this.#deps.scope.platform.store.get(rowKeys.keeping(this.#deps.pool[1]));
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     this.daysHere = decoded.value.days;
@@ -113,7 +113,7 @@ export class Keeping {
 
   /** This device has no messages from before this time, and need not look for any. */
   get startMs(): number {
-    const first = this.#hiddenAbsences(this.#host.device).find(({ left }) => left === undefined);
+    const first = this.#hiddenAbsences(this.#deps.device).find(({ left }) => left === undefined);
     return Math.max(this.#deletedBeforeMs, first?.joined.timeMs ?? 0);
   }
 
@@ -130,8 +130,8 @@ export class Keeping {
   }
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
-  isWithheld(record: HeldRecord, device = this.#host.device): boolean {
-    const { authorOf, userOf } = this.#host.authors;
+  isWithheld(record: HeldRecord, device = this.#deps.device): boolean {
+    const { authorOf, userOf } = this.#deps.authors;
     const isHidden = this.isHiddenFrom(device, record.header) && hasContent(record);
     // A person may have written before they heard that they were out.
     return isHidden && authorOf(record) !== userOf(device);
@@ -146,7 +146,7 @@ export class Keeping {
 
   /** Whether it was written while the device's person was no member. The first messages of a chat are meant for its partner. */
   isHistoryFor(device: string, written: Written): boolean {
-    const { authors } = this.#host;
+    const { authors } = this.#deps;
     if (!authors.absencesOf(device).some((it) => isDuring(it, written))) return false;
     const pair = authors.openedChat?.people ?? authors.chatPeople ?? [];
     return !pair.includes(authors.userOf(device) ?? '');
@@ -154,13 +154,13 @@ export class Keeping {
 
   /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
   isPrivate({ poolSeq }: Written): boolean {
-    const opened = this.#host.authors.openedChat;
+    const opened = this.#deps.authors.openedChat;
     return opened !== undefined && poolSeq < opened.seq;
   }
 
   isPrivateFrom(device: string, written: Written): boolean {
     return (
-      this.chatClosedTo(this.#host.authors.userOf(device)) !== undefined && this.isPrivate(written)
+      this.chatClosedTo(this.#deps.authors.userOf(device)) !== undefined && this.isPrivate(written)
     );
   }
 
@@ -169,7 +169,7 @@ export class Keeping {
    * third person loses nothing that they already have.
    */
   chatClosedTo(user: string | undefined): OpenedChat | undefined {
-    const { authors, device } = this.#host;
+    const { authors, device } = this.#deps;
     const opened = authors.openedChat;
     const wasIn = (id = '') => opened?.people.includes(id);
     return opened && wasIn(authors.userOf(device)) && !wasIn(user) ? opened : undefined;
@@ -185,16 +185,16 @@ export class Keeping {
 
   /** The time of the last join before which messages were hidden from a member (hex), if there is one. */
   hiddenBeforeMs(user: string): number | undefined {
-    const absence = this.#onceHiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1);
+    const absence = this.#onceHiddenAbsences(this.#deps.authors.deviceOf(user) ?? '').at(-1);
     return (absence?.joined ?? this.chatClosedTo(user))?.timeMs;
   }
 
   /** The records as a device (hex) gets them. */
   async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
-    if (this.#hiddenAbsences(device).length === 0 && !this.#host.authors.openedChat) return records;
+    if (this.#hiddenAbsences(device).length === 0 && !this.#deps.authors.openedChat) return records;
     const sent = records.map(async (record) => {
       const whole = wholeOf(record);
-      const message = whole && (await this.#host.logs().reader.find(whole));
+      const message = whole && (await this.#deps.logs().reader.find(whole));
       const isWithheld = [record, message].some((it) => it && this.isWithheld(it, device));
       return isWithheld ? { ...record, wire: { record: record.wire.record } } : record;
     });
@@ -202,8 +202,8 @@ export class Keeping {
   }
 
   #hiddenAbsences(device: string): readonly Absence[] {
-    const { rules, authors } = this.#host;
-    const isHere = device === this.#host.device;
+    const { rules, authors } = this.#deps;
+    const isHere = device === this.#deps.device;
     const hides = ({ joined: { seq } }: Absence) =>
       (isHere ? rules.hidesHistoryHere(seq) : rules.hidesHistoryFrom(seq)) ??
       authors.wasInvitedWithoutHistory(seq);
@@ -211,7 +211,7 @@ export class Keeping {
   }
 
   #onceHiddenAbsences(device: string): readonly Absence[] {
-    const { rules, authors } = this.#host;
+    const { rules, authors } = this.#deps;
     const hid = ({ joined: { seq } }: Absence) =>
       rules.hidHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
     return authors.absencesOf(device).filter(hid);
@@ -219,9 +219,9 @@ export class Keeping {
 
   /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
   check(): void {
-    if (this.#running === undefined || this.#host.scope.isClosed) return;
+    if (this.#running === undefined || this.#deps.scope.isClosed) return;
     this.#cancelCheck?.();
-    const { rules, scope, session, isBehind } = this.#host;
+    const { rules, scope, session, isBehind } = this.#deps;
     // The record that lifts a limit may be among those that are on their way.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
@@ -240,14 +240,14 @@ export class Keeping {
 
   /** Ends a pause early if its reason is gone, so that expired messages are shown no longer than they must be. */
   resume(): void {
-    if (this.#pauses > 0 && !this.hasUnreadBox() && !this.#host.isBehind()) this.check();
+    if (this.#pauses > 0 && !this.hasUnreadBox() && !this.#deps.isBehind()) this.check();
   }
 
   /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */
   #expire(): void {
-    const { session, rules, onExpired } = this.#host;
+    const { session, rules, onExpired } = this.#deps;
     // A clock that is a month ahead must not delete a month of messages.
-    if (!session.isClockRight || this.#host.scope.isClosed) return;
+    if (!session.isClockRight || this.#deps.scope.isClosed) return;
     const nowMs = Math.floor(session.nowMs());
     if (this.daysHere > 0) {
       this.#hereBeforeMs = Math.max(this.#hereBeforeMs, nowMs - this.daysHere * DAY_MS);
@@ -266,25 +266,25 @@ export class Keeping {
     // If the store fails, the next check goes on at the same place.
     this.#running = this.#running
       ?.then(deletion)
-      .catch(logOf(this.#host.scope.platform, 'pool').warning('Expired messages were not deleted.'))
+      .catch(logOf(this.#deps.scope.platform, 'pool').warning('Expired messages were not deleted.'))
       .finally(() => this.#deletions--);
   }
 
   /** Whether some messages are hidden from this device. */
   get isWithholding(): boolean {
-    return this.#hiddenAbsences(this.#host.device).length > 0;
+    return this.#hiddenAbsences(this.#deps.device).length > 0;
   }
 
   /** [CON-4] Deletes messages that should be hidden here. A member who did not know the rule yet may have sent them. */
   async #deleteWithheld(): Promise<void> {
-    const { logs, device } = this.#host;
+    const { logs, device } = this.#deps;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;
     if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
-    this.#host.onWithheld();
+    this.#deps.onWithheld();
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
-        if (this.#host.scope.isClosed) return;
+        if (this.#deps.scope.isClosed) return;
         [from, to] = [to, await logs().expired.deleteBefore(key, to, join.timeMs)];
       }
     }
@@ -294,13 +294,13 @@ export class Keeping {
   }
 
   async #deleteExpired(): Promise<void> {
-    const { logs } = this.#host;
+    const { logs } = this.#deps;
     const done = this.#done;
     await this.#save();
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       const name = DONE_VERSION + key;
-      for (let from = -1; !this.#host.scope.isClosed && from < (done.get(name) ?? 0); ) {
+      for (let from = -1; !this.#deps.scope.isClosed && from < (done.get(name) ?? 0); ) {
         from = done.get(name) ?? 0;
         done.set(name, await logs().expired.deleteBefore(key, from, this.#deletedBeforeMs));
       }
@@ -312,7 +312,7 @@ export class Keeping {
     const done = [...this.#done].filter(([, length]) => length > 0);
     const times = { hereBeforeMs: this.#hereBeforeMs, deletedBeforeMs: this.#deletedBeforeMs };
     const row = { v: 1, days: this.daysHere, ...times, done };
-    return this.#host.writer.put(rowKeys.keeping(this.#host.pool[1]), encodeCbor(row));
+    return this.#deps.writer.put(rowKeys.keeping(this.#deps.pool[1]), encodeCbor(row));
   }
 }
 

@@ -69,7 +69,7 @@ export function settingOf(record: HeldRecord): Setting | undefined {
   return rule && { key: key as Setting['key'], value: `${Object.values(rule)[0]}` };
 }
 
-export interface RulesHost {
+export interface RulesDeps {
   authorOf(record: HeldRecord): string | undefined;
   citesOwnership(record: HeldRecord): boolean;
   isUnconfirmed(position: Position): boolean;
@@ -81,14 +81,14 @@ export interface RulesHost {
 export type Written = Pick<HeldRecord['header'], 'poolSeq' | 'ms'>;
 
 export class Rules {
-  readonly #host: RulesHost;
+  readonly #deps: RulesDeps;
   /** Sorted by the cited link first, so that a former owner, who must cite an old link, cannot overrule a later change. */
   #all: readonly Change[] = [];
   /** Those that count. */
   #changes: readonly Change[] = [];
 
-  constructor(host: RulesHost) {
-    this.#host = host;
+  constructor(deps: RulesDeps) {
+    this.#deps = deps;
   }
 
   /** DEFAULT_RULES itself until an owner changes something. */
@@ -164,8 +164,8 @@ export class Rules {
   add(record: HeldRecord, isNew = false): void {
     const setting = settingOf(record);
     if (setting === undefined || this.#all.some((it) => isOf(it, record))) return;
-    const author = this.#host.authorOf(record);
-    if (author === undefined || !this.#host.citesOwnership(record)) return;
+    const author = this.#deps.authorOf(record);
+    if (author === undefined || !this.#deps.citesOwnership(record)) return;
     const rule = parseRule(setting.key, setting.value) ?? {};
     const [position, key, { poolSeq }] = [positionOf(record), keyOf(record), record.header];
     const change = { position, poolSeq, key, rule, isUnconfirmed: false, after: DEFAULT_RULES };
@@ -188,14 +188,14 @@ export class Rules {
 
   #use(unsorted: readonly Change[]): void {
     const all = unsorted
-      .map((it) => ({ ...it, isUnconfirmed: this.#host.isUnconfirmed(it.position) }))
+      .map((it) => ({ ...it, isUnconfirmed: this.#deps.isUnconfirmed(it.position) }))
       .sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));
     const isSame = (it: Change, at: number) => it.isUnconfirmed === this.#all[at]?.isUnconfirmed;
     if (all.length === this.#all.length && all.every(isSame)) return;
     const former = this.#changes;
     this.#all = applied(all, () => true);
     this.#changes = applied(all, (it, before) => !it.isUnconfirmed || isCautious(it.rule, before));
-    this.#host.changed(firstDifferenceMs(former, this.#changes));
+    this.#deps.changed(firstDifferenceMs(former, this.#changes));
   }
 }
 

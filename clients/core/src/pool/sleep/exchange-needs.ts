@@ -14,9 +14,9 @@ export function hasAllRecords({ logs, entries }: PoolRoom, device: string): bool
 }
 
 /** Whether something is open that no lengths of logs show: a gap, a missing body, a ruling or a file. */
-export function isLacking({ logs, files, parts, host }: PoolRoom): boolean {
+export function isLacking({ logs, files, parts, deps }: PoolRoom): boolean {
   const isWanted = ({ id }: { readonly id: string }) => {
-    const file = host.swarm.file(id);
+    const file = deps.swarm.file(id);
     return file?.wanted === true && !file.complete;
   };
   return (
@@ -27,7 +27,7 @@ export function isLacking({ logs, files, parts, host }: PoolRoom): boolean {
   );
 }
 
-export function isDownloading({ files, host: { swarm } }: PoolRoom): boolean {
+export function isDownloading({ files, deps: { swarm } }: PoolRoom): boolean {
   return [...files.all()].some(({ id }) => {
     const facts = swarm.file(id)?.complete === false ? swarm.transferFacts(id) : undefined;
     return facts?.state === 'receiving' || facts?.queued === true;

@@ -5,10 +5,10 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Account } from '../../identity/account.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { MeshDevice } from '../../net/mesh/mesh-host.ts';
+import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { DeviceView, MemberView, PoolView } from '../../view/pool.ts';
 import { Members } from '../members/members.ts';
-import type { PoolRoomHost } from '../pool-room-host.ts';
+import type { PoolRoomDeps } from '../pool-room-deps.ts';
 import { PoolValues } from '../pool-values.ts';
 import type { Suspensions } from '../removal/suspensions.ts';
 import type { Summary } from './summary.ts';
@@ -31,8 +31,8 @@ export interface KnownPool {
   pathsChanged(devices?: Iterable<string>): void;
 }
 
-export interface SleepingHost
-  extends Pick<PoolRoomHost, 'chains' | 'mesh' | 'session' | 'changed'> {
+export interface SleepingDeps
+  extends Pick<PoolRoomDeps, 'chains' | 'mesh' | 'session' | 'changed'> {
   readonly self: Account;
   readonly shared: SharedValues;
   readonly suspensions: Suspensions;
@@ -44,16 +44,16 @@ export class SleepingPool implements KnownPool {
   readonly isOwn = false;
   readonly values: PoolValues;
   summary: Summary;
-  readonly #host: SleepingHost;
+  readonly #deps: SleepingDeps;
   #members: Members | undefined;
   #view: PoolView;
   #isCurrent = false;
 
-  constructor(host: SleepingHost, ref: Ref, summary: Summary) {
-    this.#host = host;
+  constructor(deps: SleepingDeps, ref: Ref, summary: Summary) {
+    this.#deps = deps;
     this.ref = ref;
     this.id = toHex(ref[1]);
-    this.values = new PoolValues(host.shared, ref, host.self.device);
+    this.values = new PoolValues(deps.shared, ref, deps.self.device);
     this.summary = summary;
     this.#view = summary.view;
   }
@@ -73,7 +73,7 @@ export class SleepingPool implements KnownPool {
   }
 
   device(device: string): MeshDevice | undefined {
-    const { chains, session, suspensions } = this.#host;
+    const { chains, session, suspensions } = this.#deps;
     const chain = chains.pool(this.ref);
     this.#members ??=
       chain && new Members(chains, newestState(chain), (...it) => suspensions.has(this.ref, ...it));
@@ -82,7 +82,7 @@ export class SleepingPool implements KnownPool {
 
   pathsChanged(): void {
     this.#isCurrent = false;
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   view(): PoolView {
@@ -101,7 +101,7 @@ export class SleepingPool implements KnownPool {
   #withPresence(member: MemberView): MemberView {
     const devices = member.devices.map((device): DeviceView => {
       const { roundTripMs: _ms, throughDeviceId: _id, trouble: _trouble, ...rest } = device;
-      const isOnline = this.#host.mesh.isOnline(this.id, device.deviceId);
+      const isOnline = this.#deps.mesh.isOnline(this.id, device.deviceId);
       return device.isThis ? device : { ...rest, path: isOnline ? 'indirect' : 'offline' };
     });
     if (reuseIfEqual(member.devices, devices) === member.devices) return member;

@@ -21,8 +21,8 @@ export function summarize(room: PoolRoom, isLacking: boolean): Summary {
   const expiryMs = messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + keptMsOf(view);
   return {
     ...(expiryMs < Infinity && { expiryMs }),
-    basis: basisOf(room.host.chains, room.ref, room.self.device),
-    dueMs: dueMsOf(view, room.host.session.nowMs(), expiryMs),
+    basis: basisOf(room.deps.chains, room.ref, room.self.device),
+    dueMs: dueMsOf(view, room.deps.session.nowMs(), expiryMs),
     isMember: room.isMember,
     inStep: devices.filter((device) => hasAllRecords(room, device)),
     isLacking,
@@ -36,10 +36,10 @@ export function summarize(room: PoolRoom, isLacking: boolean): Summary {
 }
 
 /** Without an engine, nothing would remove a message when its time is up. */
-function screenOf({ host, isMember, self }: PoolRoom, view: PoolView): Summary['screen'] {
+function screenOf({ deps, isMember, self }: PoolRoom, view: PoolView): Summary['screen'] {
   if (!isMember || keptMsOf(view) < Infinity) return undefined;
-  const data = host.platform.firstScreen?.screenOf?.(view);
-  return data === undefined ? undefined : { data, untilMs: expiryOf(host.chains, self) };
+  const data = deps.platform.firstScreen?.screenOf?.(view);
+  return data === undefined ? undefined : { data, untilMs: expiryOf(deps.chains, self) };
 }
 
 /** The shorter of the pool's time limit and this device's. Infinite without any. */

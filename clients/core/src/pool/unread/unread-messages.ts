@@ -24,7 +24,7 @@ import {
 
 const SAVE_DELAY_MS = 300;
 
-export interface UnreadMessagesHost {
+export interface UnreadMessagesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
@@ -41,7 +41,7 @@ export interface UnreadMessagesHost {
 type UnreadView = Pick<PoolView, 'unread' | 'unreadRuns'>;
 
 export class UnreadMessages {
-  readonly #host: UnreadMessagesHost;
+  readonly #deps: UnreadMessagesDeps;
   readonly #marks: ReadMarks;
   readonly #byLog = new Map<string, Runs>();
   /** By log key: the messages that have come to count as read since the start, by the marks of other devices. */
@@ -57,10 +57,10 @@ export class UnreadMessages {
   #onScreen = false;
   #cancelSave: (() => void) | undefined;
 
-  constructor(host: UnreadMessagesHost) {
-    this.#host = host;
-    this.#saveNews = new Soon(host.platform.clock, 0, () => this.save());
-    this.#marks = new ReadMarks(host.values);
+  constructor(deps: UnreadMessagesDeps) {
+    this.#deps = deps;
+    this.#saveNews = new Soon(deps.platform.clock, 0, () => this.save());
+    this.#marks = new ReadMarks(deps.values);
   }
 
   /** Returns the same object until something changes. */
@@ -73,7 +73,7 @@ export class UnreadMessages {
   }
 
   async load(): Promise<void> {
-    const { platform, pool } = this.#host;
+    const { platform, pool } = this.#deps;
     const { logs, readHere, reused, absent, former } = await loadUnread(platform.store, pool[1]);
     for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
     for (const [logKey, runs] of reused)
@@ -95,7 +95,7 @@ export class UnreadMessages {
     const former = this.#former;
     if (former === undefined) return;
     this.#forgetFormer();
-    const news = entries.filter(this.#host.isNews).map(({ id }) => id);
+    const news = entries.filter(this.#deps.isNews).map(({ id }) => id);
     for (const id of countedEntries(former, news)) this.#add(id);
   }
 
@@ -104,7 +104,7 @@ export class UnreadMessages {
     if (entry === undefined || entry.kind === 'retracted') return;
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
-    if (!this.#host.isNews(entry)) return;
+    if (!this.#deps.isNews(entry)) return;
     // It is marked, so that the person's other devices count it as read too.
     if (isHistory) this.#read(logKey, [seq, seq + 1]);
     else this.#add(entry.id);
@@ -161,7 +161,7 @@ export class UnreadMessages {
    * moved record, so the message there is unread again. One that had been read before was really read.
    */
   judgeVacated(): void {
-    const logs = this.#host.logs();
+    const logs = this.#deps.logs();
     for (const logKey of this.#marks.logsWithVacated) {
       const { newest, length = 0 } = logs.log(logKey) ?? {};
       // Until then, this device may have the moved records there.
@@ -186,7 +186,7 @@ export class UnreadMessages {
 
   /** The ids of the unread messages, without the whispers. */
   idsInFirstLogs(): string[] {
-    const logs = this.#host.logs();
+    const logs = this.#deps.logs();
     return [...this.#byLog].flatMap(([logKey, runs]) =>
       (logs.isSecond(logKey) ? [] : runs).flatMap(([from, to]) =>
         Array.from({ length: to - from }, (_, at) => entryId(logKey, from + at)),
@@ -200,12 +200,12 @@ export class UnreadMessages {
   }
 
   #lengthOf(logKey: string): number {
-    return this.#host.logs().log(logKey)?.length ?? 0;
+    return this.#deps.logs().log(logKey)?.length ?? 0;
   }
 
   markAll(): void {
     if (this.#former !== undefined) this.#forgetFormer();
-    const logs = this.#host.logs();
+    const logs = this.#deps.logs();
     for (const { key, length } of logs.logs())
       if (!logs.isSecond(key)) this.#read(key, [0, length]);
     // Whispers are in second logs, and the newest messages may be here before they are stored.
@@ -214,7 +214,7 @@ export class UnreadMessages {
 
   /** Also reads all earlier messages, except those in the gap before a loose record: they are news when they come. */
   #readUpTo(logKey: string, [from, to]: Run): void {
-    this.#read(logKey, [this.#host.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
+    this.#read(logKey, [this.#deps.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
   }
 
   /** For programs that do not say which entries they show: while the pool is on their screen, all of it is read. */
@@ -226,7 +226,7 @@ export class UnreadMessages {
   /** The messages of somebody who is blocked are hidden, so the person could never read those that had come before. */
   dropBlocked(): void {
     for (const logKey of [...this.#byLog.keys()])
-      if (this.#host.isBlocked(logKey)) this.#set(logKey, []);
+      if (this.#deps.isBlocked(logKey)) this.#set(logKey, []);
   }
 
   /** Subtracts what the person has read on other devices. */
@@ -254,7 +254,7 @@ export class UnreadMessages {
     const next = () => this.#byLog.get(logKey)?.[0]?.[0];
     for (let seq = next(); seq !== undefined; seq = next()) {
       const entry = await entryAt(entryId(logKey, seq));
-      if (this.#host.isNews(entry)) return entry;
+      if (this.#deps.isNews(entry)) return entry;
       this.remove(logKey, [seq, seq + 1]);
     }
     return undefined;
@@ -281,17 +281,17 @@ export class UnreadMessages {
   #changed(): void {
     this.#view = undefined;
     this.#saveSoon();
-    this.#host.changed();
+    this.#deps.changed();
   }
 
   #saveSoon(): void {
-    this.#cancelSave ??= this.#host.platform.clock.after(SAVE_DELAY_MS, () => this.save());
+    this.#cancelSave ??= this.#deps.platform.clock.after(SAVE_DELAY_MS, () => this.save());
   }
 
   /** If the store is full, the next change tries again. */
   save(): void {
-    const { writer, logs, onRead } = this.#host;
-    const [, pool] = this.#host.pool;
+    const { writer, logs, onRead } = this.#deps;
+    const [, pool] = this.#deps.pool;
     this.#cancelSave?.();
     this.#cancelSave = undefined;
     // What is not stored yet arrives again after a restart.

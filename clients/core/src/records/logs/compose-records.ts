@@ -13,7 +13,7 @@ import {
   SALT_BYTES,
 } from '@rockpool/protocol';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 
 /** Kind and body; `flags` only in a second log. */
 export type RecordContent = (
@@ -21,19 +21,19 @@ export type RecordContent = (
   | { readonly kind: string; readonly flags: number }
 ) & { readonly body: Bytes };
 
-type ComposingHost = Pick<
-  PoolLogHost,
+type ComposingDeps = Pick<
+  PoolLogDeps,
   'platform' | 'pool' | 'clock' | 'citedHead' | 'recordContext' | 'sign'
 >;
 
 /** Creates the next records of a log of this device. */
 export function composeRecords(
-  host: ComposingHost,
+  deps: ComposingDeps,
   log: DeviceLog,
   contents: readonly RecordContent[],
 ): Promise<readonly HeldRecord[]> {
-  const { platform, pool, clock, sign } = host;
-  const [poolSeq, poolHead] = citedHead(host, log);
+  const { platform, pool, clock, sign } = deps;
+  const [poolSeq, poolHead] = citedHead(deps, log);
   let previous = log.head;
   const records = contents.map(async ({ body, ...kind }, at) => {
     const salt = platform.random.bytes(SALT_BYTES);
@@ -60,8 +60,8 @@ export function composeRecords(
 }
 
 /** A record must not cite an older link than the one before it. */
-function citedHead(host: ComposingHost, log: DeviceLog): Head {
-  const cited = host.citedHead();
-  const before = cited[0] < log.poolSeq && host.recordContext().headAt(log.poolSeq);
+function citedHead(deps: ComposingDeps, log: DeviceLog): Head {
+  const cited = deps.citedHead();
+  const before = cited[0] < log.poolSeq && deps.recordContext().headAt(log.poolSeq);
   return before ? [log.poolSeq, before] : cited;
 }

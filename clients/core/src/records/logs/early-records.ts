@@ -16,13 +16,13 @@ import {
 import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
 import { type DeviceLog, type HeldRecord, logKeyOf, sizeOf } from './device-log.ts';
 import { isSigned } from './is-signed.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 import { arrivalOf } from './received-records.ts';
 import { validateInPool } from './validate-record.ts';
 
-export interface EarlyRecordsHost
+export interface EarlyRecordsDeps
   extends Pick<
-    PoolLogHost,
+    PoolLogDeps,
     'platform' | 'self' | 'recordContext' | 'signingPoint' | 'isClockRight'
   > {
   /** The stored log. */
@@ -38,15 +38,15 @@ interface PageRecord {
 }
 
 export class EarlyRecords {
-  readonly #host: EarlyRecordsHost;
+  readonly #deps: EarlyRecordsDeps;
   /** By log: consecutive records, none of which is stored. */
   readonly #byLog = new Map<string, readonly HeldRecord[]>();
   readonly #byId = new Map<string, HeldRecord>();
   #bytes = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(host: EarlyRecordsHost) {
-    this.#host = host;
+  constructor(deps: EarlyRecordsDeps) {
+    this.#deps = deps;
   }
 
   /** Whether further pages must wait until stored records have replaced others. */
@@ -59,9 +59,9 @@ export class EarlyRecords {
    * Undefined if no page is missing.
    */
   missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
-    const stored = this.#host.log(logKey)?.length ?? 0;
+    const stored = this.#deps.log(logKey)?.length ?? 0;
     // What this device has lost of its own logs is recovered in another way.
-    const isOwn = logKey.startsWith(toHex(this.#host.self));
+    const isOwn = logKey.startsWith(toHex(this.#deps.self));
     if (isOwn || length - stored <= RECORDS_PER_FRAME_MAX) return undefined;
     const early = this.#byLog.get(logKey) ?? [];
     const [first, newest] = [early[0]?.header.seq, early.at(-1)?.header.seq];
@@ -97,19 +97,19 @@ export class EarlyRecords {
   }
 
   async #add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
-    const page = readPage(wires, this.#host.recordContext().pool);
+    const page = readPage(wires, this.#deps.recordContext().pool);
     const newest = page?.at(-1);
     if (page === undefined || newest === undefined) return 'refused';
     // The newest signature covers all headers through `previous`. The other signatures are neither stored nor passed on.
-    const isValid = await isSigned(this.#host, newest.signed);
-    const context = this.#host.recordContext();
+    const isValid = await isSigned(this.#deps, newest.signed);
+    const context = this.#deps.recordContext();
     for (const { signed, record } of page) {
       const valid = validateInPool(signed, record.wire, record.logKey, context);
       if (!valid.ok) return valid.code === 'RECORD_CHAIN' ? 'needsChains' : 'refused';
     }
     if (!isValid) return 'refused';
     const records = page.map(({ record }) => {
-      return { ...record, arrivedMs: arrivalOf(this.#host, record.header) };
+      return { ...record, arrivedMs: arrivalOf(this.#deps, record.header) };
     });
     return this.#join(records) ? 'added' : 'refused';
   }
@@ -117,7 +117,7 @@ export class EarlyRecords {
   /** Adds a valid page before or after the early records of its log. False if it has nothing new. */
   #join(page: readonly HeldRecord[]): boolean {
     const logKey = page[0]?.logKey ?? '';
-    const log = this.#host.log(logKey);
+    const log = this.#deps.log(logKey);
     const stored = log?.length ?? 0;
     const early = this.#byLog.get(logKey) ?? [];
     const newest = early.at(-1);
@@ -135,7 +135,7 @@ export class EarlyRecords {
     for (const record of added) {
       this.#bytes += sizeOf(record);
       this.#byId.set(toHex(record.id), record);
-      this.#host.onEarly(record);
+      this.#deps.onEarly(record);
     }
     return true;
   }
@@ -160,7 +160,7 @@ export class EarlyRecords {
 
   /** Removes the early records of logs that end before them. */
   removeBeyondEnds(): void {
-    const { endOf } = this.#host.recordContext();
+    const { endOf } = this.#deps.recordContext();
     for (const [logKey, early] of [...this.#byLog]) {
       const count = endOf(logKey)?.count ?? Number.POSITIVE_INFINITY;
       if ((early.at(-1)?.header.seq ?? 0) >= count) this.#drop(logKey);
@@ -176,7 +176,7 @@ export class EarlyRecords {
   #remove(record: HeldRecord): void {
     this.#bytes -= sizeOf(record);
     this.#byId.delete(toHex(record.id));
-    this.#host.onEarlyRemoved(record);
+    this.#deps.onEarlyRemoved(record);
   }
 }
 

@@ -4,10 +4,10 @@ import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/p
 import { RECORDS_PER_READ } from '../limits.ts';
 import { type HeldRecord, positionOf, shownTime } from './device-log.ts';
 import { isPartOfMessage, messageOf } from './expiring-notes.ts';
-import type { KeptBodies, KeptBodiesHost } from './kept-bodies.ts';
+import type { KeptBodies, KeptBodiesDeps } from './kept-bodies.ts';
 import type { PoolLog } from './pool-log.ts';
 
-export interface ExpiryRules extends Pick<KeptBodiesHost, 'isExpired' | 'isWithheld'> {
+export interface ExpiryRules extends Pick<KeptBodiesDeps, 'isExpired' | 'isWithheld'> {
   /** Whether this device deletes old messages, because of a time limit or because the pool hides its history from it. */
   hasStart(): boolean;
 }

@@ -17,13 +17,13 @@ import {
 import { logKeys } from '../../base/store/row-keys.ts';
 import { type HeldRecord, logKeyOf } from './device-log.ts';
 import type { End } from './log-ends.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 
 /** The first `count` records, up to the one with the id `id`, lead to the record with the id `end`. */
 const rowShape = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
-export interface ForksHost extends Pick<PoolLogHost, 'platform' | 'writer' | 'pool'> {
+export interface ForksDeps extends Pick<PoolLogDeps, 'platform' | 'writer' | 'pool'> {
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
 }
 
@@ -34,12 +34,12 @@ interface Search {
 }
 
 export class Forks {
-  readonly #host: ForksHost;
+  readonly #deps: ForksDeps;
   /** By log. */
   readonly #searches = new Map<string, Search>();
 
-  constructor(host: ForksHost) {
-    this.#host = host;
+  constructor(deps: ForksDeps) {
+    this.#deps = deps;
   }
 
   /** Whether the other branch of this log is needed, from its first record on. */
@@ -53,7 +53,7 @@ export class Forks {
 
   /** How many records of a forked log are known to lead to its end. Until that is known, it is 0 and the other branch is sought. */
   async sharedCount(logKey: string, end: End): Promise<number> {
-    const row = await this.#host.platform.store.get(this.#keyOf(logKey));
+    const row = await this.#deps.platform.store.get(this.#keyOf(logKey));
     const known = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (known?.ok && equalBytes(known.value.end, end.id) && (await this.#has(logKey, known.value)))
       return known.value.count;
@@ -80,7 +80,7 @@ export class Forks {
       const shared = goesOn ? branch.shared : before;
       search.branch = { shared, reached };
       if (!equalBytes(reached.id, end.id)) continue;
-      await this.#host.writer.put(
+      await this.#deps.writer.put(
         this.#keyOf(logKey),
         encodeCbor({ v: 1, ...shared, end: end.id }),
       );
@@ -91,11 +91,11 @@ export class Forks {
 
   async #has(logKey: string, { count, id }: End): Promise<boolean> {
     const [last] =
-      count === 0 ? [{ id: NO_RECORD }] : await this.#host.read(logKey, count - 1, count);
+      count === 0 ? [{ id: NO_RECORD }] : await this.#deps.read(logKey, count - 1, count);
     return last !== undefined && equalBytes(last.id, id);
   }
 
   #keyOf(logKey: string): string {
-    return logKeys(this.#host.pool, 'first').fork(logKey);
+    return logKeys(this.#deps.pool, 'first').fork(logKey);
   }
 }

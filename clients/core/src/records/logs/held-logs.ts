@@ -19,7 +19,7 @@ import {
 import { isFarAhead } from './hybrid-clock.ts';
 import type { End } from './log-ends.ts';
 import { LogSummaries, pageStart, type Summaries, summariesOf } from './log-summaries.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 import { markOf, RecordIndex } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
@@ -35,14 +35,14 @@ export class HeldLogs {
   /** The keys of `byKey`, by device (hex). */
   readonly #keysOf = new Map<string, Set<string>>();
   readonly #summaries: LogSummaries;
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
 
-  constructor(host: PoolLogHost) {
-    this.#host = host;
-    const keys = logKeys(host.pool, host.which);
-    this.rows = new StoredRecords(host.platform.store, keys);
-    this.index = new RecordIndex(host.platform.store, keys, host.which);
-    this.#summaries = new LogSummaries(host.platform.store, keys, host.which);
+  constructor(deps: PoolLogDeps) {
+    this.#deps = deps;
+    const keys = logKeys(deps.pool, deps.which);
+    this.rows = new StoredRecords(deps.platform.store, keys);
+    this.index = new RecordIndex(deps.platform.store, keys, deps.which);
+    this.#summaries = new LogSummaries(deps.platform.store, keys, deps.which);
   }
 
   async load(): Promise<void> {
@@ -99,7 +99,7 @@ export class HeldLogs {
     // If the store is full, the page is read again for the next search.
     if (records.length === RECORDS_PER_SUMMARY) {
       await this.write([this.#summaries.rowOf(records)]).catch(
-        logOf(this.#host.platform, 'records').warning('A summary was not stored.'),
+        logOf(this.#deps.platform, 'records').warning('A summary was not stored.'),
       );
     }
     return { from: start, items: summariesOf(records), recordsRead: records.length };
@@ -143,12 +143,12 @@ export class HeldLogs {
       read = (await this.#readChained(log, length, length + RECORDS_PER_READ)).length;
     }
     await this.cut(log, length);
-    this.#host.onShortened(log);
+    this.#deps.onShortened(log);
     if (this.#indexedLength(log) <= length) return;
     // The rows after the gap stay. Building the index finds the gap again at the next start, unless it is filled by then.
     this.index.lengths.set(log.key, length);
     await this.write([this.index.lengthRow(log.key, length)]).catch(
-      logOf(this.#host.platform, 'records').warning('A gap was not noted in the index.'),
+      logOf(this.#deps.platform, 'records').warning('A gap was not noted in the index.'),
     );
   }
 
@@ -161,7 +161,7 @@ export class HeldLogs {
       this.byKey.delete(log.key);
       this.#keysOf.get(deviceOf(log.key))?.delete(log.key);
     }
-    this.#host.onCut(log.key, length);
+    this.#deps.onCut(log.key, length);
   }
 
   /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
@@ -228,7 +228,7 @@ export class HeldLogs {
     const { key, length } = log;
     if (end === undefined || length <= end.count) return;
     await this.cut(log, end.count);
-    const nowMs = this.#host.platform.clock.nowMs();
+    const nowMs = this.#deps.platform.clock.nowMs();
     const sinceMs = await this.rows.readHiddenSince(key);
     if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);
     if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
@@ -274,23 +274,23 @@ export class HeldLogs {
     else await this.write([...unmarked, ...rows, ...this.index.rowsOf(record)]);
     const log = this.byKey.get(record.logKey);
     if (log?.length === record.header.seq + 1) log.newest = record;
-    this.#host.onRemoved(before);
-    this.#host.onStored(record);
+    this.#deps.onRemoved(before);
+    this.#deps.onStored(record);
   }
 
   /** Writes the rows in one batch. */
   write(rows: readonly Row[]): Promise<void> {
-    return this.#host.writer.putAll(rows);
+    return this.#deps.writer.putAll(rows);
   }
 
   /** Like `write`, for rows that had bodies. */
   async erase(rows: readonly Row[]): Promise<void> {
-    await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.erase(key, value))));
+    await Promise.all(new Set(rows.map(([key, value]) => this.#deps.writer.erase(key, value))));
   }
 
   /** Advances the clock to the record's time. Times far ahead are ignored, except in this device's current log. */
   #advanceClock({ header, logKey }: HeldRecord): void {
-    const isCredible = !isFarAhead(header, this.#host.platform.clock.nowMs());
-    if (isCredible || logKey === this.ownKey) this.#host.clock.advance(header);
+    const isCredible = !isFarAhead(header, this.#deps.platform.clock.nowMs());
+    if (isCredible || logKey === this.ownKey) this.#deps.clock.advance(header);
   }
 }

@@ -1,10 +1,10 @@
 // [REC-2] Verifies the signature of a record.
 
 import { type AnyHeader, recordSignInput, type SignedRecord } from '@rockpool/protocol';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 
 export async function isSigned(
-  { platform, signingPoint }: Pick<PoolLogHost, 'platform' | 'signingPoint'>,
+  { platform, signingPoint }: Pick<PoolLogDeps, 'platform' | 'signingPoint'>,
   { header, headerBytes, signature }: SignedRecord<AnyHeader>,
 ): Promise<boolean> {
   const point = signingPoint(header.device);

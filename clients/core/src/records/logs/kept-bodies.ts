@@ -8,7 +8,7 @@ import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
 import { wholeOf } from './expiring-notes.ts';
-import { MissingBodies, type MissingBodiesHost } from './missing-bodies.ts';
+import { MissingBodies, type MissingBodiesDeps } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
@@ -16,7 +16,7 @@ import { secondBodyOf } from './second-body.ts';
 /** Other bodies are not decoded here, because an opening reads thousands of them. */
 const APPLIED_KINDS = ['retract', 'moved'];
 
-export interface KeptBodiesHost extends MissingBodiesHost {
+export interface KeptBodiesDeps extends MissingBodiesDeps {
   readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
@@ -34,15 +34,15 @@ export interface KeptBodiesHost extends MissingBodiesHost {
 
 export class KeptBodies {
   readonly missing: MissingBodies;
-  readonly #host: KeptBodiesHost;
+  readonly #deps: KeptBodiesDeps;
   readonly #retractions: Retractions;
   readonly #budget = new BodyBudget();
   readonly #refused = new Set<string>();
 
-  constructor(host: KeptBodiesHost) {
-    this.#host = host;
-    this.missing = new MissingBodies(host);
-    this.#retractions = new Retractions(host.writer, host.pool);
+  constructor(deps: KeptBodiesDeps) {
+    this.#deps = deps;
+    this.missing = new MissingBodies(deps);
+    this.#retractions = new Retractions(deps.writer, deps.pool);
   }
 
   async load(store: StorePort): Promise<void> {
@@ -55,8 +55,8 @@ export class KeptBodies {
     if (isLasting(record)) return true;
     if (this.isDeleted(record)) return false;
     // Its body was charged to the budget when it became loose.
-    if (this.#host.looseAt(record) === record) return true;
-    const author = this.#host.userOf(header.device) ?? toHex(header.device);
+    if (this.#deps.looseAt(record) === record) return true;
+    const author = this.#deps.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
     return isKept;
@@ -71,10 +71,10 @@ export class KeptBodies {
     if (record.wire.body !== undefined) {
       this.missing.delete(record.id);
       // Expired and withheld bodies are not deleted here, but a page at a time by `deleteBefore`.
-      if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
+      if (isDeleted && this.isRetracted(record)) this.#deps.deleteBodies([position]);
     } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
       // The body of a loose record comes with the rest of its log.
-      if (record.header.seq < this.#host.lengthOf(record.logKey)) this.missing.add(record, isNew);
+      if (record.header.seq < this.#deps.lengthOf(record.logKey)) this.missing.add(record, isNew);
     }
     return !isDeleted;
   }
@@ -82,9 +82,9 @@ export class KeptBodies {
   #apply(record: HeldRecord, body: SecondBody): void {
     const { header } = record;
     if (body.kind === 'retract') {
-      const user = this.#host.userOf(header.device);
+      const user = this.#deps.userOf(header.device);
       if (user === undefined) return;
-      const byOwner = this.#host.isByOwner(record);
+      const byOwner = this.#deps.isByOwner(record);
       if (this.#retractions.add(body.of, user, byOwner)) this.carryOut(body.of);
     } else if (body.kind === 'moved') {
       this.addMoved(header.device, body);
@@ -97,22 +97,22 @@ export class KeptBodies {
    */
   async undoRetraction(record: HeldRecord, isWhole: boolean): Promise<Bytes | undefined> {
     const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
-    const user = this.#host.userOf(record.header.device);
+    const user = this.#deps.userOf(record.header.device);
     if (body?.kind !== 'retract' || user === undefined) return undefined;
     return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
   }
 
   /** Notes a `moved` record. Retractions of the former ids also apply to the copies. */
   addMoved(device: Bytes, body: SecondBodies['moved']): void {
-    const author = this.#host.userOf(device);
-    for (const [id, copy] of this.#host.moved.add(device, body)) {
-      if (this.#retractions.has(id, author)) this.#host.deleteBodies([copy]);
+    const author = this.#deps.userOf(device);
+    for (const [id, copy] of this.#deps.moved.add(device, body)) {
+      if (this.#retractions.has(id, author)) this.#deps.deleteBodies([copy]);
     }
   }
 
   /** Deletes the stored bodies that the retractions of this id apply to. */
   carryOut(id: Bytes): void {
-    this.#host.deleteBodies(this.#host.moved.claimedCopies(id), id);
+    this.#deps.deleteBodies(this.#deps.moved.claimedCopies(id), id);
   }
 
   /** Like `isDeleted`, and also stops counting the body of a deleted record as missing. */
@@ -125,7 +125,7 @@ export class KeptBodies {
   /** Whether a record is retracted, has expired or is withheld. */
   isDeleted(record: HeldRecord): boolean {
     return (
-      this.isRetracted(record) || this.#host.isExpired(record) || this.#host.isWithheld(record)
+      this.isRetracted(record) || this.#deps.isExpired(record) || this.#deps.isWithheld(record)
     );
   }
 
@@ -138,9 +138,9 @@ export class KeptBodies {
     // Settings cannot be retracted, so that a former owner cannot bring back earlier rules.
     const isRule = record.header.kind === 'setting';
     if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
-    const author = this.#host.userOf(record.header.device);
+    const author = this.#deps.userOf(record.header.device);
     const whole = wholeOf(record);
-    return [toHex(record.id), this.#host.moved.formerId(record), whole && toHex(whole)].some(
+    return [toHex(record.id), this.#deps.moved.formerId(record), whole && toHex(whole)].some(
       (id) => id !== undefined && this.#retractions.has(id, author),
     );
   }

@@ -30,7 +30,7 @@ export interface Removal {
   readonly replaced: End;
 }
 
-export interface LogEndsHost {
+export interface LogEndsDeps {
   userOf(device: Bytes): string | undefined;
   removalOf(logKey: string): Removal | undefined;
   /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
@@ -61,7 +61,7 @@ function furthest(end: End, rulings: readonly Ruling[]): End {
 }
 
 export class LogEnds {
-  readonly #host: LogEndsHost;
+  readonly #deps: LogEndsDeps;
   /** By the start of the keys of a closed device's logs. */
   readonly #closed = new Map<string, Closing>();
   /** `DEVICE/ID` of the records that a device has moved after it renewed its keys. */
@@ -69,8 +69,8 @@ export class LogEnds {
   /** By the log that a ruling is about, then by the log that contains it. Of each verdict, only the furthest ruling matters. */
   readonly #rulings = new Map<string, Map<string, Ruling>>();
 
-  constructor(host: LogEndsHost) {
-    this.#host = host;
+  constructor(deps: LogEndsDeps) {
+    this.#deps = deps;
   }
 
   /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`, or takes a `closed` back. */
@@ -98,7 +98,7 @@ export class LogEnds {
   }
 
   #addMoved(device: string, ids: readonly Bytes[]): boolean {
-    const former = this.#host.formerOf(device);
+    const former = this.#deps.formerOf(device);
     if (former === undefined) return false;
     const before = this.closingOf(former);
     for (const id of ids) this.#movedLater.add(`${former}/${toHex(id)}`);
@@ -108,7 +108,7 @@ export class LogEnds {
   /** [REC-10] How a device (hex) has closed its logs. Undefined if it has not, or if its store turned out to be rolled back. */
   closingOf(device: string): Closing | undefined {
     const closing = this.#closed.get(device);
-    if (closing === undefined || this.#host.isRenewedTwice(device)) return undefined;
+    if (closing === undefined || this.#deps.isRenewedTwice(device)) return undefined;
     return this.#movedLater.has(`${device}/${toHex(closing.record.id)}`) ? undefined : closing;
   }
 
@@ -138,7 +138,7 @@ export class LogEnds {
   removalEndOf(logKey: string): End | undefined {
     // A log that no statement names may grow again when its author has joined again, unless it is disowned.
     const inChain =
-      this.#host.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
+      this.#deps.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
     return inChain && furthest(inChain, this.#rulingsOn(logKey));
   }
 
@@ -160,7 +160,7 @@ export class LogEnds {
   /** [POOL-20] The end that a disowned log had before its author's removal. What lies beyond it stays disowned. */
   #disownedEndOf(logKey: string): End | undefined {
     const rulings = this.#validRulingsOn(logKey);
-    const removal = rulings.some(({ keeps }) => !keeps) && this.#host.removalOf(logKey);
+    const removal = rulings.some(({ keeps }) => !keeps) && this.#deps.removalOf(logKey);
     return removal ? furthest(removal.replaced, rulings) : undefined;
   }
 
@@ -170,10 +170,10 @@ export class LogEnds {
   }
 
   #validRulingsOn(logKey: string): readonly Ruling[] {
-    const host = this.#host;
+    const deps = this.#deps;
     return [...(this.#rulings.get(logKey)?.values() ?? [])].filter(
       ({ record, keeps }) =>
-        host.mayRule(record, logKey) || (keeps && host.chainLeavesTo(record.id, logKey)),
+        deps.mayRule(record, logKey) || (keeps && deps.chainLeavesTo(record.id, logKey)),
     );
   }
 
@@ -182,7 +182,7 @@ export class LogEnds {
    * at the new end, where it would delete records that are no thief's.
    */
   #rulingsOn(logKey: string): readonly Ruling[] {
-    const { userOf, chainEndOf, removalOf } = this.#host;
+    const { userOf, chainEndOf, removalOf } = this.#deps;
     const rulings = this.#validRulingsOn(logKey);
     const removal = rulings.length > 0 && removalOf(logKey);
     if (!removal) return rulings;

@@ -10,7 +10,7 @@ import type { PoolLog } from './pool-log.ts';
 import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
-export interface LogReaderHost {
+export interface LogReaderDeps {
   /** The second logs come first, because they say how to read the first logs. */
   readonly logs: readonly PoolLog[];
   readonly bodies: KeptBodies;
@@ -19,12 +19,12 @@ export interface LogReaderHost {
 }
 
 export class LogReader {
-  readonly #host: LogReaderHost;
+  readonly #deps: LogReaderDeps;
   /** The logs in which a record of the whiteboard was met. In others, looking for its marks would only cost time. */
   readonly #withBoard = new Set<string>();
 
-  constructor(host: LogReaderHost) {
-    this.#host = host;
+  constructor(deps: LogReaderDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -55,18 +55,18 @@ export class LogReader {
 
   /** Returns the records at these positions that are held, in any order. */
   async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
-    const found = await Promise.all(this.#host.logs.map((log) => log.readAt(positions)));
+    const found = await Promise.all(this.#deps.logs.map((log) => log.readAt(positions)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
   /** Like `readAt`, and shows them. */
   async showAt(positions: readonly Position[]): Promise<void> {
-    for (const log of this.#host.logs) await log.readAt(positions, this.show);
+    for (const log of this.#deps.logs) await log.readAt(positions, this.show);
   }
 
   /** The record with this id and its edits, in any order. An outdated index may yield other records. */
   async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
-    const found = await Promise.all(this.#host.logs.map((log) => log.find(id)));
+    const found = await Promise.all(this.#deps.logs.map((log) => log.find(id)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
@@ -83,18 +83,18 @@ export class LogReader {
 
   /** The newest record of each log. */
   newest(): readonly HeldRecord[] {
-    const logs = this.#host.logs.flatMap((log) => [...log.logs()]);
+    const logs = this.#deps.logs.flatMap((log) => [...log.logs()]);
     return logs.flatMap(({ newest }) => newest ?? []);
   }
 
   /** The positions of the records with a mark, log by log, in the order of their seq. */
   async positionsOf(mark: Mark): Promise<readonly Position[]> {
-    return (await Promise.all(this.#host.logs.map((log) => log.marked(mark)))).flat();
+    return (await Promise.all(this.#deps.logs.map((log) => log.marked(mark)))).flat();
   }
 
   /** The positions of the records with a mark, a page at a time. */
   async *#marked(mark: Mark): AsyncIterable<readonly [PoolLog, readonly Position[]]> {
-    for (const log of this.#host.logs) {
+    for (const log of this.#deps.logs) {
       const positions = await log.marked(mark);
       for (let to = positions.length; to > 0; to -= RECORDS_PER_READ) {
         yield [log, positions.slice(Math.max(0, to - RECORDS_PER_READ), to)];
@@ -117,7 +117,7 @@ export class LogReader {
 
   /** Like `PoolLog.settle`. */
   async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
-    await Promise.all(this.#host.logs.map((log) => log.settle(offers, isSettled)));
+    await Promise.all(this.#deps.logs.map((log) => log.settle(offers, isSettled)));
   }
 
   /**
@@ -125,7 +125,7 @@ export class LogReader {
    * missing bodies, carries out retractions, and adds what is missing to the index.
    */
   async *readRest(): AsyncIterable<void> {
-    const { logs, bodies } = this.#host;
+    const { logs, bodies } = this.#deps;
     yield* this.showMarked('file');
     for await (const [log, page] of this.#marked('open')) {
       const records = await log.readAt(page, this.show);
@@ -148,7 +148,7 @@ export class LogReader {
 
   /** Passes records to `onRead`. A retracted, expired or withheld record is passed on only once its body is deleted. */
   readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
-    const { bodies, onRead } = this.#host;
+    const { bodies, onRead } = this.#deps;
     for (const { header, logKey } of records)
       if (header.kind === 'board') this.#withBoard.add(logKey);
     const counts = (record: HeldRecord) => bodies.add(record) || record.wire.body === undefined;
@@ -156,12 +156,12 @@ export class LogReader {
   };
 
   #withoutDeletedBody(record: HeldRecord): HeldRecord {
-    return this.#host.bodies.add(record)
+    return this.#deps.bodies.add(record)
       ? record
       : { ...record, wire: { record: record.wire.record } };
   }
 
   #logOf(logKey: string): PoolLog | undefined {
-    return this.#host.logs.find((log) => log.log(logKey) !== undefined);
+    return this.#deps.logs.find((log) => log.log(logKey) !== undefined);
   }
 }

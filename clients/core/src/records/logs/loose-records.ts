@@ -24,7 +24,7 @@ import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf, sizeOf } from './device-log.ts';
 import { isPartOfMessage, messageOf } from './expiring-notes.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 import { validateInPool } from './validate-record.ts';
 
 const rowShape = map({ v: oneOf(1), wire: wireRecordShape }, { arrivedMs: uint() });
@@ -52,7 +52,7 @@ interface Loose {
 }
 
 export class LooseRecords {
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
   readonly #keys: LogKeys;
   readonly #lengthOf: (logKey: string) => number;
   /** By log, then by seq. */
@@ -62,16 +62,16 @@ export class LooseRecords {
   readonly #unconfirmed = new Set<string>();
   #bytes = 0;
 
-  constructor(host: PoolLogHost, lengthOf: (logKey: string) => number) {
-    this.#host = host;
-    this.#keys = logKeys(host.pool, host.which);
+  constructor(deps: PoolLogDeps, lengthOf: (logKey: string) => number) {
+    this.#deps = deps;
+    this.#keys = logKeys(deps.pool, deps.which);
     this.#lengthOf = lengthOf;
   }
 
   /** Needs the stored logs. They may have grown past a row, because an earlier release has run, or this one was interrupted. */
   async load(): Promise<void> {
     const stale: string[] = [];
-    for (const [key, row] of await this.#host.platform.store.list(this.#keys.looseRecords)) {
+    for (const [key, row] of await this.#deps.platform.store.list(this.#keys.looseRecords)) {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const record = decoded.ok ? recordIn(decoded.value) : undefined;
       if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#keep(record);
@@ -128,7 +128,7 @@ export class LooseRecords {
    */
   async add(beyond: readonly BeyondGap[], isWitnessed = false): Promise<LooseResult> {
     const withoutEnds = { endOf: () => undefined, mayGrow: () => true };
-    const context = { ...this.#host.recordContext(), ...(isWitnessed && withoutEnds) };
+    const context = { ...this.#deps.recordContext(), ...(isWitnessed && withoutEnds) };
     const refused: ErrorCode[] = [];
     const added: { record: HeldRecord; before: HeldRecord | undefined }[] = [];
     let needsChains = false;
@@ -140,7 +140,7 @@ export class LooseRecords {
       const code = valid.ok ? this.#refusalOf(whole, isSigned, isWitnessed, before) : valid.code;
       if (code !== undefined) refused.push(code);
       if (code !== undefined || before?.wire.body !== undefined) continue;
-      const isKept = whole.wire.body !== undefined && this.#host.keepsBody(whole);
+      const isKept = whole.wire.body !== undefined && this.#deps.keepsBody(whole);
       if (before !== undefined && !isKept) continue;
       const record = isKept ? whole : { ...whole, wire: { record: whole.wire.record } };
       this.#keep(record);
@@ -160,7 +160,7 @@ export class LooseRecords {
     for (const { record, before } of added) this.#show(record, before);
     if (added.length > 0 && this.#unconfirmed.size > 0) await this.judge();
     if (isWitnessed && added.some(({ record }) => this.at(positionOf(record))))
-      this.#host.onLooseJudged();
+      this.#deps.onLooseJudged();
     return { added: added.map(({ record }) => record), refused, needsChains };
   }
 
@@ -182,7 +182,7 @@ export class LooseRecords {
 
   /** A removed device can still sign a record for any place in its log, so only the chain from the end shows what it wrote before. */
   #isWithinEnd({ id, logKey, header }: HeldRecord): boolean {
-    const { endOf, mayGrow, joinedSeq } = this.#host.recordContext();
+    const { endOf, mayGrow, joinedSeq } = this.#deps.recordContext();
     const end = endOf(logKey);
     if (end === undefined)
       return joinedSeq(header.device) === undefined || mayGrow(header.device, header.ms);
@@ -199,7 +199,7 @@ export class LooseRecords {
       let next = this.at([logKey, this.#lengthOf(logKey)]);
       for (; next !== undefined; next = this.at([logKey, next.header.seq + 1])) due.push(next);
     }
-    const { endOf } = this.#host.recordContext();
+    const { endOf } = this.#deps.recordContext();
     return due.filter(({ logKey, header }) => header.seq < (endOf(logKey)?.count ?? Infinity));
   }
 
@@ -214,9 +214,9 @@ export class LooseRecords {
   onStored(record: HeldRecord): boolean {
     const loose = this.at(positionOf(record));
     if (loose === undefined || !isShownLoose(loose)) return false;
-    if (!equalBytes(loose.id, record.id)) this.#host.onLooseDropped(loose);
+    if (!equalBytes(loose.id, record.id)) this.#deps.onLooseDropped(loose);
     else if (sizeOf(loose) === sizeOf(record)) return true;
-    else this.#host.onRemoved(loose);
+    else this.#deps.onRemoved(loose);
     return false;
   }
 
@@ -225,7 +225,7 @@ export class LooseRecords {
     const replaced = stored.flatMap((record) => this.at(positionOf(record)) ?? []);
     const wasUnconfirmed = replaced.some((record) => this.isUnconfirmed(positionOf(record)));
     for (const record of replaced) this.#forget(record);
-    if (wasUnconfirmed) this.#host.onLooseJudged();
+    if (wasUnconfirmed) this.#deps.onLooseJudged();
     return this.#erase(replaced.map((record) => this.#keyOf(record)));
   }
 
@@ -234,7 +234,7 @@ export class LooseRecords {
    * for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
    */
   async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
-    const { moved, disowns } = this.#host;
+    const { moved, disowns } = this.#deps;
     const dropped: HeldRecord[] = [];
     let isChanged = false;
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
@@ -250,8 +250,8 @@ export class LooseRecords {
         else this.#unconfirmed.add(positionOf(record).join());
       }
     }
-    for (const record of dropped.filter(isShownLoose)) this.#host.onLooseDropped(record);
-    if (isChanged) this.#host.onLooseJudged();
+    for (const record of dropped.filter(isShownLoose)) this.#deps.onLooseDropped(record);
+    if (isChanged) this.#deps.onLooseJudged();
     await this.#erase(dropped.map((record) => this.#keyOf(record)));
   }
 
@@ -261,8 +261,8 @@ export class LooseRecords {
 
   #show(record: HeldRecord, before: HeldRecord | undefined): void {
     if (!isShownLoose(record)) return;
-    if (before !== undefined) this.#host.onRemoved(before);
-    this.#host.onStored(record, 'loose');
+    if (before !== undefined) this.#deps.onRemoved(before);
+    this.#deps.onStored(record, 'loose');
   }
 
   #keep(record: HeldRecord): void {
@@ -290,7 +290,7 @@ export class LooseRecords {
   }
 
   #authorOf({ header }: HeldRecord): string {
-    return this.#host.userOf(header.device) ?? toHex(header.device);
+    return this.#deps.userOf(header.device) ?? toHex(header.device);
   }
 
   #keyOf(record: HeldRecord): string {
@@ -301,13 +301,13 @@ export class LooseRecords {
     const { wire, arrivedMs } = record;
     const row = encodeCbor({ v: 1, wire, ...(arrivedMs !== undefined && { arrivedMs }) });
     const isDeletion = this.at(positionOf(record))?.wire.body !== wire.body;
-    return this.#host.writer[isDeletion ? 'erase' : 'put'](this.#keyOf(record), row);
+    return this.#deps.writer[isDeletion ? 'erase' : 'put'](this.#keyOf(record), row);
   }
 
   /** The rows must leave the store's files, because a later retraction would not reach them there. */
   async #erase(keys: readonly string[]): Promise<void> {
-    await Promise.all(keys.map((key) => this.#host.writer.erase(key))).catch(
-      logOf(this.#host.platform, 'records').warning('Loose records stay until the next start.'),
+    await Promise.all(keys.map((key) => this.#deps.writer.erase(key))).catch(
+      logOf(this.#deps.platform, 'records').warning('Loose records stay until the next start.'),
     );
   }
 }

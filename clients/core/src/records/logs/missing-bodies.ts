@@ -17,12 +17,12 @@ import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 
 const rowShape = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
-export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
+export interface MissingBodiesDeps extends Pick<PoolLogDeps, 'writer' | 'pool'> {
   /** [CHAT-7] It was written for the two people of a chat, and this person is neither. No device sends its body. */
   isPrivate(record: HeldRecord): boolean;
   onAwaitedChanged(): void;
@@ -30,7 +30,7 @@ export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> 
 }
 
 export class MissingBodies {
-  readonly #host: MissingBodiesHost;
+  readonly #deps: MissingBodiesDeps;
   /** By record id (hex). */
   readonly #all = new Map<string, { readonly id: Bytes; readonly position: Position }>();
   /** A part of `#all`. */
@@ -38,12 +38,12 @@ export class MissingBodies {
   #first: ReadonlyMap<string, number> | undefined;
   #firstAwaited: ReadonlyMap<string, number> | undefined;
 
-  constructor(host: MissingBodiesHost) {
-    this.#host = host;
+  constructor(deps: MissingBodiesDeps) {
+    this.#deps = deps;
   }
 
   async load(store: StorePort): Promise<void> {
-    const prefix = rowKeys.awaitedBodies(this.#host.pool);
+    const prefix = rowKeys.awaitedBodies(this.#deps.pool);
     for (const [key, row] of await store.list(prefix)) {
       const id = fromHex(key.slice(prefix.length));
       const position = decodeCbor(row, rowShape, ROW_BYTES_MAX);
@@ -83,12 +83,12 @@ export class MissingBodies {
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
-    const isPrivate = this.#host.isPrivate(record);
+    const isPrivate = this.#deps.isPrivate(record);
     // Release 0.3.0 has saved these as awaited too.
     if (isPrivate) this.#endWait(id);
     if (!isNew || !meaningOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
-    this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
+    this.#changed(this.#deps.writer.put(this.#rowKey(id), encodeCbor(position)));
   }
 
   delete(id: Bytes): void {
@@ -116,16 +116,16 @@ export class MissingBodies {
   }
 
   #endWait(id: string): void {
-    if (this.#awaited.delete(id)) this.#changed(this.#host.writer.put(this.#rowKey(id), undefined));
+    if (this.#awaited.delete(id)) this.#changed(this.#deps.writer.put(this.#rowKey(id), undefined));
   }
 
   #changed(saved: Promise<void>): void {
-    saved.catch(this.#host.onWriteFailed);
+    saved.catch(this.#deps.onWriteFailed);
     this.#firstAwaited = undefined;
-    this.#host.onAwaitedChanged();
+    this.#deps.onAwaitedChanged();
   }
 
   #rowKey(id: string): string {
-    return rowKeys.awaitedBodies(this.#host.pool) + id;
+    return rowKeys.awaitedBodies(this.#deps.pool) + id;
   }
 }

@@ -3,7 +3,7 @@
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
-import type { ReceivedRecord } from './pool-log-host.ts';
+import type { ReceivedRecord } from './pool-log-deps.ts';
 
 const SIGNATURE_BYTES = 64;
 

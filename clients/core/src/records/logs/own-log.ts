@@ -9,16 +9,16 @@ import type { HeldLogs, StoreRows } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import { NOTHING } from './log-ends.ts';
 import { conflictAt } from './own-conflict.ts';
-import type { PoolLogHost, ReceivedRecord } from './pool-log-host.ts';
+import type { PoolLogDeps, ReceivedRecord } from './pool-log-deps.ts';
 import { INCARNATION_BYTES } from './stored-records.ts';
 
 export class OwnLog {
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
   readonly #held: HeldLogs;
   #incarnation: Bytes = new Uint8Array(INCARNATION_BYTES);
 
-  constructor(host: PoolLogHost, held: HeldLogs) {
-    this.#host = host;
+  constructor(deps: PoolLogDeps, held: HeldLogs) {
+    this.#deps = deps;
     this.#held = held;
   }
 
@@ -34,7 +34,7 @@ export class OwnLog {
 
   #use(incarnation: Bytes): void {
     this.#incarnation = incarnation;
-    this.#held.ownKey = logKeyOf(this.#host.self, incarnation);
+    this.#held.ownKey = logKeyOf(this.#deps.self, incarnation);
   }
 
   async write(
@@ -43,18 +43,18 @@ export class OwnLog {
   ): Promise<readonly HeldRecord[]> {
     await this.replaceLogFromFuture();
     // A device that joins a pool again begins a new log, because its former log stays ended.
-    const end = this.#host.recordContext().endOf(this.#held.ownKey);
+    const end = this.#deps.recordContext().endOf(this.#held.ownKey);
     if (end !== undefined && end !== NOTHING) {
       const incarnation = this.#createIncarnation();
       await this.#save(incarnation);
       this.#use(incarnation);
     }
     const log =
-      this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#host.self, this.#incarnation);
-    const records = await composeRecords(this.#host, log, contents);
+      this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#deps.self, this.#incarnation);
+    const records = await composeRecords(this.#deps, log, contents);
     // Store the records before using them. If the store refuses them, they must not be sent or referred to.
     await this.#held.append(records, [], store);
-    for (const record of records) this.#host.onStored(record);
+    for (const record of records) this.#deps.onStored(record);
     return records;
   }
 
@@ -68,8 +68,8 @@ export class OwnLog {
     for (const record of received) {
       const { logKey: key, signed, isSignatureValid } = record;
       const { header } = signed;
-      const isFormer = this.#host.isFormerSelf(header.device);
-      if (!isFormer && !equalBytes(header.device, this.#host.self)) continue;
+      const isFormer = this.#deps.isFormerSelf(header.device);
+      if (!isFormer && !equalBytes(header.device, this.#deps.self)) continue;
       const current = key === this.#held.ownKey;
       const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
       const from = conflictAt(log, record);
@@ -83,7 +83,7 @@ export class OwnLog {
   }
 
   #isBeyondClosing({ logKey, signed }: ReceivedRecord): boolean {
-    const end = this.#host.isClosed(logKey) && this.#host.recordContext().endOf(logKey);
+    const end = this.#deps.isClosed(logKey) && this.#deps.recordContext().endOf(logKey);
     return end ? signed.header.seq >= end.count : false;
   }
 
@@ -92,7 +92,7 @@ export class OwnLog {
    * follows them in their log. Moves what follows, and returns that log.
    */
   async moveAllAfter(records: readonly HeldRecord[]): Promise<readonly DeviceLog[]> {
-    const { self, moved, isFormerSelf } = this.#host;
+    const { self, moved, isFormerSelf } = this.#deps;
     const shortened: DeviceLog[] = [];
     for (const { id, logKey, header } of records.toSorted((a, b) => b.header.seq - a.header.seq)) {
       const log = this.#held.byKey.get(logKey);
@@ -125,21 +125,21 @@ export class OwnLog {
    * that other devices already have stay, and are shown with the current time.
    */
   async replaceLogFromFuture(): Promise<boolean> {
-    const nowMs = this.#host.platform.clock.nowMs();
+    const nowMs = this.#deps.platform.clock.nowMs();
     const isAhead = (record: HeldRecord | undefined) =>
       record !== undefined && isFarAhead(record.header, nowMs);
     const log = this.#held.byKey.get(this.#held.ownKey);
     if (log === undefined || !isAhead(log.newest)) return false;
-    if (!this.#host.isClockRight()) return false;
+    if (!this.#deps.isClockRight()) return false;
     let firstAhead = log.length;
     for (let to = firstAhead; to > 0 && to === firstAhead; to -= RECORDS_PER_READ) {
       const page = await this.#held.read(log, Math.max(0, to - RECORDS_PER_READ), to);
       firstAhead = page.find(isAhead)?.header.seq ?? firstAhead;
     }
-    const from = Math.max(firstAhead, this.#host.lengthElsewhere(log.key));
+    const from = Math.max(firstAhead, this.#deps.lengthElsewhere(log.key));
     // New records may be earlier than those written with the wrong clock.
-    this.#host.clock.reset();
-    this.#host.clock.advance({ ms: nowMs, counter: 0 });
+    this.#deps.clock.reset();
+    this.#deps.clock.advance({ ms: nowMs, counter: 0 });
     for (const record of await this.#held.read(log, firstAhead, from)) {
       await this.#held.replace(record, { arrivedMs: nowMs });
     }
@@ -152,27 +152,27 @@ export class OwnLog {
    * used from then on. All rows are one batch, so an interrupted run changes nothing.
    */
   async #moveRecords(log: DeviceLog, from: number, incarnation: Bytes): Promise<void> {
-    const { self } = this.#host;
+    const { self } = this.#deps;
     const { rows, byKey } = this.#held;
     const removed = await this.#held.read(log, from, log.length);
     const moved = removed.filter(isCopied);
     const into = byKey.get(logKeyOf(self, incarnation)) ?? emptyLog(self, incarnation);
-    const written = await composeRecords(this.#host, into, moved.flatMap(contentOf));
+    const written = await composeRecords(this.#deps, into, moved.flatMap(contentOf));
     const removal = await this.#held.removalOf(log.key, from, from + removed.length);
     await this.#held.append(written, [...removal, rows.ownIncarnationRow(incarnation)]);
     this.#use(incarnation);
     if (removed.length > 0) await this.#held.cut(log, from);
-    for (const record of written) this.#host.onStored(record);
+    for (const record of written) this.#deps.onStored(record);
     const [first] = written;
-    if (first !== undefined) this.#host.onMoved(moved, first);
+    if (first !== undefined) this.#deps.onMoved(moved, first);
     const dropped = removed.filter((record) => !isCopied(record));
-    if (dropped.length > 0) this.#host.onDropped(dropped);
+    if (dropped.length > 0) this.#deps.onDropped(dropped);
     // The former rows are erased from the store's files now, because a later deletion of the copies would not reach them.
     await this.#held.erase(removal);
   }
 
   #createIncarnation(): Bytes {
-    return this.#host.platform.random.bytes(INCARNATION_BYTES);
+    return this.#deps.platform.random.bytes(INCARNATION_BYTES);
   }
 }
 

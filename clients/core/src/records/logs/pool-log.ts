@@ -15,7 +15,7 @@ import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
 import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
-import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
+import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
 import { VouchedRecords } from './vouched-records.ts';
@@ -26,7 +26,7 @@ type Use = (records: readonly HeldRecord[]) => void;
 
 export class PoolLog {
   readonly loose: LooseRecords;
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
   readonly #received: ReceivedRecords;
@@ -36,13 +36,13 @@ export class PoolLog {
   #turn: Promise<unknown> = Promise.resolve();
   #appends = 0;
 
-  constructor(host: PoolLogHost) {
-    this.#host = host;
-    this.#held = new HeldLogs(host);
-    this.#own = new OwnLog(host, this.#held);
-    this.loose = new LooseRecords(host, (key) => this.log(key)?.length ?? 0);
-    this.#vouched = new VouchedRecords(host, this.#held);
-    this.#received = new ReceivedRecords(host, this.#held, this.#own, this.loose, this.#vouched);
+  constructor(deps: PoolLogDeps) {
+    this.#deps = deps;
+    this.#held = new HeldLogs(deps);
+    this.#own = new OwnLog(deps, this.#held);
+    this.loose = new LooseRecords(deps, (key) => this.log(key)?.length ?? 0);
+    this.#vouched = new VouchedRecords(deps, this.#held);
+    this.#received = new ReceivedRecords(deps, this.#held, this.#own, this.loose, this.#vouched);
   }
 
   get wasOf030(): boolean {
@@ -216,7 +216,7 @@ export class PoolLog {
   /** Takes back a `closed` of this device's former keys, unless it is moved already. Returns its log. */
   reopen(closed: Pick<HeldRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
     return this.#enqueue(async () => {
-      const isMoved = this.#host.moved.copiesOf(closed.logKey, closed.id).length > 0;
+      const isMoved = this.#deps.moved.copiesOf(closed.logKey, closed.id).length > 0;
       return isMoved ? undefined : this.#own.reopen(closed);
     });
   }
@@ -287,7 +287,7 @@ export class PoolLog {
           await this.#held.erase(await this.#held.removalOf(log.key, log.length - 1, log.length));
           await this.#held.cut(log, log.length - 1);
         }
-        if (log.length < before) this.#host.onShortened(log);
+        if (log.length < before) this.#deps.onShortened(log);
       }
       await this.loose.judge();
       return dropped;

@@ -32,24 +32,24 @@ import {
   type Position,
   positionOf,
 } from './device-log.ts';
-import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
+import { EarlyRecords, type EarlyRecordsDeps } from './early-records.ts';
 import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
 import { isExpiringNote, wholeOf } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
-import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
-import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
+import { KeptBodies, type KeptBodiesDeps } from './kept-bodies.ts';
+import { type End, LogEnds, type LogEndsDeps } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
 import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
-import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
+import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { note, type RecordBatch, storeInBatch } from './record-batch.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
-export interface PoolLogsHost
+export interface PoolLogsDeps
   extends Omit<
-      PoolLogHost,
+      PoolLogDeps,
       | 'which'
       | 'clock'
       | 'moved'
@@ -64,20 +64,20 @@ export interface PoolLogsHost
       | 'citedHead'
       | 'recordContext'
     >,
-    LogEndsHost,
-    Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
+    LogEndsDeps,
+    Pick<EarlyRecordsDeps, 'onEarly' | 'onEarlyRemoved'>,
+    Pick<KeptBodiesDeps, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
     ExpiryRules {
   /** A record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
-  /** Like `PoolLogHost.onStored`. `wasEarly` tells whether the record was shown before. */
+  /** Like `PoolLogDeps.onStored`. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
   onRead(records: readonly HeldRecord[]): void;
   /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
   onReplaced(place: Position, copies: readonly Position[]): void;
   /** The link of the pool's chain that new records of a log cite. */
-  citedHead(which: PoolLogHost['which']): Head;
+  citedHead(which: PoolLogDeps['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
   /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
   readChainEnds(): boolean;
@@ -102,22 +102,22 @@ export class PoolLogs {
   readonly #bodies: KeptBodies;
   readonly #moved = new MovedRecords((device) => this.idsOf(device));
   #applyingEnds: Promise<unknown> = Promise.resolve();
-  readonly #host: PoolLogsHost;
+  readonly #deps: PoolLogsDeps;
 
-  constructor(host: PoolLogsHost) {
-    this.#host = host;
-    this.ends = new LogEnds(host);
+  constructor(deps: PoolLogsDeps) {
+    this.#deps = deps;
+    this.ends = new LogEnds(deps);
     this.unconfirmed = new UnconfirmedRecords({
-      ...host,
+      ...deps,
       ends: this.ends,
       logs: () => this.logs(),
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
       isTooLate: ({ header: { device, ms } }) =>
-        host.userOf(device) !== undefined && !host.recordContext().mayGrow(device, ms),
+        deps.userOf(device) !== undefined && !deps.recordContext().mayGrow(device, ms),
       undo: (record) => this.#undoRetraction(record, true),
     });
     const bodies = new KeptBodies({
-      ...host,
+      ...deps,
       moved: this.#moved,
       deleteBodies: (positions, id) => this.#deleteBodies(positions, id),
       looseAt: (record) => this.looseAt(positionOf(record)),
@@ -125,57 +125,57 @@ export class PoolLogs {
     });
     this.#bodies = bodies;
     this.early = new EarlyRecords({
-      ...host,
+      ...deps,
       recordContext: () => this.#recordContext(),
       log: (key) => this.log(key),
       onEarly: (record) => {
-        if (!bodies.isDeleted(record) && !this.#isShownLoose(record)) host.onEarly(record);
+        if (!bodies.isDeleted(record) && !this.#isShownLoose(record)) deps.onEarly(record);
       },
       onEarlyRemoved: (record) => {
-        if (!this.#isShownLoose(record)) host.onEarlyRemoved(record);
+        if (!this.#isShownLoose(record)) deps.onEarlyRemoved(record);
       },
     });
     const clock = new HybridClock();
     this.#first = this.#createLog('first', clock);
     this.#second = this.#createLog('second', clock);
-    this.expired = new ExpiredBodies(host, this.#first, this.#second, bodies);
+    this.expired = new ExpiredBodies(deps, this.#first, this.#second, bodies);
     this.reader = new LogReader({
       logs: [this.#second, this.#first],
       bodies,
       onRead: (records) => {
-        host.onRead(records);
+        deps.onRead(records);
         this.#readEnds(records);
       },
     });
   }
 
-  #createLog(which: PoolLogHost['which'], clock: HybridClock): PoolLog {
-    const [host, bodies] = [this.#host, this.#bodies];
+  #createLog(which: PoolLogDeps['which'], clock: HybridClock): PoolLog {
+    const [deps, bodies] = [this.#deps, this.#bodies];
     return new PoolLog({
-      ...host,
+      ...deps,
       clock,
       moved: this.#moved,
       which,
-      citedHead: () => host.citedHead(which),
+      citedHead: () => deps.citedHead(which),
       isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
       keepsBody: (record) => bodies.keeps(record),
       recordContext: () => this.#recordContext(),
       onStored: (record, how) => {
         const wasEarly = how === 'loose' ? this.#hideEarly(record) : this.early.onStored(record);
         bodies.add(record, true);
-        if (how === 'export' || how === 'joined') host.onRead([record]);
-        else host.onStored(record, wasEarly);
+        if (how === 'export' || how === 'joined') deps.onRead([record]);
+        else deps.onStored(record, wasEarly);
         this.#readEnds([record]);
       },
       disowns: (record) => this.ends.disowns(record),
-      onLooseJudged: () => host.onEndsChanged(true),
+      onLooseJudged: () => deps.onEndsChanged(true),
       onLooseDropped: (record) => {
-        host.onRemoved(record);
-        this.#undoRetraction(record, this.ends.disowns(record)).catch(host.onEndsFailed);
+        deps.onRemoved(record);
+        this.#undoRetraction(record, this.ends.disowns(record)).catch(deps.onEndsFailed);
       },
       onRemoved: (record) => {
         if (record.wire.body === undefined) this.filledBodies++;
-        host.onRemoved(record);
+        deps.onRemoved(record);
       },
       onCut: (logKey, length) => {
         bodies.missing.cut(logKey, length);
@@ -183,17 +183,17 @@ export class PoolLogs {
         this.#cut(logKey, length);
       },
       onMoved: (records, { header: { incarnation, seq } }) =>
-        void this.#writeMoved(records, [incarnation, seq]).catch(host.onWriteFailed),
+        void this.#writeMoved(records, [incarnation, seq]).catch(deps.onWriteFailed),
       onDropped: (records) =>
         void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(
-          host.onWriteFailed,
+          deps.onWriteFailed,
         ),
     });
   }
 
   /** Readers forget all that follows in a log, so its loose records are shown again. */
   #cut(logKey: string, length: number): void {
-    this.#host.onCut(logKey, length);
+    this.#deps.onCut(logKey, length);
     this.reader.show(this.#shownLoose().filter((record) => record.logKey === logKey));
   }
 
@@ -213,7 +213,7 @@ export class PoolLogs {
   /** A loose record is shown instead of the early one in its place. Returns whether there is one. */
   #hideEarly(loose: HeldRecord): boolean {
     const early = this.early.at(...positionOf(loose));
-    if (early !== undefined && loose.wire.body !== undefined) this.#host.onEarlyRemoved(early);
+    if (early !== undefined && loose.wire.body !== undefined) this.#deps.onEarlyRemoved(early);
     return early !== undefined;
   }
 
@@ -253,7 +253,7 @@ export class PoolLogs {
   }
 
   #recordContext(): RecordContext {
-    return { ...this.#host.recordContext(), endOf: (key) => this.endOf(key) };
+    return { ...this.#deps.recordContext(), endOf: (key) => this.endOf(key) };
   }
 
   #kindOf(logKey: string): PoolLog {
@@ -262,9 +262,9 @@ export class PoolLogs {
 
   /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
   async load(): Promise<void> {
-    await this.#bodies.load(this.#host.platform.store);
+    await this.#bodies.load(this.#deps.platform.store);
     await Promise.all([this.#first.load(), this.#second.load()]);
-    this.#host.readChainEnds();
+    this.#deps.readChainEnds();
     const state = await this.reader.readState();
     for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
     await this.unconfirmed.update();
@@ -274,7 +274,7 @@ export class PoolLogs {
     this.reader.show(state.filter(counts));
     this.reader.show([...this.reader.newest(), ...this.#shownLoose()]);
     // An earlier release may have closed a gap.
-    await this.addFromPeer([]).catch(this.#host.onWriteFailed);
+    await this.addFromPeer([]).catch(this.#deps.onWriteFailed);
   }
 
   #readEnds(records: readonly HeldRecord[]): void {
@@ -283,13 +283,13 @@ export class PoolLogs {
 
   #deleteBodies(positions: readonly Position[], id?: Bytes): void {
     const early = id && this.early.find(toHex(id));
-    if (early !== undefined && this.#bodies.isRetracted(early)) this.#host.onEarlyRemoved(early);
+    if (early !== undefined && this.#bodies.isRetracted(early)) this.#deps.onEarlyRemoved(early);
     for (const log of [this.#first, this.#second]) {
       // If this fails, the body is deleted when the record is read again.
       log
         .deleteBodies(positions, id, (record) => this.#bodies.dropIfDeleted(record))
         .catch(
-          logOf(this.#host.platform, 'records').warning(
+          logOf(this.#deps.platform, 'records').warning(
             'Deleted bodies stay stored until the next start.',
           ),
         );
@@ -298,7 +298,7 @@ export class PoolLogs {
 
   /** Whether to show a line for a retracted record. Expired and withheld records get none. */
   showsRetraction(record: HeldRecord): boolean {
-    const { isExpired, isWithheld } = this.#host;
+    const { isExpired, isWithheld } = this.#deps;
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
   }
 
@@ -318,7 +318,7 @@ export class PoolLogs {
 
   /** The ids (hex) whose logs a device may repair: its present id, and the id before its last renewal. */
   idsOf(device: string): readonly string[] {
-    const former = this.#host.formerOf(device);
+    const former = this.#deps.formerOf(device);
     return former === undefined ? [device] : [device, former];
   }
 
@@ -356,7 +356,7 @@ export class PoolLogs {
 
   /** To be called when the pool's chain has grown. */
   chainChanged(): void {
-    if (this.#host.readChainEnds()) this.#applyEnds();
+    if (this.#deps.readChainEnds()) this.#applyEnds();
   }
 
   /** To be called when a member's chain has grown that shuts out a device, or renews keys again. */
@@ -392,9 +392,9 @@ export class PoolLogs {
       const changed = await this.unconfirmed.update();
       await this.#hideBeyondEnds();
       if (changed.length > 0) await this.#showAgain(new Map(changed));
-      this.#host.onEndsChanged(changed.length > 0);
+      this.#deps.onEndsChanged(changed.length > 0);
     };
-    this.#applyingEnds = this.#applyingEnds.then(apply).catch(this.#host.onEndsFailed);
+    this.#applyingEnds = this.#applyingEnds.then(apply).catch(this.#deps.onEndsFailed);
   }
 
   async #hideBeyondEnds(): Promise<void> {
@@ -407,7 +407,7 @@ export class PoolLogs {
    * person's pictures, pins or reactions, so the records that these had replaced are read again too.
    */
   async #showAgain(changed: ReadonlyMap<string, number>): Promise<void> {
-    const author = (key: string) => this.#host.userOf(logIdOf(key)[0]);
+    const author = (key: string) => this.#deps.userOf(logIdOf(key)[0]);
     const authors = new Set([...changed.keys()].map(author));
     for (const [logKey, from] of changed) if (this.isSecond(logKey)) this.#cut(logKey, from);
     for (const { key, length } of [...this.#second.logs()]) {
@@ -435,9 +435,9 @@ export class PoolLogs {
   async close(): Promise<void> {
     await this.settled();
     const [, writing] = logIdOf(this.#second.ownKey);
-    const logs = this.endsOf(toHex(this.#host.self)).filter(([it]) => !equalBytes(it, writing));
+    const logs = this.endsOf(toHex(this.#deps.self)).filter(([it]) => !equalBytes(it, writing));
     const { logKey } = await this.writeSecond('closed', { v: 1, logs });
-    this.#host.onWritten(logKey);
+    this.#deps.onWritten(logKey);
   }
 
   *logs(): Iterable<DeviceLog> {
@@ -464,7 +464,7 @@ export class PoolLogs {
     const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
     const notesOf = (of: Bytes) => [note('name', { v: 1, of, name })];
     const stored = short === name ? body : { ...body, name: short };
-    const store = storeInBatch(short === name ? batch : { notesOf }, this.#second, this.#host);
+    const store = storeInBatch(short === name ? batch : { notesOf }, this.#second, this.#deps);
     return this.#first.append({ kind, body: encodeCbor(stored) }, store);
   }
 
@@ -475,7 +475,7 @@ export class PoolLogs {
     flags = 0,
     rowsOf?: RecordBatch['rowsOf'],
   ): Promise<HeldRecord> {
-    const store = storeInBatch({ rowsOf }, this.#second, this.#host);
+    const store = storeInBatch({ rowsOf }, this.#second, this.#deps);
     return this.#second.append({ kind, flags, body: encodeCbor(body) }, store);
   }
 
@@ -505,14 +505,14 @@ export class PoolLogs {
       bodies.push({ v: 1, from, to: [log, first + at] });
     }
     // The move counts before it is stored, because a peer may send the former records back meanwhile.
-    for (const body of bodies) this.#bodies.addMoved(this.#host.self, body);
+    for (const body of bodies) this.#bodies.addMoved(this.#deps.self, body);
     const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
-    for (const { logKey } of written) this.#host.onWritten(logKey);
+    for (const { logKey } of written) this.#deps.onWritten(logKey);
   }
 
   /** [REC-11] After a restore, this device may have moved a record a second time. It then moves one copy onto the other. */
   async #mergeDoubled(): Promise<void> {
-    const { self } = this.#host;
+    const { self } = this.#deps;
     const ownIds = this.idsOf(toHex(self));
     for (const positions of this.#moved.doubled) {
       const own = positions.filter(([logKey]) => ownIds.includes(deviceOf(logKey)));
@@ -537,7 +537,7 @@ export class PoolLogs {
     for (const log of [this.#first, this.#second]) {
       for (const record of await log.dropNewest(isReplaced)) {
         const copies = this.#moved.copiesOf(record.logKey, record.id);
-        this.#host.onReplaced(positionOf(record), copies.filter(isStored));
+        this.#deps.onReplaced(positionOf(record), copies.filter(isStored));
       }
     }
   }
@@ -579,7 +579,7 @@ export class PoolLogs {
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
     // The former keys have closed their logs without knowing all of them.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
-    const isFormer = closing !== undefined && this.#host.isFormerSelf(closing.record.header.device);
+    const isFormer = closing !== undefined && this.#deps.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
     if (this.#moved.doubled.length > 0) await this.#mergeDoubled();

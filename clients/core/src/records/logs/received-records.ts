@@ -27,31 +27,31 @@ import { isHeld } from './own-conflict.ts';
 import type { OwnLog } from './own-log.ts';
 import type {
   IsFromAuthor,
-  PoolLogHost,
+  PoolLogDeps,
   ReceivedRecord,
   RecordSource,
   RecordsResult,
-} from './pool-log-host.ts';
+} from './pool-log-deps.ts';
 import { validateBody, validateRecord } from './validate-record.ts';
 import type { VouchedRecords } from './vouched-records.ts';
 
 type Unknown = Omit<ReceivedRecord, 'isSignatureValid'>;
 
 export class ReceivedRecords {
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
   readonly #loose: LooseRecords;
   readonly #vouched: VouchedRecords;
 
   constructor(
-    host: PoolLogHost,
+    deps: PoolLogDeps,
     held: HeldLogs,
     own: OwnLog,
     loose: LooseRecords,
     vouched: VouchedRecords,
   ) {
-    this.#host = host;
+    this.#deps = deps;
     this.#held = held;
     this.#own = own;
     this.#loose = loose;
@@ -92,7 +92,7 @@ export class ReceivedRecords {
     const pairs = received.flatMap(({ held, wire }) => (held ? [[held, wire] as const] : []));
     const rolledBack = await this.#own.recoverFromRollback(received);
     const signatures = await Promise.all(received.map(({ isSignatureValid }) => isSignatureValid));
-    const context = this.#host.recordContext();
+    const context = this.#deps.recordContext();
     const stored: HeldRecord[] = [];
     const beyond: BeyondGap[] = [];
     /** Copies of the logs, as they will be once the records are stored. */
@@ -136,7 +136,7 @@ export class ReceivedRecords {
       })),
       missigned: received
         .filter(
-          ({ signed }, at) => !signatures[at] && this.#host.signingPoint(signed.header.device),
+          ({ signed }, at) => !signatures[at] && this.#deps.signingPoint(signed.header.device),
         )
         .map(({ wire }) => wire.record),
       rolledBack: rolledBack === undefined ? [] : [rolledBack],
@@ -158,7 +158,7 @@ export class ReceivedRecords {
     if (log?.length !== from || run.some((it) => it.logKey !== logKey)) return undefined;
     if (!(await this.#vouched.mayAdd(logKey)) || !(await this.#isSigned(last))) return undefined;
     const row = await this.#vouched.add(logKey, from, header.seq);
-    const context = this.#host.recordContext();
+    const context = this.#deps.recordContext();
     const records: HeldRecord[] = [];
     for (const { signed, wire } of run) {
       if (!validateRecord(signed, wire, log, context).ok) return undefined;
@@ -173,24 +173,24 @@ export class ReceivedRecords {
 
   async #onAppended(records: readonly HeldRecord[], from?: RecordSource): Promise<void> {
     for (const record of records) {
-      this.#host.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
+      this.#deps.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
     }
     await this.#loose.release(records);
   }
 
   #asKept(record: HeldRecord): HeldRecord {
-    const isKept = record.wire.body === undefined || this.#host.keepsBody(record);
+    const isKept = record.wire.body === undefined || this.#deps.keepsBody(record);
     return isKept ? record : { ...record, wire: { record: record.wire.record } };
   }
 
   async #isSigned({ signed, wire, logKey }: Unknown): Promise<boolean> {
     const loose = this.#loose.at([logKey, signed.header.seq]);
     const isVerified = loose !== undefined && equalBytes(loose.wire.record, wire.record);
-    return isVerified || isSigned(this.#host, signed);
+    return isVerified || isSigned(this.#deps, signed);
   }
 
   #isOwn(device: Bytes): boolean {
-    return equalBytes(device, this.#host.self) || this.#host.isFormerSelf(device);
+    return equalBytes(device, this.#deps.self) || this.#deps.isFormerSelf(device);
   }
 
   /** [CLI-22] What this device lacks of its own logs is recovered by CLI-3. */
@@ -202,7 +202,7 @@ export class ReceivedRecords {
     const isApart =
       from === 'witness' ? seq >= log.length : from === 'unconnected' && seq > log.length;
     const isOwn = this.#isOwn(device);
-    return !isOwn && isApart && poolSeq >= log.poolSeq && equalBytes(pool, this.#host.pool);
+    return !isOwn && isApart && poolSeq >= log.poolSeq && equalBytes(pool, this.#deps.pool);
   }
 
   /** A record that is loose keeps its time, and its body if it comes again without one. */
@@ -210,7 +210,7 @@ export class ReceivedRecords {
     const { header, headerBytes } = signed;
     const loose = this.#loose.at([logKey, header.seq]);
     if (loose && isHeld(loose, headerBytes)) return loose.wire.body ? loose : { ...loose, wire };
-    const arrivedMs = arrivalOf(this.#host, header);
+    const arrivedMs = arrivalOf(this.#deps, header);
     return { id: recordLink(headerBytes), header, wire, logKey, arrivedMs };
   }
 
@@ -239,14 +239,14 @@ export class ReceivedRecords {
     for (const [held, signed, { salt, body }] of withoutBody.values()) {
       if (salt === undefined || body === undefined) continue;
       const wire = { record: held.wire.record, salt, body };
-      const isKept = validateBody(signed, wire).ok && this.#host.keepsBody({ ...held, wire });
+      const isKept = validateBody(signed, wire).ok && this.#deps.keepsBody({ ...held, wire });
       if (isKept) await this.#held.replace(held, { wire });
     }
     return unknown;
   }
 
   #isMoved(logKey: string, { headerBytes }: SignedRecord<AnyHeader>): boolean {
-    const { moved } = this.#host;
+    const { moved } = this.#deps;
     return moved.hasMoved(logKey) && moved.copiesOf(logKey, recordLink(headerBytes)).length > 0;
   }
 
@@ -270,7 +270,7 @@ export class ReceivedRecords {
 
 /** The time to show instead of a record's time that is far ahead. Undefined for other records, or unless this clock is right. */
 export function arrivalOf(
-  { platform, isClockRight }: Pick<PoolLogHost, 'platform' | 'isClockRight'>,
+  { platform, isClockRight }: Pick<PoolLogDeps, 'platform' | 'isClockRight'>,
   header: AnyHeader,
 ): number | undefined {
   const nowMs = platform.clock.nowMs();

@@ -22,14 +22,14 @@ export function note<K extends SecondKind>(kind: K, body: SecondBodies[K]): Reco
 export function storeInBatch(
   { notesOf, rowsOf }: RecordBatch,
   second: PoolLog,
-  host: { readonly writer: Pick<RowWriter, 'putAll'>; onWritten(logKey: string): void },
+  deps: { readonly writer: Pick<RowWriter, 'putAll'>; onWritten(logKey: string): void },
 ): StoreRows {
   return async (rows, records) => {
     const others = records.flatMap((it) => rowsOf?.(entryId(it.logKey, it.header.seq)) ?? []);
     const notes = records.flatMap(({ id }) => notesOf?.(id) ?? []);
-    const store = (ofNotes: readonly Row[]) => host.writer.putAll([...rows, ...others, ...ofNotes]);
+    const store = (ofNotes: readonly Row[]) => deps.writer.putAll([...rows, ...others, ...ofNotes]);
     if (notes.length === 0) return store([]);
     await second.appendAll(notes, store);
-    host.onWritten(second.ownKey);
+    deps.onWritten(second.ownKey);
   };
 }

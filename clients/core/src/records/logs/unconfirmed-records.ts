@@ -5,10 +5,10 @@ import { equalBytes, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
-import { Forks, type ForksHost } from './forks.ts';
+import { Forks, type ForksDeps } from './forks.ts';
 import type { End, LogEnds } from './log-ends.ts';
 
-export interface UnconfirmedRecordsHost extends ForksHost {
+export interface UnconfirmedRecordsDeps extends ForksDeps {
   readonly ends: LogEnds;
   logs(): Iterable<DeviceLog>;
   /** Reads from the store, without any effect. */
@@ -28,16 +28,16 @@ interface Tail {
 }
 
 export class UnconfirmedRecords {
-  readonly #host: UnconfirmedRecordsHost;
+  readonly #deps: UnconfirmedRecordsDeps;
   /** By log. */
   readonly #tails = new Map<string, Tail>();
   /** By log: the end against which the log was last checked. */
   readonly #checked = new Map<string, string>();
   readonly #forks: Forks;
 
-  constructor(host: UnconfirmedRecordsHost) {
-    this.#host = host;
-    this.#forks = new Forks(host);
+  constructor(deps: UnconfirmedRecordsDeps) {
+    this.#deps = deps;
+    this.#forks = new Forks(deps);
   }
 
   /** Whether the branch that the end of this log names is needed, from its first record on. */
@@ -60,7 +60,7 @@ export class UnconfirmedRecords {
   /** The logs on which a person should rule, with their lengths here. */
   awaitingRuling(): readonly LogLength[] {
     if (this.#tails.size === 0) return [];
-    return [...this.#host.logs()].flatMap(({ key, length }): LogLength[] => {
+    return [...this.#deps.logs()].flatMap(({ key, length }): LogLength[] => {
       const tail = this.#tails.get(key);
       return tail?.hasContent && !tail.isForked && !tail.isDisowned ? [[key, length]] : [];
     });
@@ -71,9 +71,9 @@ export class UnconfirmedRecords {
    * unconfirmed, confirmed or disowned. Calls must not overlap.
    */
   async update(): Promise<readonly Position[]> {
-    const { ends } = this.#host;
+    const { ends } = this.#deps;
     const changed: Position[] = [];
-    for (const log of [...this.#host.logs()]) {
+    for (const log of [...this.#deps.logs()]) {
       const end = ends.endOf(log.key) ?? (await this.#endInTime(log));
       const isDisowned = end !== undefined && ends.isDisowned(log.key);
       const standing = end === undefined ? '' : `${end.count} ${ends.shownEndOf(log.key)?.count}`;
@@ -95,7 +95,7 @@ export class UnconfirmedRecords {
    * of a lost device much later, or never, and until then other devices refuse such records.
    */
   async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
-    const { isTooLate, read } = this.#host;
+    const { isTooLate, read } = this.#deps;
     if (newest === undefined || !isTooLate(newest)) return undefined;
     let { header } = newest;
     for (let to = length; to > 0 && to >= header.seq; to -= RECORDS_PER_READ) {
@@ -113,10 +113,10 @@ export class UnconfirmedRecords {
   async #readTail(log: DeviceLog, end: End, isDisowned: boolean): Promise<Tail | undefined> {
     const { key, length } = log;
     if (length < end.count) return undefined;
-    const [last] = end.count === 0 ? [] : await this.#host.read(key, end.count - 1, end.count);
+    const [last] = end.count === 0 ? [] : await this.#deps.read(key, end.count - 1, end.count);
     // Only a removal can show a fork. If a `closed` record names another history, its device was rolled back, and the beginning
     // of the log is still its own.
-    const isRemoved = this.#host.ends.removalEndOf(key) !== undefined;
+    const isRemoved = this.#deps.ends.removalEndOf(key) !== undefined;
     const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
     const from = isForked ? await this.#forks.sharedCount(key, end) : end.count;
     if (from === length) return undefined;
@@ -124,9 +124,9 @@ export class UnconfirmedRecords {
     this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {
-      for (const record of await this.#host.read(key, at, at + RECORDS_PER_READ)) {
+      for (const record of await this.#deps.read(key, at, at + RECORDS_PER_READ)) {
         hasContent ||= meaningOf(record.header).afterRemoval !== 'ignored';
-        if (this.#host.ends.disowns(record) && !isForked) await this.#host.undo(record);
+        if (this.#deps.ends.disowns(record) && !isForked) await this.#deps.undo(record);
       }
     }
     return { from, isDisowned, isForked, hasContent };

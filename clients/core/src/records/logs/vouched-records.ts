@@ -17,7 +17,7 @@ import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, HeldRecord } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
 import { isSigned } from './is-signed.ts';
-import type { PoolLogHost } from './pool-log-host.ts';
+import type { PoolLogDeps } from './pool-log-deps.ts';
 
 const ROW_BYTES_MAX = 256;
 /** All such records of a log are from seq `from` up to, but without, seq `to`. `spoiled`: one had an invalid signature. */
@@ -27,16 +27,16 @@ const NONE: Span = { v: 1, from: 0, to: 0 };
 const ALL: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export class VouchedRecords {
-  readonly #host: PoolLogHost;
+  readonly #deps: PoolLogDeps;
   readonly #held: HeldLogs;
   readonly #prefix: string;
   /** By the key of their row. They are read when first needed, so that opening a pool costs nothing. */
   #spans: Map<string, Span> | undefined;
 
-  constructor(host: PoolLogHost, held: HeldLogs) {
-    this.#host = host;
+  constructor(deps: PoolLogDeps, held: HeldLogs) {
+    this.#deps = deps;
     this.#held = held;
-    this.#prefix = logKeys(host.pool, host.which).vouched;
+    this.#prefix = logKeys(deps.pool, deps.which).vouched;
   }
 
   async mayAdd(logKey: string): Promise<boolean> {
@@ -73,22 +73,22 @@ export class VouchedRecords {
     if (due.length === 1 && rest.from < rest.to) return true;
     this.#held
       .write([row])
-      .catch(logOf(this.#host.platform, 'records').warning('Verified records were not noted.'));
+      .catch(logOf(this.#deps.platform, 'records').warning('Verified records were not noted.'));
     return true;
   }
 
   /** Second logs have retractions and rules, whose effects no cut could take back. */
   #mayHave(logKey: string): boolean {
-    return this.#host.which === 'first' && logKey !== this.#held.ownKey;
+    return this.#deps.which === 'first' && logKey !== this.#held.ownKey;
   }
 
   async #firstSpoiled(records: readonly HeldRecord[]): Promise<HeldRecord | undefined> {
     const valid = await Promise.all(
       records.map(({ header, wire }) => {
         // A key that is not known here any more must not cost a log its records.
-        if (this.#host.signingPoint(header.device) === undefined) return true;
+        if (this.#deps.signingPoint(header.device) === undefined) return true;
         const signed = decodeAnyRecord(wire.record);
-        return signed.ok && isSigned(this.#host, signed.value);
+        return signed.ok && isSigned(this.#deps, signed.value);
       }),
     );
     return records[valid.indexOf(false)];
@@ -96,7 +96,7 @@ export class VouchedRecords {
 
   /** Leaves the log as if each signature had been verified on arrival, and asks other devices for the rest. */
   async #cut(log: DeviceLog, span: Span): Promise<void> {
-    logOf(this.#host.platform, 'records').warn('A stored record has an invalid signature.');
+    logOf(this.#deps.platform, 'records').warn('A stored record has an invalid signature.');
     await this.#held.write([this.#set(log.key, { ...span, spoiled: 1 })]);
     for (let from = span.from; from < log.length; from += RECORDS_PER_READ) {
       const spoiled = await this.#firstSpoiled(
@@ -105,13 +105,13 @@ export class VouchedRecords {
       if (spoiled === undefined) continue;
       await this.#held.eraseBetween(log.key, spoiled.header.seq, log.length);
       await this.#held.cut(log, spoiled.header.seq);
-      this.#host.onShortened(log);
+      this.#deps.onShortened(log);
     }
   }
 
   async #spanOf(logKey: string): Promise<Span> {
     this.#spans ??= new Map(
-      (await this.#host.platform.store.list(this.#prefix)).map(([key, row]) => {
+      (await this.#deps.platform.store.list(this.#prefix)).map(([key, row]) => {
         const span = decodeCbor(row, spanShape, ROW_BYTES_MAX);
         return [key, span.ok ? span.value : ALL];
       }),

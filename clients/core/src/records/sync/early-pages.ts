@@ -8,7 +8,7 @@ import { logKeyOf } from '../logs/device-log.ts';
 import type { EarlyRecords } from '../logs/early-records.ts';
 import type { PeerSync } from './peer-sync.ts';
 
-export interface EarlyPagesHost {
+export interface EarlyPagesDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   readonly early: EarlyRecords;
   peers(): Iterable<PeerSync>;
@@ -22,18 +22,18 @@ interface Question {
 }
 
 export class EarlyPages {
-  readonly #host: EarlyPagesHost;
+  readonly #deps: EarlyPagesDeps;
   /** Logs of which pages may be missing. The newest pages of all come before any older one. */
   readonly #queue = new Set<string>();
   readonly #asked = new Map<string, Question>();
 
-  constructor(host: EarlyPagesHost) {
-    this.#host = host;
+  constructor(deps: EarlyPagesDeps) {
+    this.#deps = deps;
   }
 
   /** To be called when these logs have grown, here or on another device. */
   ask(logKeys: Iterable<string>): void {
-    if (this.#host.scope.isClosed || this.#host.early.isFull) return;
+    if (this.#deps.scope.isClosed || this.#deps.early.isFull) return;
     for (const key of logKeys) this.#queue.add(key);
     for (const key of this.#queue) {
       // The answer queues this log again.
@@ -44,12 +44,12 @@ export class EarlyPages {
   /** Asks for a page if one is missing. True if every device that has the page must answer other requests first. */
   #mustWait(key: string): boolean {
     let isBusy = false;
-    for (const sync of this.#host.peers()) {
-      const page = this.#host.early.missingPage(key, sync.heldLength(key));
+    for (const sync of this.#deps.peers()) {
+      const page = this.#deps.early.missingPage(key, sync.heldLength(key));
       if (page === undefined || sync.logsWithoutPages.has(key)) continue;
       if (sync.pagesAsked >= PAGES_ASKED_MAX) isBusy = true;
       else if (sync.askForPage(key, page)) {
-        const cancelTimeout = this.#host.scope.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
+        const cancelTimeout = this.#deps.scope.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
         this.#asked.set(key, { sync, cancelTimeout, isAnswered: false });
         sync.pagesAsked++;
         return false;
@@ -65,11 +65,11 @@ export class EarlyPages {
     const question = this.#asked.get(key);
     if (question?.sync !== sync || question.isAnswered) return;
     question.isAnswered = true;
-    const { early, refreshChains } = this.#host;
+    const { early, refreshChains } = this.#deps;
     let result = await early.add(records);
     if (result === 'needsChains') {
       await refreshChains();
-      if (!this.#host.scope.isClosed) result = await early.add(records);
+      if (!this.#deps.scope.isClosed) result = await early.add(records);
     }
     if (this.#asked.get(key) === question) this.#end(key, result === 'added');
   }

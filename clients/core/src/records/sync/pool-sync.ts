@@ -31,14 +31,14 @@ import {
   positionOf,
   shownTime,
 } from '../logs/device-log.ts';
-import type { IsFromAuthor, RecordSource, RecordsResult } from '../logs/pool-log-host.ts';
+import type { IsFromAuthor, RecordSource, RecordsResult } from '../logs/pool-log-deps.ts';
 import type { PoolLogs } from '../logs/pool-logs.ts';
 import { EarlyPages } from './early-pages.ts';
 import { idsOf, PeerSync } from './peer-sync.ts';
 import { SilenceWatch } from './silence-watch.ts';
 import { WantedLogs } from './wanted-logs.ts';
 
-export interface PoolSyncHost {
+export interface PoolSyncDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** Tells the servers' time. Its timers are those of the scope. */
   readonly clock: Clock;
@@ -62,7 +62,7 @@ export interface PoolSyncHost {
 const RETRY_REFUSED_MS = 5_000;
 
 export class PoolSync {
-  readonly #host: PoolSyncHost;
+  readonly #deps: PoolSyncDeps;
   readonly #peers = new Map<Peer, PeerSync>();
   readonly #silences = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
@@ -74,25 +74,25 @@ export class PoolSync {
   readonly #inbox: { sync: PeerSync; records: readonly WireRecord[]; isLoose: boolean }[] = [];
   #isStoring = false;
 
-  constructor(host: PoolSyncHost) {
-    this.#host = host;
-    this.#announcing = new Soon(host.clock, VECTOR_DELAY_MS, () => {
-      const logs = [...this.#unannounced].flatMap((key) => host.log.log(key) ?? []);
+  constructor(deps: PoolSyncDeps) {
+    this.#deps = deps;
+    this.#announcing = new Soon(deps.clock, VECTOR_DELAY_MS, () => {
+      const logs = [...this.#unannounced].flatMap((key) => deps.log.log(key) ?? []);
       this.#unannounced.clear();
       this.#sendLengths(logs);
     });
-    this.#askingForBodies = new Soon(host.clock, BODIES_PAUSE_MS, () => {
+    this.#askingForBodies = new Soon(deps.clock, BODIES_PAUSE_MS, () => {
       if ([...this.#peers.values()].some((sync) => this.#askForBodies(sync)))
         this.#askingForBodies.request();
     });
     this.#pages = new EarlyPages({
-      scope: host.scope,
-      early: host.log.early,
+      scope: deps.scope,
+      early: deps.log.early,
       peers: () => this.#peers.values(),
-      refreshChains: () => host.refreshChains(),
+      refreshChains: () => deps.refreshChains(),
     });
     this.#wanted = new WantedLogs({
-      scope: host.scope,
+      scope: deps.scope,
       lengthOf: (key) => this.#neededFrom(key),
       peers: () => this.#peers.values(),
     });
@@ -100,13 +100,13 @@ export class PoolSync {
 
   /** The seq of the first record that a log lacks; infinite if it has ended before that. */
   #neededFrom(key: string): number {
-    const length = this.#host.log.log(key)?.length ?? 0;
-    const end = this.#host.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
+    const length = this.#deps.log.log(key)?.length ?? 0;
+    const end = this.#deps.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
     return length < end ? length : Number.POSITIVE_INFINITY;
   }
 
   addPeer(peer: Peer): void {
-    const { log: logs, clock, sentTo } = this.#host;
+    const { log: logs, clock, sentTo } = this.#deps;
     const sync = new PeerSync(peer, clock, {
       lengthOf: (key) => logs.confirmedLength(key),
       storedLength: (key) => logs.log(key)?.length ?? 0,
@@ -138,7 +138,7 @@ export class PoolSync {
       return new Map(needed.filter(([key, from]) => from < sync.heldLength(key)));
     };
     return new SilenceWatch({
-      clock: this.#host.clock,
+      clock: this.#deps.clock,
       missing,
       isBusyHere: () => sync.framesUnstored > 0 || sync.peer.controlBufferedBytes > 0,
       askAgain: (entries) => sync.sendVector(entries),
@@ -149,7 +149,7 @@ export class PoolSync {
   /** All logs, in the order in which a device should get them: it asks for pages in the order of a vector. */
   #newestFirst(): readonly DeviceLog[] {
     const timeOf = ({ newest }: DeviceLog) => (newest === undefined ? 0 : shownTime(newest).ms);
-    return [...this.#host.log.logs()].sort((a, b) => timeOf(b) - timeOf(a));
+    return [...this.#deps.log.logs()].sort((a, b) => timeOf(b) - timeOf(a));
   }
 
   /** False if the frame has nothing to do with records. */
@@ -158,14 +158,14 @@ export class PoolSync {
     if (frame.type === 'vector') this.#onVector(peer, frame.entries);
     else if (frame.type === 'want') {
       const keys = frame.logs.map(([device, incarnation]) => logKeyOf(device, incarnation));
-      sync?.sendLogs(keys.filter((key) => this.#host.log.log(key) !== undefined));
+      sync?.sendLogs(keys.filter((key) => this.#deps.log.log(key) !== undefined));
     } else if (frame.type === 'bodies') sync?.onBodiesWanted(frame.ids);
     else if (frame.type === 'awaited') this.#onAwaited(peer, frame.logs);
     else if (frame.type === 'page') {
       sync?.onPageWanted(logKeyOf(frame.device, frame.incarnation), frame.before);
     } else if (frame.type === 'early') {
       if (sync !== undefined)
-        void this.#pages.onPage(sync, frame.records).catch((cause) => this.#host.onFailed?.(cause));
+        void this.#pages.onPage(sync, frame.records).catch((cause) => this.#deps.onFailed?.(cause));
     } else if (frame.type === 'records' || frame.type === 'loose') {
       if (!this.#onRecords(peer, frame.records, frame.type === 'loose')) peer.close();
     } else return false;
@@ -174,7 +174,7 @@ export class PoolSync {
 
   /** False if there is nothing to ask this device for. */
   #askForBodies(sync: PeerSync): boolean {
-    const { clock, log } = this.#host;
+    const { clock, log } = this.#deps;
     const ids = sync.askForBodies(log.missingBodies.ids());
     if (ids.length === 0) return false;
     clock.after(BODIES_ANSWER_MS, () => {
@@ -184,7 +184,7 @@ export class PoolSync {
   }
 
   #giveUp({ peer }: PeerSync, ids: readonly Bytes[]): void {
-    this.#host.log.missingBodies.giveUp(ids, (key) => this.#host.isAuthor(peer.device, key));
+    this.#deps.log.missingBodies.giveUp(ids, (key) => this.#deps.isAuthor(peer.device, key));
   }
 
   onAwaitedChanged(): void {
@@ -205,7 +205,7 @@ export class PoolSync {
   }
 
   #onHeld(sync: PeerSync, lengths: readonly LogLength[]): void {
-    this.#host.onHeld(sync.peer.device, sync.readable(lengths));
+    this.#deps.onHeld(sync.peer.device, sync.readable(lengths));
   }
 
   removePeer(peer: Peer): void {
@@ -245,8 +245,8 @@ export class PoolSync {
 
   /** Called when the ends of logs have changed. Tells peers the lengths that count here, and asks again for refused records. */
   onEndsChanged(): void {
-    if (this.#host.scope.isClosed) return;
-    const { log: logs } = this.#host;
+    if (this.#deps.scope.isClosed) return;
+    const { log: logs } = this.#deps;
     const ended = [...logs.logs()].filter(
       ({ key }) => logs.ends.removalEndOf(key) !== undefined || logs.ends.isReopened(key),
     );
@@ -283,7 +283,7 @@ export class PoolSync {
 
   #entriesOf(logs: readonly DeviceLog[]): readonly VectorEntry[] {
     return logs.map(({ key, device, incarnation }) => {
-      return [device, incarnation, this.#host.log.confirmedLength(key)];
+      return [device, incarnation, this.#deps.log.confirmedLength(key)];
     });
   }
 
@@ -301,20 +301,20 @@ export class PoolSync {
     const lengths = entries.map(([device, incarnation, length]): LogLength => {
       const key = logKeyOf(device, incarnation);
       // Each neighbour names each log, so all share the log's own string.
-      return [this.#host.log.log(key)?.key ?? key, length];
+      return [this.#deps.log.log(key)?.key ?? key, length];
     });
     const requestedAgain = sync.onVector(lengths);
     const keys = lengths.map(([key]) => key);
     this.#onHeld(sync, lengths);
     const ahead = keys.filter(
-      (key) => sync.heldLength(key) > (this.#host.log.log(key)?.length ?? 0),
+      (key) => sync.heldLength(key) > (this.#deps.log.log(key)?.length ?? 0),
     );
     this.#pages.ask(ahead);
     this.#wanted.ask(ahead);
     if (ahead.length > 0) this.#silences.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (!first) return;
-    sync.sendLoose(this.#host.log.logsWithLoose());
+    sync.sendLoose(this.#deps.log.logsWithLoose());
     this.#showAuthorItsLogs(sync);
   }
 
@@ -324,7 +324,7 @@ export class PoolSync {
    */
   #showAuthorItsLogs(sync: PeerSync): void {
     const { peer } = sync;
-    const { log: logs } = this.#host;
+    const { log: logs } = this.#deps;
     const ids = logs.idsOf(peer.device);
     const records = [...logs.logs()].flatMap(({ key, length, newest }) => {
       if (newest === undefined || !ids.includes(deviceOf(key))) return [];
@@ -340,7 +340,7 @@ export class PoolSync {
   /** False if the device sends too much and should be disconnected. */
   #onRecords(peer: Peer, records: readonly WireRecord[], isLoose: boolean): boolean {
     const sync = this.#peers.get(peer);
-    if (sync === undefined || this.#host.scope.isClosed) return true;
+    if (sync === undefined || this.#deps.scope.isClosed) return true;
     if (this.#inbox.length >= INBOX_FRAMES_MAX) return false;
     this.#inbox.push({ sync, records, isLoose });
     sync.framesUnstored++;
@@ -354,9 +354,9 @@ export class PoolSync {
       const { sync, records, isLoose } = next;
       const storing = isLoose ? this.#receive(records, sync) : this.#storeRecords(sync, records);
       await storing.catch(() => {
-        if (this.#host.scope.isClosed) return;
+        if (this.#deps.scope.isClosed) return;
         this.#silences.get(sync.peer)?.onRecords();
-        this.#host.onStoreFailed();
+        this.#deps.onStoreFailed();
         this.#requestLater(sync, records);
       });
       sync.framesUnstored--;
@@ -387,7 +387,7 @@ export class PoolSync {
   ): Promise<RecordsResult> {
     // After a renewal, another room has opened the same rows.
     const result = await this.#add(
-      this.#host.scope.isClosed ? [] : wires,
+      this.#deps.scope.isClosed ? [] : wires,
       'unconnected',
       isFromAuthor,
     );
@@ -404,12 +404,12 @@ export class PoolSync {
     from: RecordSource,
     isFromAuthor?: IsFromAuthor,
   ): Promise<RecordsResult> {
-    const { log } = this.#host;
+    const { log } = this.#deps;
     const { filledBodies } = log;
     let result = await log.addFromPeer(records, from, isFromAuthor);
     if (result.needsChains) {
-      await this.#host.refreshChains();
-      if (this.#host.scope.isClosed) return result;
+      await this.#deps.refreshChains();
+      if (this.#deps.scope.isClosed) return result;
       const again = await log.addFromPeer(records, from, isFromAuthor);
       const rolledBack = [...result.rolledBack, ...again.rolledBack];
       const loose = [...result.loose, ...again.loose];
@@ -426,16 +426,16 @@ export class PoolSync {
 
   async #storeRecords(sync: PeerSync, records: readonly WireRecord[]): Promise<void> {
     const result = await this.#add(records, 'peer', (key) =>
-      this.#host.isAuthor(sync.peer.device, key),
+      this.#deps.isAuthor(sync.peer.device, key),
     );
-    if (this.#host.scope.isClosed) return;
+    if (this.#deps.scope.isClosed) return;
     if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);
     this.#giveUp(sync, sync.refusedBodies(records));
     this.#sendContradicting(sync, result.contradicting);
     if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
     if (result.missigned.length + result.conflicts.length > 0)
-      this.#host.onSuspect?.(sync.peer.device, result);
+      this.#deps.onSuspect?.(sync.peer.device, result);
     if (result.stored.length === 0) return;
     const held = result.stored.map(({ header, logKey }): LogLength => {
       sync.markHeld(logKey, header.seq + 1);
@@ -446,7 +446,7 @@ export class PoolSync {
   }
 
   #announceStored(stored: readonly HeldRecord[]): void {
-    if (this.#host.scope.isClosed || stored.length === 0) return;
+    if (this.#deps.scope.isClosed || stored.length === 0) return;
     const keys = new Set(stored.map((record) => record.logKey));
     this.#askingForBodies.request();
     this.#announceSoon(keys);
@@ -460,7 +460,7 @@ export class PoolSync {
    */
   #sendContradicting(sync: PeerSync, held: readonly HeldRecord[]): void {
     const { peer } = sync;
-    const ids = this.#host.log.idsOf(peer.device);
+    const ids = this.#deps.log.idsOf(peer.device);
     const record = held.find(({ logKey }) => ids.includes(deviceOf(logKey)));
     if (record === undefined || peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
     peer.send({ type: 'records', records: [record.wire] });
@@ -480,9 +480,9 @@ export class PoolSync {
       if (!signed.ok) continue;
       const { device, incarnation } = signed.value.header;
       const key = logKeyOf(device, incarnation);
-      entries.set(key, [device, incarnation, this.#host.log.log(key)?.length ?? 0]);
+      entries.set(key, [device, incarnation, this.#deps.log.log(key)?.length ?? 0]);
     }
-    this.#host.clock.after(RETRY_REFUSED_MS, () => {
+    this.#deps.clock.after(RETRY_REFUSED_MS, () => {
       if (this.#peers.get(sync.peer) === sync) sync.sendVector([...entries.values()]);
     });
   }

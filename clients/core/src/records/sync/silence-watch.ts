@@ -6,7 +6,7 @@ import type { Clock } from '../../base/ports.ts';
 import { SILENCE_CHECK_MS, SILENT_CHECKS_MAX } from '../limits.ts';
 import { logIdOf } from '../logs/device-log.ts';
 
-export interface SilenceWatchHost {
+export interface SilenceWatchDeps {
   readonly clock: Pick<Clock, 'after'>;
   /** The logs of which the device has announced more than is here, with their lengths here. */
   missing(): ReadonlyMap<string, number>;
@@ -17,19 +17,19 @@ export interface SilenceWatchHost {
 }
 
 export class SilenceWatch {
-  readonly #host: SilenceWatchHost;
+  readonly #deps: SilenceWatchDeps;
   /** What was missing at the last check, unless the device has sent records since. */
   #missing: ReadonlyMap<string, number> = new Map();
   #silentChecks = 0;
   #cancelCheck: (() => void) | undefined;
 
-  constructor(host: SilenceWatchHost) {
-    this.#host = host;
+  constructor(deps: SilenceWatchDeps) {
+    this.#deps = deps;
   }
 
   /** The device has announced records that are not here. */
   onAnnounced(): void {
-    this.#cancelCheck ??= this.#host.clock.after(SILENCE_CHECK_MS, () => this.#check());
+    this.#cancelCheck ??= this.#deps.clock.after(SILENCE_CHECK_MS, () => this.#check());
   }
 
   /** Records of any log count, because a device with many to send takes them in turn. */
@@ -43,13 +43,13 @@ export class SilenceWatch {
 
   #check(): void {
     const before = this.#missing;
-    this.#missing = this.#host.missing();
+    this.#missing = this.#deps.missing();
     this.#cancelCheck = undefined;
     if (this.#missing.size > 0) this.onAnnounced();
     const overdue = [...this.#missing].filter(([key, length]) => before.get(key) === length);
     if (overdue.length === 0) this.#silentChecks = 0;
-    if (overdue.length === 0 || this.#host.isBusyHere()) return;
-    if (++this.#silentChecks >= SILENT_CHECKS_MAX) this.#host.strike();
-    this.#host.askAgain(overdue.map(([key, length]) => [...logIdOf(key), length]));
+    if (overdue.length === 0 || this.#deps.isBusyHere()) return;
+    if (++this.#silentChecks >= SILENT_CHECKS_MAX) this.#deps.strike();
+    this.#deps.askAgain(overdue.map(([key, length]) => [...logIdOf(key), length]));
   }
 }

@@ -6,7 +6,7 @@ import { WANT_TIMEOUT_MS } from '../limits.ts';
 import { deviceOf } from '../logs/device-log.ts';
 import type { PeerSync } from './peer-sync.ts';
 
-export interface WantedLogsHost {
+export interface WantedLogsDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** The length of a log here; infinite if no further record would count. */
   lengthOf(key: string): number;
@@ -21,19 +21,19 @@ interface Question {
 }
 
 export class WantedLogs {
-  readonly #host: WantedLogsHost;
+  readonly #deps: WantedLogsDeps;
   readonly #questions = new Map<string, Question>();
 
-  constructor(host: WantedLogsHost) {
-    this.#host = host;
+  constructor(deps: WantedLogsDeps) {
+    this.#deps = deps;
   }
 
   /** To be called when these logs have grown, here or on another device. */
   ask(keys: Iterable<string>): void {
-    if (this.#host.scope.isClosed) return;
+    if (this.#deps.scope.isClosed) return;
     const asked = new Map<PeerSync, string[]>();
     for (const key of keys) {
-      const length = this.#host.lengthOf(key);
+      const length = this.#deps.lengthOf(key);
       const before = this.#questions.get(key);
       if (before !== undefined && length < before.upTo) continue;
       this.#end(key);
@@ -52,7 +52,7 @@ export class WantedLogs {
    * Prefers the device that was asked before, which may still be sending, and then the author, which sends new records unasked.
    */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
-    const untried = [...this.#host.peers()].filter(({ wantedAt }) => wantedAt.get(key) !== length);
+    const untried = [...this.#deps.peers()].filter(({ wantedAt }) => wantedAt.get(key) !== length);
     const holders = untried.filter((sync) => sync.heldLength(key) > length);
     if (holders.length === 0) return undefined;
     const author = untried.find(({ peer }) => peer.device === deviceOf(key));
@@ -60,10 +60,10 @@ export class WantedLogs {
   }
 
   #wait(key: string, sync: PeerSync, upTo: number): void {
-    const length = this.#host.lengthOf(key);
-    const cancelTimeout = this.#host.scope.after(WANT_TIMEOUT_MS, () => {
+    const length = this.#deps.lengthOf(key);
+    const cancelTimeout = this.#deps.scope.after(WANT_TIMEOUT_MS, () => {
       this.#questions.delete(key);
-      const now = this.#host.lengthOf(key);
+      const now = this.#deps.lengthOf(key);
       if (now < upTo && (now > length || sync.framesUnstored > 0)) this.#wait(key, sync, upTo);
       else this.ask([key]);
     });

@@ -192,8 +192,8 @@ t.test('nobody can announce the broadcast of another device as their own', async
   const frames = sentBy(a);
   await start(a);
   const { body } = frames.find((frame) => frame.type === 'announcement') ?? {};
-  b.room.topics.add('broadcast', (host) => {
-    host.announce(body);
+  b.room.topics.add('broadcast', (deps) => {
+    deps.announce(body);
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });
   await world.time.pass(1_000);

@@ -36,7 +36,7 @@ async function sendPhoto(client: TestClient, options: Options = {}): Promise<Id>
 const previewAt = (client: TestClient, id: Id) =>
   client.succeeds(client.rockpool.readPreview(client.pool.id, id));
 const storesPixels = async ({ room }: TestClient) =>
-  (await storedText(room.host.platform.store as MemoryStore)).includes(PIXELS);
+  (await storedText(room.deps.platform.store as MemoryStore)).includes(PIXELS);
 
 t.test(
   '[CON-10] a preview and its album travel with the file, and only from its author',
@@ -137,7 +137,7 @@ t.test('deleting twenty photos waits for the disk about as often as deleting two
   const writesFor = async (count: number) => {
     const ids: Id[] = [];
     for (let at = 0; at < count; at++) ids.push(await sendPhoto(a));
-    const stores = [a, b].map(({ room }) => room.host.platform.store);
+    const stores = [a, b].map(({ room }) => room.deps.platform.store);
     const writes = stores.map((store) => t.capture(store, 'write', store.write));
     await Promise.all(ids.map((id) => a.succeeds(a.rockpool.retract(a.pool.id, id))));
     await world.time.pass(1_000);

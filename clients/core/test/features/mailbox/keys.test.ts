@@ -43,12 +43,12 @@ async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forg
   const hash = taggedHash('mailboxsecret', secret);
   const statement = encodeCbor(statementOf(maker.room, { secret: hash, ...more }));
   const id = taggedHash('mailboxkey', statement).slice(0, 16);
-  const { self, members, deviceId, host } = reader.room;
+  const { self, members, deviceId, deps } = reader.room;
   const info = concatBytes(utf8('rockpool/mailbox-grant/v1\0'), id, self.device);
   const [sig, sealed] = await maker.world.time.settled(
     Promise.all([
       signer.engine.sign(signInput('mailboxkey', statement)),
-      host.platform.crypto.seal(members.device(deviceId)?.ecdh ?? id, granted, info),
+      deps.platform.crypto.seal(members.device(deviceId)?.ecdh ?? id, granted, info),
     ]),
   );
   const data = encodeCbor({ v: 1, statement, sig, grants: [[self.device.slice(0, 16), sealed]] });

@@ -89,10 +89,10 @@ export class LocalBox {
 
 /** The statement of a key that this device would make now. */
 export function statementOf(room: PoolRoom, more: Partial<KeyStatement> = {}): KeyStatement {
-  const { ref, self, head, host } = room;
+  const { ref, self, head, deps } = room;
   return {
     ...{ v: 1, pool: ref[1], secret: new Uint8Array(32), user: self.user, device: self.device },
-    ...{ head, ms: Math.floor(host.session.nowMs()), before: head[0] + 1 },
+    ...{ head, ms: Math.floor(deps.session.nowMs()), before: head[0] + 1 },
     endings: new KeyRules(room).endings,
     ...more,
   };

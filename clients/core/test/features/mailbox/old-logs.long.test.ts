@@ -101,7 +101,7 @@ t.test('finding the devices that need a record takes no longer after renewals', 
   const chainsRead = async () => {
     await renew(2, [a, b]);
     return visit(a, ({ room }) => {
-      const { chains } = room.host;
+      const { chains } = room.deps;
       const [user, read] = [chains.user.bind(chains), [] as unknown[]];
       const undo = pretend(chains, 'user', (ref: Ref) => read.push(ref) && user(ref));
       t.ok([...boxesOf(room).mail.parts.needs.devices()].length > 0);

@@ -16,9 +16,9 @@ t.test('a lost connection leaves no unhandled failure for a pool that waits', as
     asked.push(frame);
     return 'offline';
   };
-  const host = { platform, rooms: new Map(), session: { online: false, request } };
+  const deps = { platform, rooms: new Map(), session: { online: false, request } };
   const scope = new OwnScope(platform);
-  const service = new MailboxService(host as unknown as MailboxService['engine'], scope);
+  const service = new MailboxService(deps as unknown as MailboxService['engine'], scope);
   const unopened = { isMember: true, isUnopened: true, needsLook: false, cursor: undefined };
   service.add({ ...unopened, ref: refOf(2), look: async () => {} });
   await t.rejects(service.ask(refOf(1), 'look', { v: 1 }), { message: /later/ });

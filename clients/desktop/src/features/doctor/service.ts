@@ -2,7 +2,7 @@
 
 import type { ClientView, DeviceView, Id, PathTrouble, PoolView } from '@rockpool/client-core';
 import { deviceInWords, findMemberDevice } from '@rockpool/client-core';
-import type { AgentHost, Notice, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 
 interface TroubleNews {
@@ -46,7 +46,7 @@ export class TroubleReport {
   }
 }
 
-export function start({ tell }: Pick<AgentHost, 'tell'>): Service {
+export function start({ tell }: Pick<AgentDeps, 'tell'>): Service {
   const troubles = new TroubleReport();
   return {
     onView(view) {

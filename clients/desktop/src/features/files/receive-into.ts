@@ -3,7 +3,7 @@
 
 import { type Id, Log } from '@rockpool/client-core';
 import { AgentConnection } from '../../agent/control-client.ts';
-import type { AgentHost } from '../../agent/running-features.ts';
+import type { AgentDeps } from '../../agent/running-features.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { agentFailure, failureOf } from '../../platform/failure.ts';
 import { plainLine } from '../../platform/plain-text.ts';
@@ -15,15 +15,15 @@ import { saveReceived } from './save-received.ts';
 const RETRY_MS = 60_000;
 
 export class ReceiveInto {
-  readonly #host: AgentHost;
+  readonly #deps: AgentDeps;
   readonly #directory: string;
   readonly #stop = new AbortController();
   /** The failures that were told, so that a retry does not repeat them. */
   readonly #told = new Set<string>();
   #running: Promise<void> | undefined;
 
-  constructor(host: AgentHost, directory: string) {
-    this.#host = host;
+  constructor(deps: AgentDeps, directory: string) {
+    this.#deps = deps;
     this.#directory = directory;
   }
 
@@ -53,7 +53,7 @@ export class ReceiveInto {
 
   /** A file that has failed stays reserved for this connection, so it holds up no other. The next connection gets it again. */
   async #saveUntilRetry(pool: Id): Promise<void> {
-    const agent = await AgentConnection.open(this.#host.dataDirectory);
+    const agent = await AgentConnection.open(this.#deps.dataDirectory);
     let end = this.#stop.signal;
     try {
       while (!end.aborted) {
@@ -72,7 +72,7 @@ export class ReceiveInto {
   #retrySignal(): AbortSignal {
     const retry = new AbortController();
     const signal = AbortSignal.any([retry.signal, this.#stop.signal]);
-    const cancel = this.#host.platform.clock.after(RETRY_MS, () => retry.abort());
+    const cancel = this.#deps.platform.clock.after(RETRY_MS, () => retry.abort());
     whenAborted(signal, cancel);
     return signal;
   }
@@ -83,7 +83,7 @@ export class ReceiveInto {
     try {
       const { path } = await saveReceived(agent, file, { directory: this.#directory, signal });
       const { pool, entry, size } = file;
-      this.#host.tell({
+      this.#deps.tell({
         json: { event: 'saved', path, name, size, pool, entry },
         text: plainLine(`Saved ${path}`),
       });
@@ -95,7 +95,7 @@ export class ReceiveInto {
   }
 
   #tellFailure(error: unknown, file?: { readonly entry: Id; readonly name: string }): void {
-    const { platform, tell } = this.#host;
+    const { platform, tell } = this.#deps;
     const expected = failureOf(error);
     const { code, message, remedy } = expected ?? agentFailure(new AgentError('AGENT_FAILED'));
     const key = `${file?.entry}/${code}/${message}`;

@@ -12,7 +12,7 @@ import { bytesInWords } from '@rockpool/client-core';
 import { shortMessageId } from '../../agent/find-messages.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { News } from '../../agent/report-entries.ts';
-import type { AgentHost, Notice, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { LostOriginals } from './lost-originals.ts';
 import { ReceiveInto } from './receive-into.ts';
@@ -25,9 +25,9 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export async function start(host: AgentHost, rockpool: Rockpool): Promise<Service> {
-  const { platform, tell, receiveInto } = host;
-  const receiver = receiveInto === undefined ? undefined : new ReceiveInto(host, receiveInto);
+export async function start(deps: AgentDeps, rockpool: Rockpool): Promise<Service> {
+  const { platform, tell, receiveInto } = deps;
+  const receiver = receiveInto === undefined ? undefined : new ReceiveInto(deps, receiveInto);
   const saved = await SavedFiles.load(platform.store);
   const lost = await LostOriginals.load(platform.store);
   const fileLimits = new FileLimits(rockpool);

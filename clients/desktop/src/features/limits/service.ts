@@ -1,6 +1,6 @@
 // Gives the limits to the engine, and through the platform to the services that start later.
 
-import type { AgentHost } from '../../agent/running-features.ts';
+import type { AgentDeps } from '../../agent/running-features.ts';
 import { TransferLimits } from './transfer-limits.ts';
 
 declare module '../../agent/request.ts' {
@@ -9,7 +9,7 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export async function beforeEngine({ platform }: AgentHost) {
+export async function beforeEngine({ platform }: AgentDeps) {
   const transferLimits = await TransferLimits.load(platform);
   const ports = { transferLimits };
   return { ports, provides: ports, stop: () => transferLimits.stop() };

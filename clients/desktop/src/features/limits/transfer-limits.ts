@@ -11,7 +11,7 @@ import {
 } from './limit-settings.ts';
 
 type Direction = 'up' | 'down';
-type Host = Pick<Platform, 'clock' | 'network' | 'store'>;
+type Deps = Pick<Platform, 'clock' | 'network' | 'store'>;
 
 const ROW = 'agent/limits';
 const ROW_BYTES_MAX = 256;
@@ -29,7 +29,7 @@ interface Lane {
 }
 
 export class TransferLimits implements TransferLimitPort {
-  readonly #host: Host;
+  readonly #deps: Deps;
   readonly #lanes: Record<Direction, Lane> = {
     up: { freeMs: 0, waiting: [] },
     down: { freeMs: 0, waiting: [] },
@@ -40,19 +40,19 @@ export class TransferLimits implements TransferLimitPort {
   #isStopped = false;
   #isPausedInTray = false;
 
-  private constructor(host: Host, settings: LimitSettings) {
-    this.#host = host;
+  private constructor(deps: Deps, settings: LimitSettings) {
+    this.#deps = deps;
     this.#settings = settings;
   }
 
-  static async load(host: Host): Promise<TransferLimits> {
-    const row = await host.store.get(ROW);
+  static async load(deps: Deps): Promise<TransferLimits> {
+    const row = await deps.store.get(ROW);
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
-    return new TransferLimits(host, decoded?.ok ? decoded.value.limits : NO_LIMITS);
+    return new TransferLimits(deps, decoded?.ok ? decoded.value.limits : NO_LIMITS);
   }
 
   summary(): LimitsSummary {
-    const { clock, network } = this.#host;
+    const { clock, network } = this.#deps;
     if (this.#isPausedInTray) return { ...this.#settings, pause: 'tray' };
     const now = new Date(clock.nowMs());
     const pause = pauseOf(this.#settings, {
@@ -65,7 +65,7 @@ export class TransferLimits implements TransferLimitPort {
 
   async change(changes: Partial<LimitSettings>): Promise<void> {
     const limits = { ...this.#settings, ...changes };
-    await this.#host.store.write([[ROW, encodeCbor({ v: 1, limits })]]);
+    await this.#deps.store.write([[ROW, encodeCbor({ v: 1, limits })]]);
     this.#settings = limits;
     for (const lane of Object.values(this.#lanes)) lane.freeMs = 0;
     this.#checkAfter(0);
@@ -125,7 +125,7 @@ export class TransferLimits implements TransferLimitPort {
     const atMs = this.#now() + delayMs;
     if (this.#isStopped || (this.#check !== undefined && this.#check.atMs <= atMs)) return;
     this.#check?.cancel();
-    const cancel = this.#host.clock.after(Math.ceil(delayMs), () => {
+    const cancel = this.#deps.clock.after(Math.ceil(delayMs), () => {
       this.#check = undefined;
       if (this.isPaused) return;
       for (const direction of ['up', 'down'] as const) {
@@ -138,6 +138,6 @@ export class TransferLimits implements TransferLimitPort {
   }
 
   #now(): number {
-    return this.#host.clock.nowMs();
+    return this.#deps.clock.nowMs();
   }
 }

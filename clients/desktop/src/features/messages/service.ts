@@ -3,7 +3,7 @@
 import { type Entry, Log, type Rockpool } from '@rockpool/client-core';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { News } from '../../agent/report-entries.ts';
-import type { RunningHost } from '../../agent/running-features.ts';
+import type { RunningDeps } from '../../agent/running-features.ts';
 import { EventJournal } from './event-journal.ts';
 import { followNews } from './follow-news.ts';
 
@@ -15,7 +15,7 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export async function start({ platform, events }: RunningHost, rockpool: Rockpool) {
+export async function start({ platform, events }: RunningDeps, rockpool: Rockpool) {
   const { clock, store } = platform;
   const log = new Log(platform.log, 'agent');
   const journal = await EventJournal.load(store);

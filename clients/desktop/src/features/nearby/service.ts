@@ -1,7 +1,7 @@
 // Runs the receiver for the person's own devices, and prints what it gets.
 
 import type { Rockpool } from '@rockpool/client-core';
-import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { OwnReceiver } from './own-receiver.ts';
 
@@ -11,7 +11,7 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export function start({ platform, tell }: AgentHost, rockpool: Rockpool): Service {
+export function start({ platform, tell }: AgentDeps, rockpool: Rockpool): Service {
   const nearby = new OwnReceiver(platform, rockpool, (news) => {
     const what =
       'path' in news ? `has sent ${news.path}` : `could not send: ${news.failure.message}`;

@@ -1,14 +1,14 @@
 // Warns that the paper key was used, because a bot has no browser that would say so, and keeps copies out of the agent's log.
 
 import { warningAbout } from '../../agent/pool-warnings.ts';
-import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Service } from '../../agent/running-features.ts';
 
 /** Nobody answers an agent that the use was their own, so the warning ends by itself. */
 const WARNING_LIFE_MS = 7 * 24 * 3600 * 1000;
 
 const IN_PLACE_OF_COPY = '(a copy, which `rockpool paste` prints)';
 
-export function start({ platform }: AgentHost): Service {
+export function start({ platform }: AgentDeps): Service {
   return {
     // A copy is often a password, and nothing deletes it from a log.
     markNews: (news) =>

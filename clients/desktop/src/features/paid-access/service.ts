@@ -1,7 +1,7 @@
 // Withdraws each invite at its end, and removes those who came with it. What falls due while the agent is off is done at its next start.
 
 import { type ActionResult, Log, type Rockpool } from '@rockpool/client-core';
-import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { type AccessEnd, dueAt } from './access-end.ts';
 import { AccessEnds } from './access-ends.ts';
@@ -15,7 +15,7 @@ declare module '../../agent/request.ts' {
 /** A timer does not count the time for which a computer sleeps. This is also the pause after a failure. */
 const CHECK_MS = 60_000;
 
-export async function start({ platform, tell }: AgentHost, rockpool: Rockpool): Promise<Service> {
+export async function start({ platform, tell }: AgentDeps, rockpool: Rockpool): Promise<Service> {
   const [accessEnds, log] = [await AccessEnds.load(platform.store), new Log(platform.log, 'agent')];
   let [isRunning, isStopped, restsUntilMs] = [false, false, 0];
   let timer: NodeJS.Timeout | undefined;

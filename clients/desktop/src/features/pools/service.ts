@@ -2,10 +2,10 @@
 
 import type { ClientView } from '@rockpool/client-core';
 import { reportsOf } from '../../agent/pool-facts.ts';
-import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { AgentDeps, Service } from '../../agent/running-features.ts';
 import { faultInWords } from './pool-words.ts';
 
-export function start({ tell }: Pick<AgentHost, 'tell'>): Service {
+export function start({ tell }: Pick<AgentDeps, 'tell'>): Service {
   /** The reports of the last view, as `pool/report`. */
   let known = new Set<string>();
   const onView = ({ pools }: ClientView) => {

@@ -120,7 +120,7 @@ export async function download(
 
 /** The mark of a download makes office programs open a file for reading only, which a person's own documents do not deserve. */
 function isByThisPerson({ ledger, pool }: FolderParts, target: FolderChange): boolean {
-  const { knownDevice, self } = pool().host;
+  const { knownDevice, self } = pool().deps;
   const version = ledger.index.versions(target.path).find((it) => isSameContent(it, target));
   const [author, me] = [ledger.batches.authorOf(version?.batch) ?? '', self].map(knownDevice);
   return author !== undefined && me !== undefined && equalRefs(author.user, me.user);

@@ -134,10 +134,10 @@ async function act(
 
 function mailOfWriter({ folders, folder }: Omit<FolderTask, 'gone'>) {
   const { pool, root, definition } = folder.settings;
-  const [mail, host] = [folders.mailOf(pool), folders.hostOf(folder)];
-  if (host === undefined || !mail?.records.mayWrite)
+  const [mail, deps] = [folders.mailOf(pool), folders.depsOf(folder)];
+  if (deps === undefined || !mail?.records.mayWrite)
     throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: this pool keeps no copy of folders`);
-  if (!isWriter(host, definition, host.self)) throw new AgentError('SHARED_FOLDER_READ_ONLY');
+  if (!isWriter(deps, definition, deps.self)) throw new AgentError('SHARED_FOLDER_READ_ONLY');
   return mail;
 }
 

@@ -1,6 +1,6 @@
 // The exchange with one connected device about all shared folders of a pool.
 
-import type { LivePeer, ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
+import type { LivePeer, ProgramTopicDeps, TransferLimitPort } from '@rockpool/client-core';
 import { type ComputerLink, PartRequests } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -34,7 +34,7 @@ export class FolderExchange implements ComputerLink {
   readonly answers: PartAnswers;
   /** The folders that both devices have joined. Like the other maps, it is keyed by folder id. */
   readonly following = new Map<string, Following>();
-  readonly #host: ProgramTopicHost;
+  readonly #deps: ProgramTopicDeps;
   readonly #peer: LivePeer;
   readonly #folders: ReadonlyMap<string, Folder>;
   /** The other device's `list` that has no answer yet. */
@@ -49,17 +49,17 @@ export class FolderExchange implements ComputerLink {
   #hasAsked = false;
 
   constructor(
-    host: ProgramTopicHost,
+    deps: ProgramTopicDeps,
     peer: LivePeer,
     folders: ReadonlyMap<string, Folder>,
     { limits, onNewer }: { limits: TransferLimitPort | undefined; onNewer(folder: Folder): void },
   ) {
     this.#onNewer = onNewer;
-    this.#host = host;
+    this.#deps = deps;
     this.#peer = peer;
     this.#limits = limits;
     this.#folders = folders;
-    const files = host.files(peer);
+    const files = deps.files(peer);
     this.requests = new PartRequests({
       limits,
       after,
@@ -133,7 +133,7 @@ export class FolderExchange implements ComputerLink {
 
   #follow(id: string, folder: Folder): void {
     const following = new Following(folder, {
-      topic: this.#host,
+      topic: this.#deps,
       device: this.#peer.device,
       send: (frame) => this.send(frame),
       get: (...names) => this.requests.get(...names),
@@ -219,6 +219,6 @@ export class FolderExchange implements ComputerLink {
   }
 
   send(frame: FolderFrame): void {
-    this.#host.send(this.#peer, frame);
+    this.#deps.send(this.#peer, frame);
   }
 }

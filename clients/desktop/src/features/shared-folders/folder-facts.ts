@@ -169,21 +169,21 @@ export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
 
 /** The other devices that are connected, online or remembered, as far as they still have the folder. */
 export function devicesOf(folders: SharedFolders, folder: Folder): readonly FolderDevice[] {
-  const host = folders.hostOf(folder);
-  if (host === undefined) return [];
+  const deps = folders.depsOf(folder);
+  if (deps === undefined) return [];
   const followings = new Map(folders.followings(folder).map((it) => [it.device, it]));
-  const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
+  const records = new Map(folder.devices.all().map(([id, it]) => [deps.describe(id).id, it]));
   const online = folders.offered().find(({ id }) => id === folder.settings.id)?.devices ?? [];
-  const hasLeft = (id: string) => host.peers.has(id) && !followings.has(id) && !online.includes(id);
+  const hasLeft = (id: string) => deps.peers.has(id) && !followings.has(id) && !online.includes(id);
   const recorded = folders.mailOf(folder.settings.pool)?.records.computersOf(folder.settings.id);
   const computers = new Map(recorded?.map((it) => [it.device, it]));
-  computers.delete(host.self);
+  computers.delete(deps.self);
   const all = [...followings.keys(), ...online, ...records.keys(), ...computers.keys()];
   return [...new Set(all)].flatMap((id) => {
     const computer = computers.get(id);
     const isInMailbox = computer && folders.parcelsOf(folder)?.sender.hasLeftAllFor(computer);
-    const { name, person, isRemoved } = host.describe(id);
-    if (isRemoved || hasLeft(id) || host.device(id) === undefined) return [];
+    const { name, person, isRemoved } = deps.describe(id);
+    if (isRemoved || hasLeft(id) || deps.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];
     const { progress, isStopped } = following ?? {};
     const reported = record ? folder.devices.stillLacked(record) : undefined;

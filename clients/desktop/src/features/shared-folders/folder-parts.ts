@@ -1,6 +1,6 @@
 // What the parts of a running folder share.
 
-import type { ProgramTopicHost } from '@rockpool/client-core';
+import type { ProgramTopicDeps } from '@rockpool/client-core';
 import type { FolderBackup } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
@@ -34,8 +34,8 @@ type Named = { readonly settings: FolderSettings };
 
 /** What a folder needs from its pool. */
 export interface FolderPool {
-  readonly host: Pick<
-    ProgramTopicHost,
+  readonly deps: Pick<
+    ProgramTopicDeps,
     'self' | 'describe' | 'knownDevice' | 'serverMs' | 'isClockRight'
   >;
   mayWrite(folder: Named): boolean;

@@ -44,14 +44,14 @@ export async function changesOf(
   top: string,
   sinceMs: number,
 ): Promise<readonly FolderRow[]> {
-  const { host } = folder.parts.pool();
+  const { deps } = folder.parts.pool();
   const isAsked = (path: string | undefined) => path !== undefined && isWithin(path, top);
   const history = await historyOf(folder);
   requireKnown(folder, top);
   return changesIn(history)
     .filter(({ timeMs, path, from }) => timeMs >= sinceMs && (isAsked(path) || isAsked(from)))
     .map(({ author, data: _data, ...change }) => {
-      const { id, name, person } = host.describe(author);
+      const { id, name, person } = deps.describe(author);
       const device = { id, ...(name !== undefined && { name }) };
       return { event: 'change', ...change, device, person };
     });

@@ -3,7 +3,7 @@
 import type {
   LivePeer,
   ProgramTopic,
-  ProgramTopicHost,
+  ProgramTopicDeps,
   TransferLimitPort,
 } from '@rockpool/client-core';
 import { type FolderMail, GuestIndex, isWriter, signedBatch } from '@rockpool/client-core/folders';
@@ -23,7 +23,7 @@ import { LISTED_PAST_KEPT_MS, WANTED_DEVICES_MAX } from './limits.ts';
 import { ParcelExchange } from './parcels/parcel-exchange.ts';
 
 export class FolderTopic implements ProgramTopic, FolderPool {
-  readonly host: ProgramTopicHost;
+  readonly deps: ProgramTopicDeps;
   /** What the other devices have joined, by device and folder. */
   readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly links = new Map<LivePeer, FolderExchange>();
@@ -43,20 +43,20 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   #isStopped = false;
 
   constructor(
-    host: ProgramTopicHost,
+    deps: ProgramTopicDeps,
     joined: () => readonly Folder[],
     limits: TransferLimitPort | undefined,
     onChanged: () => void,
   ) {
     this.#onChanged = onChanged;
     this.#limits = limits;
-    this.host = host;
+    this.deps = deps;
     this.#joined = joined;
   }
 
   /** Called when this device has joined or left a folder. */
   update(): void {
-    this.#isStopped ||= this.host.device(this.host.self) === undefined;
+    this.#isStopped ||= this.deps.device(this.deps.self) === undefined;
     const joined = this.#isStopped ? [] : this.#joined();
     for (const [id, folder] of this.#folders) {
       if (joined.includes(folder)) continue;
@@ -71,11 +71,11 @@ export class FolderTopic implements ProgramTopic, FolderPool {
       if (this.#preview?.index.id === folder.settings.id) this.#endPreview();
     }
     const definitions = joined.map(({ settings }) => settings.definition);
-    this.host.announce(joined.length === 0 ? undefined : encodeCbor(definitions), {
+    this.deps.announce(joined.length === 0 ? undefined : encodeCbor(definitions), {
       isLasting: true,
     });
     for (const peer of this.links.keys()) this.#updateLink(peer);
-    if (joined.length > 0) this.host.onWantedChanged();
+    if (joined.length > 0) this.deps.onWantedChanged();
   }
 
   get isStopped(): boolean {
@@ -88,17 +88,17 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   checkParcels(folders: Iterable<Folder> = this.#folders.values()): void {
-    const { mail, host } = this;
+    const { mail, deps } = this;
     if (mail === undefined) return;
     for (const folder of folders) {
       const { id } = folder.settings;
-      const parcelsHost = {
-        ...{ folder, mail, topic: host },
+      const parcelsDeps = {
+        ...{ folder, mail, topic: deps },
         computers: () => mail.records.computersOf(id),
         followings: () => this.followings(id),
         onNewer: () => this.#onNewer(folder),
       };
-      const exchange = this.parcels.get(folder) ?? new ParcelExchange(parcelsHost, host.log);
+      const exchange = this.parcels.get(folder) ?? new ParcelExchange(parcelsDeps, deps.log);
       this.parcels.set(folder, exchange);
       exchange.check();
     }
@@ -108,14 +108,14 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   preview(id: string, definition: FolderDefinition): GuestIndex {
     if (this.#preview?.index.id !== id) this.#endPreview();
     this.#preview ??= {
-      index: new GuestIndex(id, definition, { topic: this.host, after }),
+      index: new GuestIndex(id, definition, { topic: this.deps, after }),
       end: setTimeout(() => this.#endPreview(), LISTED_PAST_KEPT_MS).unref(),
     };
     const { index, end } = this.#preview;
     const links = [...this.links.values()].filter((it) => this.announced.get(it.device)?.has(id));
     end.refresh();
     index.follow(links.find((it) => it === index.link) ?? links[0]);
-    if (links.length === 0) this.host.onWantedChanged();
+    if (links.length === 0) this.deps.onWantedChanged();
     return index;
   }
 
@@ -137,11 +137,11 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   mayWrite({ settings }: Pick<Folder, 'settings'>): boolean {
-    return isWriter(this.host, settings.definition, this.host.self);
+    return isWriter(this.deps, settings.definition, this.deps.self);
   }
 
   sign({ settings }: Pick<Folder, 'settings'>, changes: Bytes): Promise<Bytes> {
-    return signedBatch(this.host, settings.id, changes);
+    return signedBatch(this.deps, settings.id, changes);
   }
 
   onStored({ settings }: Pick<Folder, 'settings'>): void {
@@ -155,24 +155,24 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onAnnounced(device: string): void {
-    const body = this.host.isNewToChat?.(device) ? undefined : this.host.announced().get(device);
+    const body = this.deps.isNewToChat?.(device) ? undefined : this.deps.announced().get(device);
     const read = body && readKnownFolders(body);
-    const idOf = (definition: FolderDefinition) => toHex(folderIdOf(this.host.pool, definition));
+    const idOf = (definition: FolderDefinition) => toHex(folderIdOf(this.deps.pool, definition));
     if (read) this.announced.set(device, new Map(read.known.map((it) => [idOf(it), it])));
     else this.announced.delete(device);
     this.newerDevices[read?.hasNewer ? 'add' : 'delete'](device);
     if (read?.hasNewer) this.#onChanged();
-    const peer = this.host.peers.get(device);
+    const peer = this.deps.peers.get(device);
     if (peer !== undefined) this.#updateLink(peer);
-    if (this.#folders.size > 0) this.host.onWantedChanged();
+    if (this.#folders.size > 0) this.deps.onWantedChanged();
   }
 
   onPeer(peer: LivePeer): void {
     // [CHAT-7] Nothing says when a folder was shared, so each may be from the time of the chat.
-    if (this.host.isNewToChat?.(peer.device)) return;
+    if (this.deps.isNewToChat?.(peer.device)) return;
     const onNewer = (folder: Folder) => this.#onNewer(folder);
     const limits = this.#limits;
-    this.links.set(peer, new FolderExchange(this.host, peer, this.#folders, { limits, onNewer }));
+    this.links.set(peer, new FolderExchange(this.deps, peer, this.#folders, { limits, onNewer }));
     this.#updateLink(peer);
   }
 
@@ -184,12 +184,12 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   onFrame(peer: LivePeer, body: Bytes): void {
     const frame = readFolderFrame(body);
     const link = this.links.get(peer);
-    if (!frame.ok || link === undefined || !this.host.device(peer.device)) return;
+    if (!frame.ok || link === undefined || !this.deps.device(peer.device)) return;
     const [{ value }, previewed] = [frame, this.#preview?.index];
     link.onFrame(value);
     if (value.type === 'progress') this.#checkParcelsOf(toHex(value.folder));
     if (value.type === 'ids' && toHex(value.folder) === previewed?.id)
-      this.host.log.spawn(previewed.onIds(link, value), 'A shared folder was not listed.');
+      this.deps.log.spawn(previewed.onIds(link, value), 'A shared folder was not listed.');
   }
 
   onBulk(peer: LivePeer, frame: Bytes): boolean {
@@ -208,14 +208,14 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onMembersChanged(): void {
-    if (!this.#isStopped || this.host.device(this.host.self) === undefined) return;
+    if (!this.#isStopped || this.deps.device(this.deps.self) === undefined) return;
     this.#isStopped = false;
     this.update();
   }
 
   /** The devices to connect to: for each folder, the next online devices after this one by id, so that all form a ring. */
   wanted(): readonly string[] {
-    const { self, isOnline } = this.host;
+    const { self, isOnline } = this.deps;
     const devices = [...this.announced.keys()].filter(isOnline).sort();
     const ring = [...devices.filter((it) => it > self), ...devices.filter((it) => it < self)];
     const ids = [...this.#folders.keys(), ...(this.#preview ? [this.#preview.index.id] : [])];

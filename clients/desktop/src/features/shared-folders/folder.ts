@@ -30,7 +30,7 @@ import { Spares } from './spares.ts';
 import type { Tree } from './tree.ts';
 import { Upkeep } from './upkeep.ts';
 
-export interface FolderHost {
+export interface FolderDeps {
   readonly store: StorePort;
   readonly timing: Timing;
   readonly tree: Tree;
@@ -75,14 +75,14 @@ export class Folder {
 
   private constructor(
     settings: FolderSettings,
-    { store, timing, tree }: FolderHost,
+    { store, timing, tree }: FolderDeps,
     ledger: Ledger,
   ) {
     this.settings = settings;
     this.#store = store;
     const clock = {
       nowMs: () => exactMs(this.#serverMs(), Date.now()),
-      isRight: () => this.#pool?.host.isClockRight() ?? false,
+      isRight: () => this.#pool?.deps.isClockRight() ?? false,
     };
     const [bin, stop] = [new Bin(tree, ledger, clock), this.#stop.signal];
     this.parts = {
@@ -113,11 +113,11 @@ export class Folder {
     this.devices = new DeviceRecords(ledger);
   }
 
-  static async open(settings: FolderSettings, host: FolderHost): Promise<Folder> {
-    host.tree.ignoresLitter = settings.ignoresLitter === true;
-    const rows = new Rows(host.store, settings.id);
-    const generation = await Generation.load(host.tree, rows, settings.writer);
-    const folder = new Folder(settings, host, await Ledger.load(rows, generation, Date.now()));
+  static async open(settings: FolderSettings, deps: FolderDeps): Promise<Folder> {
+    deps.tree.ignoresLitter = settings.ignoresLitter === true;
+    const rows = new Rows(deps.store, settings.id);
+    const generation = await Generation.load(deps.tree, rows, settings.writer);
+    const folder = new Folder(settings, deps, await Ledger.load(rows, generation, Date.now()));
     await folder.devices.load();
     return folder;
   }
@@ -141,7 +141,7 @@ export class Folder {
     this.#pool = pool;
     if (pool !== undefined) {
       this.#isWriter = pool.mayWrite(this);
-      this.#serverMs = pool.host.serverMs;
+      this.#serverMs = pool.deps.serverMs;
     }
     this.#wake();
   }

@@ -1,6 +1,6 @@
 // Follows the batches that one connected device has of one folder, and exchanges progress with it.
 
-import type { ProgramTopicHost } from '@rockpool/client-core';
+import type { ProgramTopicDeps } from '@rockpool/client-core';
 import { acceptedChanges, BATCHES_AT_ONCE_MAX, isWriter } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { FOLDER_BATCH_BYTES_MAX, FOLDER_PART, type FolderFrame } from '@rockpool/protocol/live';
@@ -13,8 +13,8 @@ import { HISTORY_BATCHES_MAX, MISSED_BATCHES_MAX, RESCAN_MS, VERSIONS_MAX } from
 
 export type Frame<T extends FolderFrame['type']> = Extract<FolderFrame, { type: T }>;
 
-export interface FollowingHost {
-  readonly topic: ProgramTopicHost;
+export interface FollowingDeps {
+  readonly topic: ProgramTopicDeps;
   /** The other device (hex). */
   readonly device: string;
   send(frame: FolderFrame): void;
@@ -33,7 +33,7 @@ interface Listed extends Partial<Times> {
 export class Following implements Source {
   readonly folder: Folder;
   readonly id: Bytes;
-  readonly #host: FollowingHost;
+  readonly #deps: FollowingDeps;
   /** The `after` of the `list` that has no answer yet. */
   #awaited: number | undefined = 0;
   #listedUpTo = 0;
@@ -49,18 +49,18 @@ export class Following implements Source {
   #lastSent = '';
   #isClosed = false;
 
-  constructor(folder: Folder, host: FollowingHost) {
+  constructor(folder: Folder, deps: FollowingDeps) {
     this.folder = folder;
     this.id = Buffer.from(folder.settings.id, 'hex');
-    this.#host = host;
+    this.#deps = deps;
     this.#retryMs = folder.parts.timing.markerMs;
     folder.parts.sources.add(this);
     folder.puller.retry('unavailable');
-    host.send({ type: 'list', folder: this.id, after: 0, hasMore: 1 });
+    deps.send({ type: 'list', folder: this.id, after: 0, hasMore: 1 });
   }
 
   get device(): string {
-    return this.#host.device;
+    return this.#deps.device;
   }
 
   get hasCaughtUp(): boolean {
@@ -79,7 +79,7 @@ export class Following implements Source {
 
   /** [FOLD-13] The other device's progress, if both have the same index. */
   get progress(): Frame<'progress'> | undefined {
-    const progress = this.#host.progress();
+    const progress = this.#deps.progress();
     if (progress === undefined || this.#listedUpTo < progress.newest) return undefined;
     const isCurrent =
       progress.upTo > 0 && progress.upTo >= this.folder.parts.ledger.batches.newestSeq;
@@ -88,13 +88,13 @@ export class Following implements Source {
 
   /** Whether the other device has said that it cannot tell what it has, as while its folder is paused. */
   get isStopped(): boolean {
-    return this.#host.progress()?.upTo === 0;
+    return this.#deps.progress()?.upTo === 0;
   }
 
   /** Whether the other device has compared its disk since the last `ask`, or cannot. */
   get isAnswered(): boolean {
     const isTold = this.progress !== undefined || this.isStopped;
-    return isTold && this.#host.progress()?.answer === this.#question;
+    return isTold && this.#deps.progress()?.answer === this.#question;
   }
 
   /** Asks the other device to scan its disk and report again. The question is sent with this device's next report. */
@@ -104,12 +104,12 @@ export class Following implements Source {
   }
 
   async get(hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
-    return this.#isClosed ? undefined : this.#host.get(this.id, hash, part, bytesMax);
+    return this.#isClosed ? undefined : this.#deps.get(this.id, hash, part, bytesMax);
   }
 
   recall(): Promise<void> {
-    if (!this.#host.hasAsked()) return Promise.resolve();
-    if (this.#recall === undefined) this.#host.send({ type: 'recall', folder: this.id });
+    if (!this.#deps.hasAsked()) return Promise.resolve();
+    if (this.#recall === undefined) this.#deps.send({ type: 'recall', folder: this.id });
     this.#recall ??= { ...Promise.withResolvers(), listed: [] };
     return this.#recall.promise;
   }
@@ -135,7 +135,7 @@ export class Following implements Source {
    * its own copies.
    */
   async answer(): Promise<void> {
-    const asked = () => this.#host.progress()?.question ?? this.#answer;
+    const asked = () => this.#deps.progress()?.question ?? this.#answer;
     if (this.#isAnswering) return;
     this.#isAnswering = true;
     while (asked() !== this.#answer && !this.#isClosed) {
@@ -156,7 +156,7 @@ export class Following implements Source {
 
   /** [FOLD-13] To be called at the end of a turn, when all that the ledger says is durable. */
   report(): void {
-    if (!this.#host.hasAsked()) return;
+    if (!this.#deps.hasAsked()) return;
     const { parts, scanner, puller, halt, failure, settings, isStarting } = this.folder;
     const { lacked, batches } = parts.ledger;
     // A paused folder does not look at its disk either, which may have been gone for days.
@@ -175,7 +175,7 @@ export class Following implements Source {
       answer: this.#answer,
     } as const;
     const text = JSON.stringify(report);
-    if (text !== this.#lastSent) this.#host.send({ type: 'progress', folder: this.id, ...report });
+    if (text !== this.#lastSent) this.#deps.send({ type: 'progress', folder: this.id, ...report });
     this.#lastSent = text;
   }
 
@@ -189,7 +189,7 @@ export class Following implements Source {
     this.#listedUpTo = upTo;
     this.#isListed = hasMore === 0 && !isOvertaken;
     if (this.#isClosed) return;
-    this.#host.send({ type: 'list', folder: this.id, after: upTo, hasMore });
+    this.#deps.send({ type: 'list', folder: this.id, after: upTo, hasMore });
     this.folder.parts.wake();
   }
 
@@ -220,7 +220,7 @@ export class Following implements Source {
 
   /** Times decide what a restore brings back, so they are accepted only from writers, who could make those changes anyway. */
   #isTrusted(): boolean {
-    return isWriter(this.#host.topic, this.folder.settings.definition, this.device);
+    return isWriter(this.#deps.topic, this.folder.settings.definition, this.device);
   }
 
   #listed(id: Bytes, madeMs: number | undefined, replacedMs?: number): Listed {
@@ -257,8 +257,8 @@ export class Following implements Source {
     const bytes = await this.get(listed.id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
     if (bytes?.length === 0) return undefined;
     if (bytes === undefined || sha256(bytes) !== listed.id) return miss('lost');
-    const changes = await acceptedChanges(this.#host.topic, settings, this.device, bytes);
-    if (changes === 'newer') return this.#host.onNewer;
+    const changes = await acceptedChanges(this.#deps.topic, settings, this.device, bytes);
+    if (changes === 'newer') return this.#deps.onNewer;
     if (changes === undefined) return miss('void');
     if (changes === 'unconfirmed' || parts.ledger.index.size >= VERSIONS_MAX)
       return miss('refused');

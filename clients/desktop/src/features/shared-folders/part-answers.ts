@@ -1,7 +1,7 @@
 // Answers the requests of one device: batches first, then the beginnings of files, so that small files pass large ones,
 // then further blocks. All of it leaves through `send`. Small parts share a frame.
 
-import { type ProgramTopicHost, Sender, type TransferLimitPort } from '@rockpool/client-core';
+import { type ProgramTopicDeps, Sender, type TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
 import {
   FOLDER_PART,
@@ -13,10 +13,10 @@ import {
 import { TURN_MS, WAITING_REQUESTS_MAX } from './limits.ts';
 
 type Asked = Extract<FolderFrame, { type: 'get' }>['parts'][number];
-type Connection = Pick<AnswersHost['files'], 'sendBulk' | 'bulkOpen' | 'bulkBufferedBytes'>;
+type Connection = Pick<AnswersDeps['files'], 'sendBulk' | 'bulkOpen' | 'bulkBufferedBytes'>;
 
-export interface AnswersHost {
-  readonly files: ReturnType<ProgramTopicHost['files']>;
+export interface AnswersDeps {
+  readonly files: ReturnType<ProgramTopicDeps['files']>;
   readonly limits: TransferLimitPort | undefined;
   /** The result need only be valid until the next call. */
   read(folder: Bytes, hash: Bytes, part: number): Bytes | undefined;
@@ -34,7 +34,7 @@ const frame = new Uint8Array(BLOCK_FRAME_PAYLOAD_BYTES);
 frame.set(FOLDER_PIECES_MARK);
 
 export class PartAnswers {
-  readonly #host: AnswersHost;
+  readonly #deps: AnswersDeps;
   readonly #batches: Asked[] = [];
   readonly #beginnings: Asked[] = [];
   readonly #further: Asked[] = [];
@@ -43,8 +43,8 @@ export class PartAnswers {
   #filled = FOLDER_PIECES_MARK.length;
   #isSending = false;
 
-  constructor(host: AnswersHost) {
-    this.#host = host;
+  constructor(deps: AnswersDeps) {
+    this.#deps = deps;
   }
 
   add(parts: readonly Asked[]): void {
@@ -67,7 +67,7 @@ export class PartAnswers {
   send(): void {
     if (this.#isSending) return;
     this.#isSending = true;
-    const { files } = this.#host;
+    const { files } = this.#deps;
     const connections = files.extra?.preferred ?? [files];
     const via = connections.reduce((a, b) => (b.bulkBufferedBytes < a.bulkBufferedBytes ? b : a));
     const endMs = performance.now() + TURN_MS;
@@ -75,7 +75,7 @@ export class PartAnswers {
       send: (bytes: Bytes) => via.sendBulk(bytes),
       bufferedBytes: () => via.bulkBufferedBytes,
     };
-    const sender = new Sender(outlet, this.#host.limits);
+    const sender = new Sender(outlet, this.#deps.limits);
     while (via.bulkOpen && sender.hasRoom && this.#sendNext(via, sender)) {
       if (performance.now() < endMs) continue;
       setImmediate(() => this.send());
@@ -100,7 +100,7 @@ export class PartAnswers {
   }
 
   #answerTo([request, ...names]: Asked): Answer {
-    return { request, content: this.#host.read(...names) ?? NOTHING, offset: 0 };
+    return { request, content: this.#deps.read(...names) ?? NOTHING, offset: 0 };
   }
 
   /** Returns the rest of the answer if the sender's limits hold it back. Batches have no sender, because no limit applies to them. */

@@ -138,9 +138,9 @@ export function setAsideFound(parts: FolderParts, { path, found, disk }: Finding
 
 export function freeConflictPath(parts: FolderParts, path: string, content: FolderContent): string {
   const { tree, ledger } = parts;
-  const { host } = parts.pool();
+  const { deps } = parts.pool();
   const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
-  const author = host.describe(ledger.batches.authorOf(version?.batch) ?? host.self);
+  const author = deps.describe(ledger.batches.authorOf(version?.batch) ?? deps.self);
   const origin = originOf(version ?? content, author);
   for (const copy of freeConflictPaths(ledger.index, { ...content, path }, origin))
     if (tree.stat(copy) === undefined) return copy;

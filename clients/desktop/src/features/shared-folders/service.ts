@@ -3,7 +3,7 @@
 import { type ClientView, Log, type Rockpool } from '@rockpool/client-core';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import type { Services } from '../../agent/request.ts';
-import type { AgentHost } from '../../agent/running-features.ts';
+import type { AgentDeps } from '../../agent/running-features.ts';
 import { rowsFor } from './folder-actions.ts';
 import { standingOf } from './folder-facts.ts';
 import type { FolderRequest } from './folder-request.ts';
@@ -35,7 +35,7 @@ export async function beforeEngine({
   dataDirectory,
   checkWarnings,
   alwaysOn,
-}: AgentHost) {
+}: AgentDeps) {
   const { store, transferLimits } = platform;
   const log = new Log(platform.log, 'folders');
   const kept = alwaysOn && new KeptFolders(dataDirectory, alwaysOn.diskLimitBytes, log);

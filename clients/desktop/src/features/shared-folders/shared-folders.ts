@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type {
   ProgramTopic,
-  ProgramTopicHost,
+  ProgramTopicDeps,
   StorePort,
   TransferLimitPort,
 } from '@rockpool/client-core';
@@ -88,10 +88,10 @@ export class SharedFolders {
 
   /** For `PlatformWithTopics`. */
   readonly topics = {
-    folders: (host: ProgramTopicHost): ProgramTopic => {
-      const pool = toHex(host.pool);
+    folders: (deps: ProgramTopicDeps): ProgramTopic => {
+      const pool = toHex(deps.pool);
       const joined = () => (this.#topics.get(pool) === topic ? this.#inPool(pool) : []);
-      const topic: FolderTopic = new FolderTopic(host, joined, this.#options.transferLimits, () =>
+      const topic: FolderTopic = new FolderTopic(deps, joined, this.#options.transferLimits, () =>
         this.onChanged?.(),
       );
       this.#topics.set(pool, topic);
@@ -111,20 +111,20 @@ export class SharedFolders {
     const topic = this.#topics.get(pool);
     if (this.#isClosed || topic === undefined || !topic.mail?.parcels.isRead) return;
     const telling = this.#changes.run(() => this.#tell(topic));
-    topic.host.log.spawn(telling, 'The pool was not told which folders this device keeps.');
+    topic.deps.log.spawn(telling, 'The pool was not told which folders this device keeps.');
     topic.checkParcels();
     this.onRecords?.();
   }
 
   /** [FOLD-17] Brings the pool's records in line with the folders that this device has joined. */
-  async #tell({ mail, host, isStopped }: FolderTopic): Promise<void> {
+  async #tell({ mail, deps, isStopped }: FolderTopic): Promise<void> {
     if (this.#isClosed || isStopped || !mail?.records.mayWrite) return;
     const recorded = mail.records.folders();
     const joined = this.#inPool(mail.pool).map(({ settings }) => [settings.id, settings] as const);
     for (const [id, { definition }] of new Map<string, Named>([...recorded, ...joined])) {
       const folder = this.joined.get(id);
       const number = folder?.settings.writer;
-      const said = recorded.get(id)?.computers.find(({ device }) => device === host.self)?.number;
+      const said = recorded.get(id)?.computers.find(({ device }) => device === deps.self)?.number;
       // A device whose records do not count, such as a borrowed one, must not repeat them for ever.
       if (said === number || (this.#told.has(id) && this.#told.get(id) === number)) continue;
       await mail.records.tell(definition, folder && copyOf(folder));
@@ -152,14 +152,14 @@ export class SharedFolders {
   /** The folders that the backup or other devices have, whether those are on or not. */
   offered(): readonly OfferedFolder[] {
     const offered = new Map<string, OfferedFolder>();
-    for (const [pool, { announced, host }] of this.#topics) {
+    for (const [pool, { announced, deps }] of this.#topics) {
       for (const [id, { definition, computers }] of this.mailOf(pool)?.records.folders() ?? []) {
         const isBackedUp = this.mailOf(pool)?.records.isBackedUp(id);
-        const isElsewhere = isBackedUp || computers.some(({ device }) => device !== host.self);
+        const isElsewhere = isBackedUp || computers.some(({ device }) => device !== deps.self);
         if (isElsewhere) offered.set(id, { id, pool, definition, devices: [] });
       }
       for (const [device, definitions] of announced) {
-        if (host.isBlocked(device) || !host.isReachable(device)) continue;
+        if (deps.isBlocked(device) || !deps.isReachable(device)) continue;
         for (const [id, definition] of definitions) {
           const folder = offered.get(id) ?? { id, pool, definition, devices: [] };
           offered.set(id, folder);
@@ -172,7 +172,7 @@ export class SharedFolders {
 
   hasNewerOffer(pool: string): boolean {
     const topic = this.#topics.get(pool);
-    return [...(topic?.newerDevices ?? [])].some((device) => !topic?.host.isBlocked(device));
+    return [...(topic?.newerDevices ?? [])].some((device) => !topic?.deps.isBlocked(device));
   }
 
   hasNewerChanges(folder: Folder): boolean {
@@ -184,12 +184,12 @@ export class SharedFolders {
     return this.#topics.get(settings.pool)?.followings(settings.id) ?? [];
   }
 
-  hostOf({
+  depsOf({
     settings,
   }: {
     readonly settings: Pick<FolderSettings, 'pool'>;
-  }): ProgramTopicHost | undefined {
-    return this.#topics.get(settings.pool)?.host;
+  }): ProgramTopicDeps | undefined {
+    return this.#topics.get(settings.pool)?.deps;
   }
 
   /** Joins a folder. The device that shares a new folder calls this too. Rejects with AgentError. */

@@ -61,15 +61,15 @@ export function onlyHere(
   folder: Folder,
   deliveries = deliveriesOf(folders, folder),
 ): readonly string[] {
-  const [host, { batches }] = [folders.hostOf(folder), folder.parts.ledger];
-  if (host === undefined || folders.followings(folder).some((it) => it.progress?.files === 0))
+  const [deps, { batches }] = [folders.depsOf(folder), folder.parts.ledger];
+  if (deps === undefined || folders.followings(folder).some((it) => it.progress?.files === 0))
     return [];
   const backup = backupOf(folders, folder);
   if (backup?.state()?.files === 0) return [];
   const lacked = backup?.lacked();
-  const records = new Map(folder.devices.all().map(([id, it]) => [host.describe(id).id, it]));
+  const records = new Map(folder.devices.all().map(([id, it]) => [deps.describe(id).id, it]));
   const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
-  const isOwn = (id: string) => host.describe(batches.authorOf(id) ?? '').id === host.self;
+  const isOwn = (id: string) => deps.describe(batches.authorOf(id) ?? '').id === deps.self;
   const isOwedToAll = (id: string) => all.length > 0 && all.every(([, each]) => each.has(id));
   // A computer also confirms changes whose content it has not got, or does not want.
   const hasLeft = (id: string) =>
@@ -83,8 +83,8 @@ export function onlyHere(
 
 /** When a device that is still in the pool last had all files of this one; 0 if never. */
 export function inStepMsOf(folders: SharedFolders, folder: Folder): number {
-  const host = folders.hostOf(folder);
-  const records = folder.devices.all().filter(([id]) => !host?.describe(id).isRemoved);
+  const deps = folders.depsOf(folder);
+  const records = folder.devices.all().filter(([id]) => !deps?.describe(id).isRemoved);
   return Math.max(0, ...records.map(([, { inStepMs = 0 }]) => inStepMs));
 }
 

@@ -95,7 +95,7 @@ export class Upkeep {
       const batch = ledger.index.versions(path)[0]?.batch ?? '';
       if (!byBatch.has(batch)) {
         const author = ledger.batches.authorOf(batch);
-        byBatch.set(batch, author !== undefined && pool().host.describe(author).isRemoved);
+        byBatch.set(batch, author !== undefined && pool().deps.describe(author).isRemoved);
       }
       return byBatch.get(batch) === true;
     };

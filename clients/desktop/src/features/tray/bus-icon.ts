@@ -5,7 +5,7 @@ import { markup } from '@rockpool/system/notifications';
 import { createClient, type MessageBus } from 'dbus-native';
 import { ICON_PATH } from '../window/desktop-entries.ts';
 import { ITEM_PATH, offerMenu } from './bus-menu.ts';
-import type { Icon, IconHost, Menu, Notice } from './icon-messages.ts';
+import type { Icon, IconDeps, Menu, Notice } from './icon-messages.ts';
 
 const serviceOf = (name: string, path: string) => ({ destination: name, interface: name, path });
 const BUS = serviceOf('org.freedesktop.DBus', '/org/freedesktop/DBus');
@@ -22,7 +22,7 @@ interface Shown {
 }
 
 export class BusIcon implements Icon {
-  readonly #host: IconHost;
+  readonly #deps: IconDeps;
   readonly #bus: MessageBus;
   readonly #tellPanel: () => void;
   /** By tag. */
@@ -30,20 +30,20 @@ export class BusIcon implements Icon {
   #menu: Menu;
 
   /** Throws if the session has no usable address of a bus. */
-  constructor(host: IconHost, menu: Menu, env = process.env) {
-    this.#host = host;
+  constructor(deps: IconDeps, menu: Menu, env = process.env) {
+    this.#deps = deps;
     this.#menu = menu;
     const { DBUS_SESSION_BUS_ADDRESS: given, XDG_RUNTIME_DIR: directory } = env;
     const busAddress = given || (directory ? `unix:path=${directory}/bus` : 'none:');
     // The agent outlives a logout, and the next login may bring a new bus at the same address.
     this.#bus = createClient({ busAddress, reconnect: true });
     for (const event of ['error', 'handlerError'])
-      this.#bus.connection.on(event, (cause) => host.log.warn('The session bus failed.', cause));
+      this.#bus.connection.on(event, (cause) => deps.log.warn('The session bus failed.', cause));
     this.#bus.connection.on('reconnect', () => {
       this.#shown.clear();
       this.#register();
     });
-    this.#tellPanel = offerMenu(this.#bus, () => this.#menu, host.onChosen);
+    this.#tellPanel = offerMenu(this.#bus, () => this.#menu, deps.onChosen);
     this.#listen();
     this.#register();
   }
@@ -65,7 +65,7 @@ export class BusIcon implements Icon {
       const isWanted = this.#shown.get(tag) === shown;
       if (error === null && isWanted) shown.id = id;
       else if (error === null) this.#withdraw(id);
-      else if (isWanted) this.#host.showBySystem(notice);
+      else if (isWanted) this.#deps.showBySystem(notice);
     });
   }
 
@@ -95,7 +95,7 @@ export class BusIcon implements Icon {
       if (name === NOTIFICATIONS.destination && former !== '') this.#shown.clear();
     });
     on(NOTIFICATIONS, 'ActionInvoked', ([id]) => {
-      for (const [, { place }] of withId(id)) this.#host.onClicked(place);
+      for (const [, { place }] of withId(id)) this.#deps.onClicked(place);
     });
     on(NOTIFICATIONS, 'NotificationClosed', ([id]) => {
       for (const [tag] of withId(id)) this.#shown.delete(tag);
@@ -105,7 +105,7 @@ export class BusIcon implements Icon {
   #register(): void {
     const call = { member: 'RegisterStatusNotifierItem', signature: 's', body: [ITEM_PATH] };
     void this.#bus.invoke({ ...PANEL, ...call }, (error) => {
-      if (error !== null) this.#host.log.info('No panel shows the tray icon yet.');
+      if (error !== null) this.#deps.log.info('No panel shows the tray icon yet.');
     });
   }
 

@@ -33,7 +33,7 @@ export interface Notice {
   readonly place: string;
 }
 
-export interface IconHost {
+export interface IconDeps {
   readonly log: Log;
   onChosen(action: Action): void;
   onClicked(place: string): void;

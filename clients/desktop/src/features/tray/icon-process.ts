@@ -3,20 +3,20 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { FromIcon, Icon, IconHost, Menu, Notice } from './icon-messages.ts';
+import type { FromIcon, Icon, IconDeps, Menu, Notice } from './icon-messages.ts';
 
 const MAIN = fileURLToPath(new URL('./tray-main.ts', import.meta.url));
 const ERROR_CHARACTERS_MAX = 2_000;
 
 export class IconProcess implements Icon {
-  readonly #host: IconHost;
+  readonly #deps: IconDeps;
   readonly #child: ChildProcess;
   #isReady = false;
   #isStopped = false;
   #menu: Menu;
 
-  constructor(host: IconHost, menu: Menu) {
-    this.#host = host;
+  constructor(deps: IconDeps, menu: Menu) {
+    this.#deps = deps;
     this.#menu = menu;
     const child = spawn(process.execPath, [MAIN], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
@@ -28,13 +28,13 @@ export class IconProcess implements Icon {
       errors = (errors + chunk).slice(0, ERROR_CHARACTERS_MAX);
     });
     child.on('message', (message: FromIcon) => this.#hear(message));
-    child.on('error', (cause) => host.log.warn('The tray icon is not reached.', cause));
+    child.on('error', (cause) => deps.log.warn('The tray icon is not reached.', cause));
     child.once('close', (code) => {
       this.#isReady = false;
       if (this.#isStopped) return;
       // The person has quit the icon's process by the system's means, such as the Dock of a Mac.
-      if (code === 0) host.onChosen('quit');
-      else host.log.warn('There is no tray icon.', new Error(errors));
+      if (code === 0) deps.onChosen('quit');
+      else deps.log.warn('There is no tray icon.', new Error(errors));
     });
   }
 
@@ -44,7 +44,7 @@ export class IconProcess implements Icon {
   }
 
   show(notice: Notice): void {
-    this.#host.showBySystem(notice);
+    this.#deps.showBySystem(notice);
   }
 
   /** A notification that a program of the system has shown cannot be closed. */
@@ -57,7 +57,7 @@ export class IconProcess implements Icon {
   }
 
   #hear(message: FromIcon): void {
-    if ('chosen' in message) this.#host.onChosen(message.chosen);
+    if ('chosen' in message) this.#deps.onChosen(message.chosen);
     else {
       this.#isReady = !this.#isStopped;
       this.showMenu(this.#menu);

@@ -3,30 +3,30 @@
 import { HAS_SESSION_BUS } from '@rockpool/system/abilities';
 import { showNotification } from '@rockpool/system/notifications';
 import { ICON_PATH } from '../window/desktop-entries.ts';
-import type { Icon, IconHost, Menu, Notice } from './icon-messages.ts';
+import type { Icon, IconDeps, Menu, Notice } from './icon-messages.ts';
 
-interface Host extends Omit<IconHost, 'showBySystem'> {
+interface Deps extends Omit<IconDeps, 'showBySystem'> {
   /** The address of the servers, for links. */
   readonly origin: string;
 }
 
-export type OpenIcon = (menu: Menu, host: Host) => Icon;
+export type OpenIcon = (menu: Menu, deps: Deps) => Icon;
 
 /** Loads only the code for this system. */
 export async function iconOpener(): Promise<OpenIcon> {
   const Kind = HAS_SESSION_BUS
     ? (await import('./bus-icon.ts')).BusIcon
     : (await import('./icon-process.ts')).IconProcess;
-  return (menu, host) => {
+  return (menu, deps) => {
     const showBySystem = ({ title, body, publicBody, place }: Notice) => {
-      const link = `rockpool://${new URL(host.origin).host}/#${place}`;
+      const link = `rockpool://${new URL(deps.origin).host}/#${place}`;
       const notification = { title, body, publicBody, link, iconPath: ICON_PATH };
-      host.log.spawn(showNotification(notification, process.env), 'A notification was not shown.');
+      deps.log.spawn(showNotification(notification, process.env), 'A notification was not shown.');
     };
     try {
-      return new Kind({ ...host, showBySystem }, menu);
+      return new Kind({ ...deps, showBySystem }, menu);
     } catch (cause) {
-      host.log.warn('There is no tray icon.', cause);
+      deps.log.warn('There is no tray icon.', cause);
       return { show: showBySystem, showMenu() {}, close() {}, stop() {} };
     }
   };

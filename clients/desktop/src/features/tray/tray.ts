@@ -5,7 +5,7 @@ import { NOTIFICATION_CHOICES, notifiesWithoutWindow } from '@rockpool/client-co
 import { askSelfToStop } from '@rockpool/system/stopping';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import type { Services } from '../../agent/request.ts';
-import type { RunningHost } from '../../agent/running-features.ts';
+import type { RunningDeps } from '../../agent/running-features.ts';
 import { notify } from '../window/desktop-entries.ts';
 import { showWindow } from '../window/show-window.ts';
 import type { Action, Icon, Menu } from './icon-messages.ts';
@@ -25,7 +25,7 @@ const SYNC_POLL_MS = 2_000;
 const QUIT_ASKED_MS = 60_000;
 
 export class Tray {
-  readonly #host: RunningHost;
+  readonly #deps: RunningDeps;
   readonly #services: Services;
   readonly #rockpool: Rockpool;
   readonly #log: Log;
@@ -40,10 +40,10 @@ export class Tray {
   #quitAskedMs = -Infinity;
   #cancelPoll: (() => void) | undefined;
 
-  private constructor(host: RunningHost, rockpool: Rockpool, wishes: Wishes, openIcon: OpenIcon) {
-    const { log, clock, sockets } = host.platform;
-    this.#host = host;
-    this.#services = host.provided();
+  private constructor(deps: RunningDeps, rockpool: Rockpool, wishes: Wishes, openIcon: OpenIcon) {
+    const { log, clock, sockets } = deps.platform;
+    this.#deps = deps;
+    this.#services = deps.provided();
     this.#rockpool = rockpool;
     this.#wishes = wishes;
     this.#log = new Log(log, 'tray');
@@ -56,14 +56,14 @@ export class Tray {
     });
     this.#notifier = new Notifier(clock, this.#icon);
     this.#troubles = new TroubleNotifier(clock, this.#icon, () => this.#wishes);
-    this.#stopWatchdog = startWatchdog(host.dataDirectory, this.#log);
+    this.#stopWatchdog = startWatchdog(deps.dataDirectory, this.#log);
     if (earlyCrashes() >= CRASHES_TOLD) this.#tell(wishes.texts.keepsCrashing);
     this.#poll();
   }
 
-  static async start(host: RunningHost, rockpool: Rockpool): Promise<Tray> {
-    const { windows } = host.provided();
-    const tray = new Tray(host, rockpool, await wishesOf(windows), await iconOpener());
+  static async start(deps: RunningDeps, rockpool: Rockpool): Promise<Tray> {
+    const { windows } = deps.provided();
+    const tray = new Tray(deps, rockpool, await wishesOf(windows), await iconOpener());
     const refresh = async () => {
       tray.#wishes = await wishesOf(windows);
       tray.update();
@@ -103,7 +103,7 @@ export class Tray {
     const before = this.#sync?.state;
     this.#sync = syncOf(folderStates(), folderTroubles(), transferLimits.isPaused);
     if (this.#sync?.state !== before) this.#showMenu();
-    this.#cancelPoll = this.#host.platform.clock.after(SYNC_POLL_MS, () => this.#poll());
+    this.#cancelPoll = this.#deps.platform.clock.after(SYNC_POLL_MS, () => this.#poll());
   }
 
   #menuNow(): Menu {
@@ -144,7 +144,7 @@ export class Tray {
 
   /** If changes would stay behind, the window asks. A second Quit soon after needs no window, which may not have opened. */
   async #quit(): Promise<void> {
-    const { clock } = this.#host.platform;
+    const { clock } = this.#deps.platform;
     let asks = false;
     try {
       if (clock.nowMs() < this.#quitAskedMs + QUIT_ASKED_MS) return;
@@ -171,7 +171,7 @@ export class Tray {
     const { env } = process;
     const open = async () => {
       const address = await windows.invite(place, signal);
-      const { dataDirectory } = this.#host;
+      const { dataDirectory } = this.#deps;
       const opened = () => windows.wasOpened(signal);
       await showWindow({ address, dataDirectory, browser: env['ROCKPOOL_BROWSER'], env, opened });
     };

@@ -3,7 +3,7 @@
 import type { Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
 import type { Services } from '../../agent/request.ts';
-import type { RunningHost, Service } from '../../agent/running-features.ts';
+import type { RunningDeps, Service } from '../../agent/running-features.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { releaseMemorySoon } from '../../platform/release-memory.ts';
 import { PageValues } from './page-values.ts';
@@ -24,7 +24,7 @@ declare module '../../agent/request.ts' {
 }
 
 export function start(
-  { platform, answerWindow, signOut }: RunningHost,
+  { platform, answerWindow, signOut }: RunningDeps,
   rockpool: Rockpool,
 ): Service {
   const opened = new WeakMap<AbortSignal, Promise<boolean>>();

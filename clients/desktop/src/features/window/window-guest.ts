@@ -1,7 +1,12 @@
 // Serves the engine to one window, over its WebSocket.
 
 import type { FileSource, Rockpool } from '@rockpool/client-core';
-import { type Callable, type Channel, type Host, TAB_PROTOCOL } from '@rockpool/client-core/remote';
+import {
+  type Callable,
+  type Channel,
+  type EngineServer,
+  TAB_PROTOCOL,
+} from '@rockpool/client-core/remote';
 import { decodePacket, encodePacket, type Welcome } from '@rockpool/client-core/window';
 import type { WebSocket } from 'ws';
 import type { Caller, RequestHandler } from '../../agent/control-server.ts';
@@ -20,7 +25,7 @@ const INVALID_DATA = 1007;
 
 export interface GuestContext {
   readonly rockpool: Rockpool;
-  readonly host: Host;
+  readonly server: EngineServer;
   readonly answerWindow: RequestHandler;
   /** The address of the web client. */
   readonly origin: string;
@@ -33,7 +38,7 @@ export function serveWindow(
   admission: Admission,
   context: GuestContext,
 ): OpenedFiles {
-  const { rockpool, host, origin, values } = context;
+  const { rockpool, server, origin, values } = context;
   const caller = callerAt(socket);
   const files = openedFilesOf(caller);
   const own = {
@@ -71,7 +76,7 @@ export function serveWindow(
       rockpool.offerFile(poolId, file, options),
   };
   socket.once('close', () => values.watchers.delete(socket));
-  socket.once('close', host.admit(channelOf(socket), own as Record<string, unknown> as Own));
+  socket.once('close', server.admit(channelOf(socket), own as Record<string, unknown> as Own));
   return files;
 }
 

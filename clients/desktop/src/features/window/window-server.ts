@@ -1,7 +1,7 @@
 // Serves the agent's engine to its windows.
 
 import type { Rockpool, StorePort } from '@rockpool/client-core';
-import { Host } from '@rockpool/client-core/remote';
+import { EngineServer } from '@rockpool/client-core/remote';
 import type { RequestHandler } from '../../agent/control-server.ts';
 import { PageServer, type PageServerOptions } from './page-server.ts';
 import { PageValues } from './page-values.ts';
@@ -24,25 +24,25 @@ export interface WindowsNow {
 
 export class WindowServer {
   readonly #pages: PageServer;
-  readonly #host: Host;
+  readonly #server: EngineServer;
   readonly #values: PageValues;
   readonly #open: ReadonlySet<object>;
 
   private constructor(
     pages: PageServer,
-    host: Host,
+    server: EngineServer,
     values: PageValues,
     open: ReadonlySet<object>,
   ) {
     this.#pages = pages;
-    this.#host = host;
+    this.#server = server;
     this.#values = values;
     this.#open = open;
   }
 
   static async start(options: WindowServerOptions): Promise<WindowServer> {
     const values = await PageValues.load(options.store, options.clock);
-    const host = new Host(options.rockpool, () => {});
+    const server = new EngineServer(options.rockpool, () => {});
     const open = new Set<object>();
     const changed = () => options.onChange?.();
     values.watchers.set(open, changed);
@@ -52,13 +52,13 @@ export class WindowServer {
         open.add(socket);
         socket.once('close', () => open.delete(socket) && changed());
         changed();
-        return serveWindow(socket, admission, { ...options, host, values });
+        return serveWindow(socket, admission, { ...options, server, values });
       },
     }).catch((error) => {
-      host.close();
+      server.close();
       throw error;
     });
-    return new WindowServer(pages, host, values, open);
+    return new WindowServer(pages, server, values, open);
   }
 
   invite(fragment?: string): ReturnType<PageServer['invite']> {
@@ -71,7 +71,7 @@ export class WindowServer {
 
   close(): Promise<void> {
     return this.#pages.close(() => {
-      this.#host.close();
+      this.#server.close();
       return this.#values.write();
     });
   }

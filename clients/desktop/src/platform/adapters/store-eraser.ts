@@ -15,7 +15,7 @@ const KEYS_PER_ROUND = 5_000;
 const GAP_BYTES_MAX = 2 * 1024 * 1024;
 const UNUSED_KEY = Uint8Array.of(0xff);
 
-export interface EraserHost {
+export interface EraserDeps {
   readonly database: LevelStore;
   /** Resolves once these and all earlier operations are durable. */
   write(operations: readonly Operation[]): Promise<void>;
@@ -25,7 +25,7 @@ export interface EraserHost {
 }
 
 export class StoreEraser {
-  readonly #host: EraserHost;
+  readonly #deps: EraserDeps;
   /** Keys as Latin-1, which sorts like their bytes. */
   readonly #waiting = new Set<string>();
   #running: Promise<void> = Promise.resolve();
@@ -33,8 +33,8 @@ export class StoreEraser {
   #pausedUntilMs = 0;
   #isClosed = false;
 
-  constructor(host: EraserHost) {
-    this.#host = host;
+  constructor(deps: EraserDeps) {
+    this.#deps = deps;
   }
 
   /** Returns the operations to add to the batch that replaces the values of these keys. */
@@ -65,12 +65,12 @@ export class StoreEraser {
   }
 
   #run(): Promise<void> {
-    this.#running = this.#running.then(() => this.#round()).catch(this.#host.onFailed);
+    this.#running = this.#running.then(() => this.#round()).catch(this.#deps.onFailed);
     return this.#running;
   }
 
   async #round(): Promise<void> {
-    const { database, write } = this.#host;
+    const { database, write } = this.#deps;
     const names = [...this.#waiting].sort().slice(0, KEYS_PER_ROUND);
     if (names.length === 0) return;
     for (const name of names) this.#waiting.delete(name);
@@ -88,15 +88,15 @@ export class StoreEraser {
 
   /** Replaces the log by a table, and deletes unused files. A running read would keep old values and files alive. */
   async #flush(): Promise<void> {
-    await this.#host.readsEnded();
-    await this.#host.database.compact(UNUSED_KEY, UNUSED_KEY);
+    await this.#deps.readsEnded();
+    await this.#deps.database.compact(UNUSED_KEY, UNUSED_KEY);
   }
 
   async #ranges(sorted: readonly Uint8Array[]) {
     const ranges: [first: Uint8Array, last: Uint8Array][] = [];
     for (const [from, to] of sorted.map(neighboursOf)) {
       const open = ranges.at(-1);
-      const gap = open && (await this.#host.database.tableBytes({ from: open[1], to }));
+      const gap = open && (await this.#deps.database.tableBytes({ from: open[1], to }));
       if (open !== undefined && gap !== undefined && gap < GAP_BYTES_MAX) open[1] = to;
       else ranges.push([from, to]);
     }

@@ -17,7 +17,7 @@ export interface LinkState {
   readonly isSpeaking: boolean;
 }
 
-export interface LinkHost {
+export interface LinkDeps {
   readonly isOffering: boolean;
   signal(signal: CallSignal): void;
   paths(): Promise<IcePaths | undefined>;
@@ -44,7 +44,7 @@ export class CallLink {
     tracks: {},
     isSpeaking: false,
   });
-  readonly #host: LinkHost;
+  readonly #deps: LinkDeps;
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
   #round = 0;
@@ -63,8 +63,8 @@ export class CallLink {
   #early: string[] | undefined;
   #isClosed = false;
 
-  constructor(host: LinkHost) {
-    this.#host = host;
+  constructor(deps: LinkDeps) {
+    this.#deps = deps;
   }
 
   check(): void {
@@ -89,19 +89,19 @@ export class CallLink {
   /** Looks for a new path, unless that is under way. */
   restart(): void {
     const nowMs = performance.now();
-    if (this.#host.isOffering) {
+    if (this.#deps.isOffering) {
       const iceMs = Math.min(ICE_WAIT_MAX_MS, ICE_WAIT_MS * Math.max(1, this.#attempts));
       if (nowMs - this.#offeredMs < (this.#isAnswered ? iceMs : this.#answerWaitMs)) return;
       [this.#offeredMs, this.#isAnswered] = [nowMs, false];
       this.#step(() => this.#offer());
     } else if (nowMs - this.#requestedMs >= REQUEST_PAUSE_MS) {
       this.#requestedMs = nowMs;
-      this.#host.signal({ kind: 'request', round: this.#offeredRound, text: '' });
+      this.#deps.signal({ kind: 'request', round: this.#offeredRound, text: '' });
     }
   }
 
   onSignal({ kind, round, text }: CallSignal): void {
-    const { isOffering } = this.#host;
+    const { isOffering } = this.#deps;
     // Otherwise a slow device or path would answer each offer just after it was replaced, and never connect.
     if (kind === 'answer' && round < this.#round)
       this.#answerWaitMs = Math.min(ANSWER_WAIT_MAX_MS, 2 * this.#answerWaitMs);
@@ -155,7 +155,7 @@ export class CallLink {
 
   /** Credentials for TURN expire, so each round takes the current ones. */
   async #configured(): Promise<RTCPeerConnection> {
-    const paths = await this.#host.paths();
+    const paths = await this.#deps.paths();
     if (paths === undefined || this.#isClosed) throw new Error('no connection is allowed');
     const configuration = configurationOf(paths);
     if (this.#connection !== undefined) {
@@ -167,7 +167,7 @@ export class CallLink {
     connection.onicecandidate = ({ candidate }) => {
       if (candidate?.candidate) this.#sendCandidate(candidate.candidate);
     };
-    for (const slot of this.#host.isOffering ? SLOTS : [])
+    for (const slot of this.#deps.isOffering ? SLOTS : [])
       connection.addTransceiver(slot === 'microphone' ? 'audio' : 'video');
     return connection;
   }
@@ -197,17 +197,17 @@ export class CallLink {
   #sendDescription(kind: 'offer' | 'answer', { localDescription }: RTCPeerConnection): void {
     const early = this.#early ?? [];
     this.#early = undefined;
-    this.#host.signal({ kind, round: this.#round, text: localDescription?.sdp ?? '' });
+    this.#deps.signal({ kind, round: this.#round, text: localDescription?.sdp ?? '' });
     for (const candidate of early) this.#sendCandidate(candidate);
   }
 
   #sendCandidate(text: string): void {
     if (this.#early !== undefined) this.#early.push(text);
-    else this.#host.signal({ kind: 'candidate', round: this.#round, text });
+    else this.#deps.signal({ kind: 'candidate', round: this.#round, text });
   }
 
   async #applyTracks(): Promise<void> {
-    const { tracks, others } = this.#host.sent();
+    const { tracks, others } = this.#deps.sent();
     const transceivers = this.#connection?.getTransceivers() ?? [];
     const received = SLOTS.map((slot, at) => [slot, transceivers[at]?.receiver.track]);
     this.state.change({ tracks: Object.fromEntries(received) });

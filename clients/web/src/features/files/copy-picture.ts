@@ -1,6 +1,6 @@
 import type { FileEntry } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
-import type { ActionHost } from '../../shell/feature.ts';
+import type { ActionDeps } from '../../shell/feature.ts';
 import { previewKind, shownType } from '../../shell/pictures/preview-kind.ts';
 import { stillOf } from '../../shell/pictures/still.ts';
 import { t } from './texts.ts';
@@ -14,17 +14,17 @@ export function canCopy(file: FileEntry): boolean {
 }
 
 /** The clipboard takes only PNG. It gets a promise, because Safari allows writing only in the turn of the tap. */
-export async function copyPicture(file: FileEntry, host: ActionHost): Promise<void> {
+export async function copyPicture(file: FileEntry, deps: ActionDeps): Promise<void> {
   try {
-    await navigator.clipboard.write([new ClipboardItem({ 'image/png': asPng(file, host) })]);
-    host.tell('good', t('pictureCopied'));
+    await navigator.clipboard.write([new ClipboardItem({ 'image/png': asPng(file, deps) })]);
+    deps.tell('good', t('pictureCopied'));
   } catch (cause) {
     logged('A picture was not copied.')(cause);
-    host.tell('bad', t('pictureNotCopied'));
+    deps.tell('bad', t('pictureNotCopied'));
   }
 }
 
-async function asPng(file: FileEntry, { rockpool, blobs, poolId }: ActionHost): Promise<Blob> {
+async function asPng(file: FileEntry, { rockpool, blobs, poolId }: ActionDeps): Promise<Blob> {
   const opened = await rockpool.openFile(poolId, file.id);
   const content = opened.ok && opened.value.blobName && (await blobs.asFile(opened.value.blobName));
   if (!content) throw new Error('the file is not on this device');

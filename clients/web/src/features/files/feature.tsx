@@ -85,8 +85,8 @@ export const files: Feature = {
       Icon: Copy,
       label: () => t('action.copyPicture'),
       isAllowed: (entry) => filesOf(entry).length === 1 && filesOf(entry).every(canCopy),
-      run: (entry, host) => {
-        for (const file of filesOf(entry)) void copyPicture(file, host);
+      run: (entry, deps) => {
+        for (const file of filesOf(entry)) void copyPicture(file, deps);
       },
     },
     {

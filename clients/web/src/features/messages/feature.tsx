@@ -7,7 +7,7 @@ import { publicOrigin } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { pathOf } from '../../platform/place/place.ts';
 import {
-  type ActionHost,
+  type ActionDeps,
   atEnd,
   type Feature,
   type MessageAction,
@@ -75,7 +75,7 @@ export const messages: Feature = {
       Icon: Copy,
       label: () => t('action.copy'),
       isAllowed: ({ kind }) => kind === 'text',
-      run: (entry, host) => entry.kind === 'text' && copy(entry.text, t('copied'), host),
+      run: (entry, deps) => entry.kind === 'text' && copy(entry.text, t('copied'), deps),
     },
     {
       name: 'copyLink',
@@ -83,8 +83,8 @@ export const messages: Feature = {
       label: () => t('action.copyLink'),
       isRare: true,
       isAllowed: ({ whisperTo }) => whisperTo === undefined,
-      run: ({ id }, host) =>
-        copy(publicOrigin() + pathOf({ poolId: host.poolId, entryId: id }), t('linkCopied'), host),
+      run: ({ id }, deps) =>
+        copy(publicOrigin() + pathOf({ poolId: deps.poolId, entryId: id }), t('linkCopied'), deps),
     },
     atEnd<MessageAction>({
       name: 'details',
@@ -107,7 +107,7 @@ function reaches(userId: Id, rights: PoolRights): boolean {
   return whisperPartners(rights).some((partner) => partner.userId === userId);
 }
 
-async function copy(text: string, done: string, { tell }: ActionHost): Promise<void> {
+async function copy(text: string, done: string, { tell }: ActionDeps): Promise<void> {
   if (await copyText(text)) tell('good', done);
   else tell('bad', t('notCopied'));
 }

@@ -5,7 +5,7 @@ import { Flag } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/reports.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import type { ActionHost, MessageAction, PopupProps } from '../../shell/feature.ts';
+import type { ActionDeps, MessageAction, PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { type Message, maySend, whisperPartners } from '../../shell/rights.ts';
@@ -33,7 +33,7 @@ export const reportMessage: MessageAction = {
   run: (_entry, { open, tell }) => open((props) => <Report {...props} tell={tell} />),
 };
 
-function Report({ tell, ...props }: PopupProps & Pick<ActionHost, 'tell'>) {
+function Report({ tell, ...props }: PopupProps & Pick<ActionDeps, 'tell'>) {
   const { members } = useMessageContext();
   const [id] = useState(() => crypto.randomUUID());
   return (

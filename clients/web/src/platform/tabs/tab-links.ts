@@ -1,7 +1,7 @@
 // The host and its guests as tabs. Each link is a broadcast channel of its own, and a Web Lock shows that its guest exists.
 
 import type { Rockpool } from '@rockpool/client-core';
-import { type Channel, Guest, Host } from '@rockpool/client-core/remote';
+import { type Channel, EngineServer, Guest } from '@rockpool/client-core/remote';
 
 export interface SharedEngine {
   readonly rockpool: Rockpool;
@@ -10,7 +10,7 @@ export interface SharedEngine {
 
 type Locks = Pick<LockManager, 'request'>;
 
-export class HostTab extends Host {
+export class EngineTab extends EngineServer {
   readonly asFile: (name: unknown) => Promise<File | undefined>;
 
   constructor({ rockpool, blobs }: SharedEngine, onChange: () => void) {

@@ -5,7 +5,7 @@ import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { logged } from '../log.ts';
 import { type Announcement, ENGINE_LOCK, TAB_CHANNEL, type TabMessage } from './messages.ts';
-import { GuestTab, HostTab, type SharedEngine } from './tab-links.ts';
+import { EngineTab, GuestTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
 
 /** A visible guest asks this often whether the host still answers. */
@@ -59,11 +59,11 @@ interface Term<Engine> {
 export class Tab<Engine extends TabEngine> {
   readonly #options: TabOptions<Engine>;
   readonly #channel = new BroadcastChannel(TAB_CHANNEL);
-  readonly #api: TabRockpool<HostTab | GuestTab>;
+  readonly #api: TabRockpool<EngineTab | GuestTab>;
   /** Runs unless this tab is the host. */
   #timer: ReturnType<typeof setInterval> | undefined;
   #state: TabState<Engine> = { kind: 'opening' };
-  #backend: HostTab | GuestTab | undefined;
+  #backend: EngineTab | GuestTab | undefined;
   #term: Term<Engine> | undefined;
   /** Set while this tab waits in line for the lock. */
   #waiting: AbortController | undefined;
@@ -97,7 +97,7 @@ export class Tab<Engine extends TabEngine> {
 
   /** The pools that visible tabs show. Only the host knows them. */
   seenPools(): readonly Id[] {
-    return this.#backend instanceof HostTab ? this.#backend.seenPools() : [];
+    return this.#backend instanceof EngineTab ? this.#backend.seenPools() : [];
   }
 
   /** Resolves when this tab runs the engine. */
@@ -178,7 +178,7 @@ export class Tab<Engine extends TabEngine> {
       const engine = await this.#options.start(() => this.#announce('alone'));
       if (term !== this.#term) return await engine.stop();
       term.engine = engine;
-      this.#use(new HostTab(engine, () => this.#update()));
+      this.#use(new EngineTab(engine, () => this.#update()));
       if (term.state === 'starting') this.#announce('open');
       term.started.resolve(engine);
     } catch (cause) {
@@ -209,43 +209,43 @@ export class Tab<Engine extends TabEngine> {
       if (message.type === 'host') this.#follow(message);
     } else if (message.type === 'ask') this.#announce(term.state);
     else if (message.type === 'join' && message.term === term.id && term.state === 'open') {
-      if (this.#backend instanceof HostTab)
+      if (this.#backend instanceof EngineTab)
         this.#backend.admitTab(message.link, this.#options.locks);
     }
   }
 
-  #follow(host: Announcement): void {
+  #follow(engineTab: Announcement): void {
     const { build, loadedMs, locks } = this.#options;
     this.#unanswered = 0;
-    if (host.state === 'alone') {
+    if (engineTab.state === 'alone') {
       this.#leaveLine();
       this.#use(undefined);
       this.#setState({ kind: 'elsewhere' });
       return;
     }
     this.#waitInLine();
-    if (host.build !== build && host.loadedMs < loadedMs) {
+    if (engineTab.build !== build && engineTab.loadedMs < loadedMs) {
       this.takeOver().catch(logged('This tab did not take the engine over.'));
       return;
     }
-    this.#hasMetNewerBuild ||= host.build !== build;
+    this.#hasMetNewerBuild ||= engineTab.build !== build;
     // Taking over would only end this page, with its attached files, and a new build is slow to start.
     if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
-    if (host.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
+    if (engineTab.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const guest = this.#backend;
-    if (guest instanceof GuestTab && guest.term === host.term && guest.check()) return;
-    const join = (link: string) => this.#post({ type: 'join', term: host.term, link });
+    if (guest instanceof GuestTab && guest.term === engineTab.term && guest.check()) return;
+    const join = (link: string) => this.#post({ type: 'join', term: engineTab.term, link });
     const onChange = () => this.#update();
-    const isOpen = host.state === 'open';
-    this.#use(isOpen ? new GuestTab({ term: host.term, locks, join, onChange }) : undefined);
+    const isOpen = engineTab.state === 'open';
+    this.#use(isOpen ? new GuestTab({ term: engineTab.term, locks, join, onChange }) : undefined);
   }
 
   #startWatching(): void {
-    this.#timer = setInterval(() => this.#watchHost(), ASK_MS);
+    this.#timer = setInterval(() => this.#watchEngineTab(), ASK_MS);
   }
 
   /** Checks that the host still answers, because phones suspend hidden tabs, which then keep the lock. */
-  #watchHost(): void {
+  #watchEngineTab(): void {
     if (!this.#options.isVisible()) {
       this.#unanswered = 0;
       return;
@@ -266,7 +266,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'host', protocol: TAB_PROTOCOL, term, build, loadedMs, state });
   }
 
-  #use(backend: HostTab | GuestTab | undefined): void {
+  #use(backend: EngineTab | GuestTab | undefined): void {
     this.#backend?.close();
     this.#backend = backend;
     this.#update();

@@ -9,7 +9,7 @@ export const SHARE_DELAY_MS = 600;
 /** For this long after that, the person counts as typing, and nothing replaces the text. */
 export const TYPING_MS = 4_000;
 
-export interface DraftSharingHost {
+export interface DraftSharingDeps {
   readonly userId: Id;
   readonly storage: PageStorage;
   readonly clock: Pick<Clock, 'after'>;
@@ -31,18 +31,18 @@ interface PoolState {
 }
 
 export class DraftSharing {
-  readonly #host: DraftSharingHost;
+  readonly #deps: DraftSharingDeps;
   readonly #pools = new Map<Id, PoolState>();
 
-  constructor(host: DraftSharingHost) {
-    this.#host = host;
+  constructor(deps: DraftSharingDeps) {
+    this.#deps = deps;
   }
 
   /** The person has changed, sent or deleted the text. */
   onEdited(poolId: Id): void {
     const state = this.#stateOf(poolId);
     state.edits += 1;
-    if (this.#host.textOf(poolId) === '') this.#shareAndWait(poolId);
+    if (this.#deps.textOf(poolId) === '') this.#shareAndWait(poolId);
     else this.#wait(poolId, SHARE_DELAY_MS, true);
   }
 
@@ -74,7 +74,7 @@ export class DraftSharing {
   #wait(poolId: Id, ms: number, thenShares: boolean): void {
     const state = this.#stateOf(poolId);
     state.wait?.cancel();
-    const cancel = this.#host.clock.after(ms, () => {
+    const cancel = this.#deps.clock.after(ms, () => {
       state.wait = undefined;
       if (thenShares) this.#shareAndWait(poolId);
       else this.#compare(poolId);
@@ -91,8 +91,8 @@ export class DraftSharing {
   async #share(poolId: Id): Promise<void> {
     const state = this.#stateOf(poolId);
     const { edits } = state;
-    const text = this.#host.textOf(poolId);
-    if (!(await this.#host.share(poolId, text)) || edits < state.sharedEdits) return;
+    const text = this.#deps.textOf(poolId);
+    if (!(await this.#deps.share(poolId, text)) || edits < state.sharedEdits) return;
     state.sharedEdits = edits;
     this.#agree(poolId, cleanLines(text));
   }
@@ -101,20 +101,20 @@ export class DraftSharing {
     const state = this.#stateOf(poolId);
     if (state.isCompared || state.wait !== undefined || state.edits > state.sharedEdits) return;
     state.isCompared = true;
-    const text = cleanLines(this.#host.textOf(poolId));
+    const text = cleanLines(this.#deps.textOf(poolId));
     if (text !== state.shared) {
-      if (text !== (this.#host.storage.getItem(this.#keyOf(poolId)) ?? '')) {
+      if (text !== (this.#deps.storage.getItem(this.#keyOf(poolId)) ?? '')) {
         state.edits += 1;
         void this.#share(poolId);
         return;
       }
-      this.#host.replaceText(poolId, state.shared);
+      this.#deps.replaceText(poolId, state.shared);
     }
     this.#agree(poolId, state.shared);
   }
 
   #agree(poolId: Id, draft: string): void {
-    const { storage } = this.#host;
+    const { storage } = this.#deps;
     const key = this.#keyOf(poolId);
     if (draft === (storage.getItem(key) ?? '')) return;
     storage.removeItem(key);
@@ -126,7 +126,7 @@ export class DraftSharing {
   }
 
   #keyOf(poolId: Id): string {
-    return `rockpool-agreed-draft/${this.#host.userId}/${poolId}`;
+    return `rockpool-agreed-draft/${this.#deps.userId}/${poolId}`;
   }
 
   #stateOf(poolId: Id): PoolState {

@@ -10,13 +10,13 @@ import { type TagOffer, tagOffers } from './tag-offers.ts';
 import { t } from './texts.ts';
 import './tag-list.css';
 
-export function useTagList(host: {
+export function useTagList(deps: {
   readonly field: RefObject<HTMLTextAreaElement | null>;
   readonly text: string;
   readonly members: readonly MemberView[];
   readonly onChoose: (text: string, userId: Id | undefined) => void;
 }) {
-  const { field, text, members } = host;
+  const { field, text, members } = deps;
   const id = useId();
   /** Undefined while the list is closed: it opens by typing only. */
   const [caret, setCaret] = useState<number>();
@@ -29,7 +29,7 @@ export function useTagList(host: {
   const choose = ({ name, member }: TagOffer) => {
     const before = `${text.slice(0, start)}@${name} `;
     flushSync(() => {
-      host.onChoose(before + text.slice(caret).replace(/^ /, ''), member?.userId);
+      deps.onChoose(before + text.slice(caret).replace(/^ /, ''), member?.userId);
       close();
     });
     field.current?.setSelectionRange(before.length, before.length);

@@ -15,7 +15,7 @@ import { openDialog, places } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import type { Draft } from '../composer/draft.ts';
-import type { ActionHost, PopupProps } from '../feature.ts';
+import type { ActionDeps, PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import { useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
@@ -47,7 +47,7 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
     const timer = setTimeout(() => setNotice(undefined), NOTICE_MS[notice.tone]);
     return () => clearTimeout(timer);
   }, [notice]);
-  const tell: ActionHost['tell'] = (tone, text) => setNotice({ id: 0, tone, text });
+  const tell: ActionDeps['tell'] = (tone, text) => setNotice({ id: 0, tone, text });
 
   const run = useRun({ poolId: pool.id, draft, tell }, setPopup);
   const latestRun = useRef(run);
@@ -88,12 +88,12 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
 }
 
 function useRun(
-  { poolId, draft: drawn, tell }: Pick<ActionHost, 'poolId' | 'draft' | 'tell'>,
+  { poolId, draft: drawn, tell }: Pick<ActionDeps, 'poolId' | 'draft' | 'tell'>,
   setPopup: (popup: OpenPopup | undefined) => void,
 ): MessageContextValue['run'] {
   const { rockpool, blobs } = useServices();
   const { messageActions } = useSlots();
-  const succeeds: ActionHost['succeeds'] = async (action) => {
+  const succeeds: ActionDeps['succeeds'] = async (action) => {
     const result = await action.catch(failedUnexpectedly);
     if (!result.ok)
       tell('bad', `${fromEngine(result.error, 'message')} ${fromEngine(result.error, 'remedy')}`);
@@ -101,7 +101,7 @@ function useRun(
   };
   // The list is not drawn again for a key.
   const currentDraft = () => drawn.to(drawn.whisperTo);
-  const compose: ActionHost['compose'] = (change) => {
+  const compose: ActionDeps['compose'] = (change) => {
     const { edit } = currentDraft();
     // The change would discard the edit.
     if (edit?.text !== edit?.original) tell('bad', t('editUnsaved'));
@@ -111,7 +111,7 @@ function useRun(
   return (action, entry, opener) => {
     // An open menu must return the focus before anything else takes it.
     flushSync(() => setPopup(undefined));
-    const open: ActionHost['open'] = (Popup) => {
+    const open: ActionDeps['open'] = (Popup) => {
       // From the menu, the focus has returned to the button that opened it.
       const beside = (opener ?? document.activeElement)?.getBoundingClientRect();
       // The focus returns to this button, because the others of a row go away with the pointer.

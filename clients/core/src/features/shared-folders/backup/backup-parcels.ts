@@ -136,7 +136,7 @@ export class BackupParcels implements RecordReader {
    * stream without a record proves nothing by itself, because its upload may have been interrupted.
    */
   awaitedAccounts(): readonly Bytes[] {
-    const [{ logs, members, host }, { parts, visit }] = [this.#room, this.#backup];
+    const [{ logs, members, deps }, { parts, visit }] = [this.#room, this.#backup];
     const short = new Set(parts.fetcher.shortLogs().map(deviceOf));
     if (short.size === 0 && !parts.index.hasLocked) return [];
     // A log that is here may still lack its end, as one that came in a welcome does.
@@ -146,7 +146,7 @@ export class BackupParcels implements RecordReader {
         .filter((it) => logs.isSecond(it))
         .map(deviceOf),
     );
-    const nowMs = host.session.nowMs();
+    const nowMs = deps.session.nowMs();
     // The log of a removed device may never come, so the wait for it has an end.
     const mayCome = (device: string) =>
       members.deviceInUse(device, nowMs) !== undefined ||
@@ -220,7 +220,7 @@ export class BackupParcels implements RecordReader {
   }
 
   begin(earlier?: Upload): Upload {
-    const { random } = this.#room.host.platform;
+    const { random } = this.#room.deps.platform;
     const name = concatBytes(this.#namePrefix, random.bytes(RANDOM_BYTES));
     const upload = earlier ?? { name, secret: random.bytes(SECRET_BYTES) };
     this.#begun.add(toHex(upload.name));
@@ -234,10 +234,10 @@ export class BackupParcels implements RecordReader {
 
   /** The record comes last, so it never names a parcel that was not whole. */
   async send(folder: string, upload: Upload, file: ReturnType<typeof packParcel>): Promise<void> {
-    const { self, host } = this.#room;
+    const { self, deps } = this.#room;
     const named = { ...upload, head: file.head.length, size: file.size };
     await this.streams.put({ ...named, account: self.user[1] }, file);
-    const hash = await host.platform.crypto.sha256(file.head);
+    const hash = await deps.platform.crypto.sha256(file.head);
     await this.#room.writeSecond('backupParcel', { v: 1, folder: bytesOf(folder), hash, ...named });
   }
 
@@ -276,7 +276,7 @@ export class BackupParcels implements RecordReader {
   #ended(): readonly BackupParcel[] {
     if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
       return [];
-    const beforeMs = this.#room.host.session.nowMs() - IN_BACKUP.endedMs;
+    const beforeMs = this.#room.deps.session.nowMs() - IN_BACKUP.endedMs;
     return [...this.#known.values()].filter(
       (it) => (this.#records.backupEndedMs(it.folder) ?? Infinity) < beforeMs && this.mayDrop(it),
     );

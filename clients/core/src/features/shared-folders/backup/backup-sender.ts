@@ -16,7 +16,7 @@ import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import { type ParcelContent, packParcel, unpackParcel } from '../parcel-file.ts';
 import { BackupDebts } from './backup-debts.ts';
 import type { BackupParcel, Upload } from './backup-parcels.ts';
-import type { BackupHost, Copy } from './copy.ts';
+import type { BackupDeps, Copy } from './copy.ts';
 import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
 
@@ -30,7 +30,7 @@ export const begunShape = map({
 
 export class BackupSender {
   readonly debts: BackupDebts;
-  readonly #host: BackupHost;
+  readonly #deps: BackupDeps;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   /** It outlasts a failure of the network, so that a long upload goes on where it has stopped. */
@@ -43,11 +43,11 @@ export class BackupSender {
   /** The small parcels that the last tidying has left. */
   #smallCount = 0;
 
-  constructor(host: BackupHost, stored: StoredFolder, copy: Copy) {
-    this.#host = host;
+  constructor(deps: BackupDeps, stored: StoredFolder, copy: Copy) {
+    this.#deps = deps;
     this.#stored = stored;
     this.#copy = copy;
-    this.debts = new BackupDebts(host.backup, stored, copy);
+    this.debts = new BackupDebts(deps.backup, stored, copy);
   }
 
   get isUploading(): boolean {
@@ -56,7 +56,7 @@ export class BackupSender {
 
   /** Whether the backup has refused something for lack of room. */
   get isRefused(): boolean {
-    return this.#host.room.scope.nowMs() < this.#fullUntilMs || this.#host.backup.isFull;
+    return this.#deps.room.scope.nowMs() < this.#fullUntilMs || this.#deps.backup.isFull;
   }
 
   /** Sends one parcel. False if none is due. Other devices may have filled the backup, and so it looks first. */
@@ -69,7 +69,7 @@ export class BackupSender {
       await look();
       const { batches, files, isFull } = debts.pack(due(), this.#usualBytes);
       if (batches.length + files.size === 0) return false;
-      const nowMs = Math.floor(this.#host.room.host.session.nowMs());
+      const nowMs = Math.floor(this.#deps.room.deps.session.nowMs());
       this.#copy.onSending?.(isFull);
       this.#begin({ batches, files, times: batches.map(() => nowMs), get: this.#copy.get });
       this.#remember();
@@ -79,7 +79,7 @@ export class BackupSender {
 
   /** Resolves with whether it has changed anything. `isShort`: something has no room. */
   async tidy(isShort: boolean, look: () => Promise<void>): Promise<boolean> {
-    const [{ backup, room }, stored] = [this.#host, this.#stored];
+    const [{ backup, room }, stored] = [this.#deps, this.#stored];
     const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
     const isDue =
       room.scope.nowMs() >= this.#tidiedMs + (isShort ? IN_BACKUP.lookMs : IN_BACKUP.tidyMs) ||
@@ -96,7 +96,7 @@ export class BackupSender {
       return head ? [[it, head] as const] : [];
     });
     if (parcels.length < listed.length || !isSettled()) return false;
-    const nowMs = room.host.session.nowMs();
+    const nowMs = room.deps.session.nowMs();
     const { needless, successor } = await planTidying({
       ...{ stored, parcels: parcels.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
       inUse: itemsOf(this.#copy.index),
@@ -118,13 +118,13 @@ export class BackupSender {
   }
 
   close(): void {
-    if (this.#begun) this.#host.backup.giveUp(this.#begun.upload);
+    if (this.#begun) this.#deps.backup.giveUp(this.#begun.upload);
     this.#begun = undefined;
   }
 
   /** The parcels that the backup has lost, and of which others have all that the folder needs. The rest may come back. */
   #replacedLost(): readonly BackupParcel[] {
-    const [{ backup }, stored] = [this.#host, this.#stored];
+    const [{ backup }, stored] = [this.#deps, this.#stored];
     const lost = stored.all().filter((it) => stored.isLost(it) && backup.mayDrop(it));
     if (lost.length === 0) return [];
     const [inUse, there] = [itemsOf(this.#copy.index), stored.items()];
@@ -135,7 +135,7 @@ export class BackupSender {
   }
 
   #begin(content: ParcelContent, earlier?: Upload): void {
-    this.#begun = { upload: this.#host.backup.begin(earlier), content };
+    this.#begun = { upload: this.#deps.backup.begin(earlier), content };
   }
 
   /** A laptop on a slow line would never finish a film if each start began it again. */
@@ -178,7 +178,7 @@ export class BackupSender {
 
   /** False if the backup has no room for it. */
   async #send(): Promise<boolean> {
-    const [{ backup, room }, begun] = [this.#host, this.#begun];
+    const [{ backup, room }, begun] = [this.#deps, this.#begun];
     if (begun === undefined) return false;
     const file = packParcel(begun.content);
     try {

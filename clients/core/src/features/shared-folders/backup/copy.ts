@@ -9,7 +9,7 @@ import type { FolderRecords } from '../folder-records.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { BackupParcels } from './backup-parcels.ts';
 
-export interface BackupHost {
+export interface BackupDeps {
   readonly room: Room;
   readonly records: FolderRecords;
   readonly backup: BackupParcels;

@@ -7,7 +7,7 @@ import { isWriter } from '../batch-rules.ts';
 import { IN_BACKUP } from '../limits.ts';
 import type { BackupParcel } from './backup-parcels.ts';
 import { BackupSender } from './backup-sender.ts';
-import type { BackupHost, Copy } from './copy.ts';
+import type { BackupDeps, Copy } from './copy.ts';
 import { StoredFolder } from './stored-folder.ts';
 
 export interface FolderBackupState {
@@ -23,7 +23,7 @@ type Work = 'read' | 'write';
 
 export class FolderBackup {
   readonly stored: StoredFolder;
-  readonly #host: BackupHost;
+  readonly #deps: BackupDeps;
   readonly #copy: Copy;
   readonly #sender: BackupSender;
   /** A long upload must not hold up the changes of others. */
@@ -37,11 +37,11 @@ export class FolderBackup {
   /** The parts of the state that change without an upload or a look, as the copy has last heard of them. */
   #told = '';
 
-  constructor(host: BackupHost, copy: Copy) {
-    this.#host = host;
+  constructor(deps: BackupDeps, copy: Copy) {
+    this.#deps = deps;
     this.#copy = copy;
-    this.stored = new StoredFolder(host.room, host.backup, copy);
-    this.#sender = new BackupSender(host, this.stored, copy);
+    this.stored = new StoredFolder(deps.room, deps.backup, copy);
+    this.#sender = new BackupSender(deps, this.stored, copy);
     this.#tasks = {
       read: this.#task('read', () => this.#read()),
       write: this.#task('write', () => this.#write()),
@@ -49,11 +49,11 @@ export class FolderBackup {
   }
 
   get isOn(): boolean {
-    return this.#host.records.isBackedUp(this.#copy.id);
+    return this.#deps.records.isBackedUp(this.#copy.id);
   }
 
   get reading(): FolderBackupState['reading'] {
-    const [{ records, room }, { stored }] = [this.#host, this];
+    const [{ records, room }, { stored }] = [this.#deps, this];
     if (!this.#knowsAll || !this.#isReachable) return 'coming';
     const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
     const mayCome = (it: BackupParcel) =>
@@ -116,7 +116,7 @@ export class FolderBackup {
 
   /** Whoever uses the result must check its hash. Undefined if the backup lacks the part, or does not answer. */
   async get(hash: string, part: number): Promise<Bytes | undefined> {
-    if (!this.#host.backup.isOn) return undefined;
+    if (!this.#deps.backup.isOn) return undefined;
     try {
       const content = await this.stored.get(hash, part);
       // The listing tells a computer what to upload again.
@@ -138,17 +138,17 @@ export class FolderBackup {
 
   get #mayWrite(): boolean {
     const { topic, definition } = this.#copy;
-    return this.#host.records.mayWrite && isWriter(topic, definition, this.#host.room.deviceId);
+    return this.#deps.records.mayWrite && isWriter(topic, definition, this.#deps.room.deviceId);
   }
 
   get #isReachable(): boolean {
     const isDown = (cause: unknown) => cause instanceof NotNow && cause.reason !== 'later';
-    return this.#host.backup.isReachable && ![...this.#failing.values()].some(isDown);
+    return this.#deps.backup.isReachable && ![...this.#failing.values()].some(isDown);
   }
 
   /** Whether it has a listing, and has tried each parcel that the pool's records name. */
   get #knowsAll(): boolean {
-    const isListed = this.#nextLookMs !== undefined && this.#host.backup.isRead;
+    const isListed = this.#nextLookMs !== undefined && this.#deps.backup.isRead;
     return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
   }
 
@@ -162,7 +162,7 @@ export class FolderBackup {
   }
 
   #task(name: Work, work: () => Promise<void>): Task {
-    return new Task(this.#host.room.scope, async () => {
+    return new Task(this.#deps.room.scope, async () => {
       if (this.#isClosed || !this.isOn) return void this.#failing.delete(name);
       try {
         await work();
@@ -176,18 +176,18 @@ export class FolderBackup {
   }
 
   #lookWithin(delayMs: number): void {
-    const atMs = this.#host.room.scope.nowMs() + delayMs;
+    const atMs = this.#deps.room.scope.nowMs() + delayMs;
     if (this.#nextLookMs !== undefined) this.#nextLookMs = Math.min(this.#nextLookMs, atMs);
     this.#tasks.read.runAfter(delayMs);
   }
 
   readonly #look = async (): Promise<void> => {
-    await this.#host.backup.look();
-    this.#nextLookMs = this.#host.room.scope.nowMs() + IN_BACKUP.lookMs;
+    await this.#deps.backup.look();
+    this.#nextLookMs = this.#deps.room.scope.nowMs() + IN_BACKUP.lookMs;
   };
 
   async #read(): Promise<void> {
-    const [{ backup, room }, { stored }] = [this.#host, this];
+    const [{ backup, room }, { stored }] = [this.#deps, this];
     await stored.load();
     if (!backup.isReachable) this.#nextLookMs = undefined;
     if (!backup.isReachable || !this.#copy.mayWork('read')) return;
@@ -203,12 +203,12 @@ export class FolderBackup {
   }
 
   async #write(): Promise<void> {
-    const [sender, { write }, { scope }] = [this.#sender, this.#tasks, this.#host.room];
+    const [sender, { write }, { scope }] = [this.#sender, this.#tasks, this.#deps.room];
     const may = (work: 'send' | 'tidy') =>
       !this.#isClosed &&
       this.isOn &&
       this.#mayWrite &&
-      this.#host.backup.isReachable &&
+      this.#deps.backup.isReachable &&
       this.#knowsAll &&
       this.#copy.mayWork(work);
     while (may('send') && (await sender.sendDue(this.#look))) this.#copy.onChanged(false);
@@ -218,7 +218,7 @@ export class FolderBackup {
     if (isShort) this.#lookWithin(IN_BACKUP.pauseMs);
     const unnamed = sender.debts.unnamed();
     const isUnnamed = unnamed.length > 0;
-    this.#host.backup.lookForRecords(unnamed);
+    this.#deps.backup.lookForRecords(unnamed);
     // A member from whom the history is hidden may not see the records of others for a day.
     this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
     const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;

@@ -48,7 +48,7 @@ export class SealedParcels {
   constructor(room: Room, box: Box) {
     this.#room = room;
     this.#box = box;
-    this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
+    this.#pace = new Pace(room.deps.platform.clock, PUT_BLOCKS_MAX);
   }
 
   /** Whether the last listing has all its items. */
@@ -75,7 +75,7 @@ export class SealedParcels {
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
       items = [];
-      await this.#room.host.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
+      await this.#room.deps.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
       await this.#pace.time(() => this.#box.put(some));
     }
   }
@@ -130,7 +130,7 @@ export class SealedParcels {
   }
 
   async #fetch(wanted: readonly Wanted[]): Promise<void> {
-    const { transferLimits } = this.#room.host.platform;
+    const { transferLimits } = this.#room.deps.platform;
     await transferLimits?.turn(
       'down',
       wanted.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -150,7 +150,7 @@ export class SealedParcels {
   }
 
   async #ask(wanted: readonly Wanted[]) {
-    const { platform, session } = this.#room.host;
+    const { platform, session } = this.#room.deps;
     for (const pauseMs of READ_PAUSES_MS) {
       try {
         return await this.#box.read(wanted);
@@ -163,7 +163,7 @@ export class SealedParcels {
   }
 
   #cipher({ name, secret }: SealedParcel): Cipher {
-    const cipher = this.#ciphers.get(secret) ?? new Cipher(this.#room.host.platform, name, secret);
+    const cipher = this.#ciphers.get(secret) ?? new Cipher(this.#room.deps.platform, name, secret);
     this.#ciphers.set(secret, cipher);
     return cipher;
   }

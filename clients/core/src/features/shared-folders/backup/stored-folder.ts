@@ -232,7 +232,7 @@ export class StoredFolder {
   }
 
   async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {
-    const [copy, { platform, session }] = [this.#copy, this.#room.host];
+    const [copy, { platform, session }] = [this.#copy, this.#room.deps];
     if (!head || !equalBytes(await platform.crypto.sha256(head), parcel.hash)) return false;
     const { batches, times } = await this.unpack(parcel, head);
     // [FOLD-24] The record has fixed the batches while its author was a writer.

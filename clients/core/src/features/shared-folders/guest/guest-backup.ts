@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../../base/store/row-keys.ts';
-import type { BackupHost } from '../backup/copy.ts';
+import type { BackupDeps } from '../backup/copy.ts';
 import { FolderBackup } from '../backup/folder-backup.ts';
 import { decoded } from '../batch-rules.ts';
 import type { ParcelContent } from '../parcel-file.ts';
@@ -10,7 +10,7 @@ import type { Parcel, Parcels } from '../parcels.ts';
 import type { GuestIndex } from './guest-index.ts';
 import type { GuestTopic } from './guest-topic.ts';
 
-export interface GuestHost extends BackupHost {
+export interface GuestDeps extends BackupDeps {
   readonly topic: GuestTopic;
   readonly parcels: Parcels;
   onChanged(): void;
@@ -24,7 +24,7 @@ class OwnParcels {
   readonly files = new Map<string, ParcelContent>();
 
   /** Resolves with whether they have changed. */
-  async read({ parcels }: GuestHost, guest: GuestIndex): Promise<boolean> {
+  async read({ parcels }: GuestDeps, guest: GuestIndex): Promise<boolean> {
     const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
     const before = [...this.contents.keys()];
     for (const parcel of own.filter((it) => !this.contents.has(it))) {
@@ -49,20 +49,20 @@ class OwnParcels {
 }
 
 export class GuestBackup extends FolderBackup {
-  readonly #host: GuestHost;
+  readonly #deps: GuestDeps;
   readonly #guest: GuestIndex;
   readonly #own: OwnParcels;
 
-  constructor(host: GuestHost, guest: GuestIndex) {
-    const { room, records, topic } = host;
-    const { platform, writer } = room.host;
+  constructor(deps: GuestDeps, guest: GuestIndex) {
+    const { room, records, topic } = deps;
+    const { platform, writer } = room.deps;
     const [prefix, own] = [rowKeys.folderHeads(room.ref[1], guest.id), new OwnParcels()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
       (this.state()?.trouble === 'noRoom' ||
         !records.computersOf(guest.id).some((it) => it.writes));
-    super(host, {
-      ...{ id: guest.id, definition: guest.definition, index: guest.index, topic: topic.host },
+    super(deps, {
+      ...{ id: guest.id, definition: guest.definition, index: guest.index, topic: topic.deps },
       heads: {
         list: async () => {
           await writer.settled();
@@ -86,9 +86,9 @@ export class GuestBackup extends FolderBackup {
       // Content may be owed for the batch of a later rename.
       due: (ids) => [...new Set([...own.batches.keys(), ...ids])].filter((it) => ids.has(it)),
       mayWork: (work) => work !== 'tidy' || mayTidy(),
-      onChanged: host.onChanged,
+      onChanged: deps.onChanged,
     });
-    this.#host = host;
+    this.#deps = deps;
     this.#guest = guest;
     this.#own = own;
   }
@@ -96,7 +96,7 @@ export class GuestBackup extends FolderBackup {
   /** Must not run twice at once. */
   async update(): Promise<void> {
     if (!this.isOn) return;
-    if (await this.#own.read(this.#host, this.#guest)) this.#host.onChanged();
+    if (await this.#own.read(this.#deps, this.#guest)) this.#deps.onChanged();
     this.check();
   }
 

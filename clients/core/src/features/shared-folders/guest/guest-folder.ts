@@ -60,7 +60,7 @@ import {
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel } from '../parcels.ts';
 import { type GetPart, hashed, PartMissing, readerOf } from './file-content.ts';
-import { GuestBackup, type GuestHost } from './guest-backup.ts';
+import { GuestBackup, type GuestDeps } from './guest-backup.ts';
 import { GuestIndex } from './guest-index.ts';
 import { LeftParcels } from './left-parcels.ts';
 
@@ -78,7 +78,7 @@ export class GuestFolder {
   readonly guest: GuestIndex;
   readonly left: LeftParcels;
   readonly backup: GuestBackup;
-  readonly #host: GuestHost;
+  readonly #deps: GuestDeps;
   /** Each change must see the one before, or two files could get one name. */
   readonly #changes = new Turns();
   /** Deleted files of which a computer has sent a part. */
@@ -87,25 +87,25 @@ export class GuestFolder {
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [revision: number, there: object] | undefined;
 
-  private constructor(host: GuestHost, id: string, definition: FolderDefinition) {
-    const { room, topic } = host;
-    this.#host = host;
+  private constructor(deps: GuestDeps, id: string, definition: FolderDefinition) {
+    const { room, topic } = deps;
+    this.#deps = deps;
     this.guest = new GuestIndex(id, definition, {
-      topic: topic.host,
+      topic: topic.deps,
       after: (delayMs, run) => room.scope.after(delayMs, run),
       onBatch: (batch, bytes) =>
-        room.host.writer.putUnawaited(rowKeys.folderBatches(room.ref[1], id) + batch, bytes),
+        room.deps.writer.putUnawaited(rowKeys.folderBatches(room.ref[1], id) + batch, bytes),
       onChanged: room.changed,
     });
-    this.left = new LeftParcels(this.guest, topic, host.parcels);
-    this.backup = new GuestBackup(host, this.guest);
+    this.left = new LeftParcels(this.guest, topic, deps.parcels);
+    this.backup = new GuestBackup(deps, this.guest);
   }
 
-  static async open(host: GuestHost, id: string, definition: FolderDefinition) {
-    const { room, topic, parcels } = host;
-    const folder = new GuestFolder(host, id, definition);
+  static async open(deps: GuestDeps, id: string, definition: FolderDefinition) {
+    const { room, topic, parcels } = deps;
+    const folder = new GuestFolder(deps, id, definition);
     const prefix = rowKeys.folderBatches(room.ref[1], id);
-    for (const [key, bytes] of await room.host.platform.store.list(prefix))
+    for (const [key, bytes] of await room.deps.platform.store.list(prefix))
       folder.guest.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
     // The page may have stopped between a parcel and the rows of its batches.
     for (const parcel of folder.#waiting()) {
@@ -127,7 +127,7 @@ export class GuestFolder {
    * would hide the versions that exist.
    */
   get isOutlived(): boolean {
-    const [{ guest, backup }, { records, parcels }] = [this, this.#host];
+    const [{ guest, backup }, { records, parcels }] = [this, this.#deps];
     if (!backup.isOn || backup.reading !== 'done' || guest.isPartial) return false;
     if (!guest.isCurrent && records.computersOf(guest.id).length > 0) return false;
     const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
@@ -147,20 +147,20 @@ export class GuestFolder {
 
   /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */
   async keepOutranked(): Promise<void> {
-    const [{ topic, room }, { id, index, revision }] = [this.#host, this.guest];
+    const [{ topic, room }, { id, index, revision }] = [this.#deps, this.guest];
     if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
       return;
     const there = this.backup.stored.items();
     if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
     this.#searched = [revision, there];
-    await room.host.writer.settled();
+    await room.deps.writer.settled();
     for (const file of await this.backup.stored.outranked()) {
-      const batch = await room.host.platform.store.get(
+      const batch = await room.deps.platform.store.get(
         rowKeys.folderBatches(room.ref[1], id) + file.batch,
       );
       const origin = originOf(
         file,
-        topic.host.describe(batch ? decoded(batch).author : room.deviceId),
+        topic.deps.describe(batch ? decoded(batch).author : room.deviceId),
       );
       await this.#change((writer) => {
         const [to] = index.versions(file.path).includes(file)
@@ -172,7 +172,7 @@ export class GuestFolder {
   }
 
   async readLeft(): Promise<void> {
-    if (await this.left.read()) this.#host.room.changed();
+    if (await this.left.read()) this.#deps.room.changed();
   }
 
   list({ path = '', words = '', link, count }: GuestListing): GuestPage {
@@ -189,7 +189,7 @@ export class GuestFolder {
     const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];
     const isLacked = ({ size, data, batch }: Version) =>
       size > 0 && !there.has(data) && !waiting.has(batch);
-    const isAlone = !isFetching && this.#host.topic.computersOf(this.guest.id).length === 0;
+    const isAlone = !isFetching && this.#deps.topic.computersOf(this.guest.id).length === 0;
     const left = this.left.contents();
     const marked = (plain: GuestRow): GuestRow => {
       const [version] = index.versions(plain.path);
@@ -216,7 +216,7 @@ export class GuestFolder {
     if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
     const file = isEarlier ? await this.#savedBefore(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
-    const { crypto } = this.#host.room.host.platform;
+    const { crypto } = this.#deps.room.deps.platform;
     const own = await this.#parcelHolders(file.data);
     try {
       const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
@@ -233,7 +233,7 @@ export class GuestFolder {
     modifiedMs: number | undefined,
     ifTaken: IfTaken = 'keepBoth',
   ): Acted<'isThere' | undefined> {
-    const { platform, session } = this.#host.room.host;
+    const { platform, session } = this.#deps.room.deps;
     const { size } = source;
     const { data, get } = await hashed(platform.crypto, source);
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
@@ -281,9 +281,9 @@ export class GuestFolder {
 
   /** A file that still waits is not sent any more. Its deletion goes all the same, because a computer may have seen the file. */
   async delete(path: string): Acted {
-    const [{ index }, { parcels }] = [this.guest, this.#host];
+    const [{ index }, { parcels }] = [this.guest, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
-    const nowMs = Math.floor(this.#host.room.host.session.nowMs());
+    const nowMs = Math.floor(this.#deps.room.deps.session.nowMs());
     const deleted = await this.#change((writer) => deleting(index, path, writer, nowMs));
     if (!deleted.ok) return deleted;
     for (const { data } of versionsIn(index, '')) hashes.delete(data);
@@ -298,7 +298,7 @@ export class GuestFolder {
   async listDeleted(path: string | undefined): Acted<readonly GuestDeletion[]> {
     const { deleted } = this.guest;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
-    const isConnected = this.#host.topic.linksOf(this.guest.id).length > 0;
+    const isConnected = this.#deps.topic.linksOf(this.guest.id).length > 0;
     const contents = await this.#contents();
     const listing = found.slice(0, DELETIONS_LISTED_MAX).map(async (deletion) => {
       const files = deletion.versions.filter(({ size }) => size > 0);
@@ -398,7 +398,7 @@ export class GuestFolder {
   }
 
   async #isBinned(version: Version): Promise<boolean> {
-    const { crypto } = this.#host.room.host.platform;
+    const { crypto } = this.#deps.room.deps.platform;
     try {
       await readerOf(crypto, version, () => this.#holders(version.data, []));
       this.#binned.add(version);
@@ -411,7 +411,7 @@ export class GuestFolder {
 
   /** The parcels that are on this device. */
   async #contents(): Promise<readonly ParcelContent[]> {
-    const own = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
+    const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
     return [...own.flatMap((it) => it ?? []), ...this.left.contents()];
   }
 
@@ -419,14 +419,14 @@ export class GuestFolder {
     changesBy: (writer: number) => readonly FolderChange[] | keyof typeof REFUSALS,
     carried: Carried = { files: new Map(), get: async () => undefined },
   ): Acted {
-    const { room, topic, parcels } = this.#host;
+    const { room, topic, parcels } = this.#deps;
     return this.#changes.run(async () => {
-      const drawn = room.host.platform.random.bytes(4);
+      const drawn = room.deps.platform.random.bytes(4);
       const changes = changesBy(drawn.reduce((number, byte) => number * 256 + byte, 0));
       if (typeof changes === 'string') return failed(REFUSALS[changes]);
       const groups = inBatches(changes);
       const batches = await Promise.all(
-        groups.map((it) => signedBatch(topic.host, this.guest.id, encodeFolderChanges(it))),
+        groups.map((it) => signedBatch(topic.deps, this.guest.id, encodeFolderChanges(it))),
       );
       if (!fitsParcel(batches)) return failed('FOLDER_CHANGE_TOO_LARGE');
       if (batches.length > 0) await parcels.send(this.guest.id, { ...carried, batches });
@@ -443,7 +443,7 @@ export class GuestFolder {
   }
 
   #waiting(): readonly Parcel[] {
-    return this.#host.parcels.untaken(this.guest.id);
+    return this.#deps.parcels.untaken(this.guest.id);
   }
 
   #waitingBatches(): ReadonlySet<string> {
@@ -451,7 +451,7 @@ export class GuestFolder {
   }
 
   async #parcelHolders(hash: string): Promise<readonly GetPart[]> {
-    const own = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
+    const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
     const find = () => [...own, ...this.left.contents()].find((it) => it?.files.has(hash));
     const isComing = () => this.left.isFetching || this.#isReadingBackup;
     const isFound = () => find() || this.backup.stored.items().has(hash) || this.guest.isCurrent;
@@ -462,7 +462,7 @@ export class GuestFolder {
   }
 
   async #holders(hash: string, own: readonly GetPart[]): Promise<readonly GetPart[]> {
-    const [{ topic }, { id }] = [this.#host, this.guest];
+    const [{ topic }, { id }] = [this.#deps, this.guest];
     const isComing = () => topic.linksOf(id).length === 0 && topic.computersOf(id).length > 0;
     const isSaved = this.backup.stored.items().has(hash);
     if (own.length === 0 && !isSaved) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
@@ -473,7 +473,7 @@ export class GuestFolder {
   }
 
   async #waitWhile(holds: () => boolean, msMax: number): Promise<void> {
-    const { clock } = this.#host.room.host.platform;
+    const { clock } = this.#deps.room.deps.platform;
     for (let ms = 0; holds() && ms < msMax; ms += POLL_MS)
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
   }

@@ -23,7 +23,7 @@ export interface ComputerLink {
   send(frame: FolderFrame): void;
 }
 
-export interface GuestIndexHost {
+export interface GuestIndexDeps {
   readonly topic: Parameters<typeof acceptedChanges>[0];
   readonly after: Clock['after'];
   /** A batch has come or, without bytes, is needed no more. */
@@ -43,7 +43,7 @@ export class GuestIndex {
   /** Some of them are missing here: the folder is too large, or they could not be fetched or verified. */
   isPartial = false;
   link: ComputerLink | undefined;
-  readonly #host: GuestIndexHost;
+  readonly #deps: GuestIndexDeps;
   readonly #batches = new Set<string>();
   /** Those of them that are kept only for the last version of a deleted path. */
   readonly #replaced = new Set<string>();
@@ -55,10 +55,10 @@ export class GuestIndex {
   #againMs = LIST_AGAIN_MS.first;
   #cancelAgain: (() => void) | undefined;
 
-  constructor(id: string, definition: FolderDefinition, host: GuestIndexHost) {
+  constructor(id: string, definition: FolderDefinition, deps: GuestIndexDeps) {
     this.id = id;
     this.definition = definition;
-    this.#host = host;
+    this.#deps = deps;
   }
 
   get hasRoom(): boolean {
@@ -76,7 +76,7 @@ export class GuestIndex {
     this.link = link;
     this.isCurrent = false;
     this.#listAll();
-    this.#host.onChanged?.();
+    this.#deps.onChanged?.();
   }
 
   /** For a batch whose signature is verified. */
@@ -84,14 +84,14 @@ export class GuestIndex {
     const id = storedId ?? toHex(sha256Bytes(bytes));
     if (this.#batches.has(id)) return;
     this.#batches.add(id);
-    if (storedId === undefined) this.#host.onBatch?.(id, bytes);
+    if (storedId === undefined) this.#deps.onBatch?.(id, bytes);
     else this.#unlisted.add(id);
     const { unused, released } = this.deleted.add(id, changes);
     for (const batch of unused) this.#replaced.add(batch);
     for (const batch of [...unused, ...released]) {
       if (this.deleted.needs(batch) || !this.#replaced.delete(batch)) continue;
       this.#batches.delete(batch);
-      this.#host.onBatch?.(batch, undefined);
+      this.#deps.onBatch?.(batch, undefined);
     }
     this.revision++;
   }
@@ -107,14 +107,14 @@ export class GuestIndex {
       this.#list(frame.upTo, frame.hasMore);
       if (frame.hasMore === 0) this.#onListed();
     }
-    this.#host.onChanged?.();
+    this.#deps.onChanged?.();
   }
 
   #onListed(): void {
     this.isCurrent = true;
     this.isPartial = this.#hasMissed;
     if (!this.#hasMissed || !this.hasRoom) return;
-    this.#cancelAgain ??= this.#host.after(this.#againMs, () => this.#listAll());
+    this.#cancelAgain ??= this.#deps.after(this.#againMs, () => this.#listAll());
     this.#againMs = Math.min(2 * this.#againMs, LIST_AGAIN_MS.longest);
   }
 
@@ -137,7 +137,7 @@ export class GuestIndex {
     // The computer has dropped it for newer batches, which it lists next.
     if (bytes?.length === 0) return;
     const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && this.hasRoom;
-    const changes = isValid ? await acceptedChanges(this.#host.topic, this, device, bytes) : 'lost';
+    const changes = isValid ? await acceptedChanges(this.#deps.topic, this, device, bytes) : 'lost';
     if (typeof changes === 'string') this.#hasMissed = true;
     else if (bytes && changes) this.add(bytes, changes);
   }

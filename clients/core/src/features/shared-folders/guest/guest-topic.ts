@@ -9,7 +9,7 @@ import {
   readKnownFolders,
 } from '@rockpool/protocol/live';
 import type { LivePeer, Topic } from '../../../pool/live/topic.ts';
-import type { ProgramTopicHost } from '../../program-topics/api.ts';
+import type { ProgramTopicDeps } from '../../program-topics/api.ts';
 import { GUEST_COMPUTERS_MAX } from '../limits.ts';
 import { PartRequests } from '../part-requests.ts';
 import type { ComputerLink, GuestIndex } from './guest-index.ts';
@@ -19,25 +19,25 @@ interface Link extends ComputerLink {
 }
 
 export class GuestTopic implements Topic {
-  readonly host: ProgramTopicHost;
+  readonly deps: ProgramTopicDeps;
   /** The folders that the person has opened, by id. */
   readonly opened = new Map<string, GuestIndex>();
   /** What the computers that are on have joined, by device and folder. */
   readonly #announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly #links = new Map<string, Link>();
 
-  constructor(host: ProgramTopicHost) {
-    this.host = host;
+  constructor(deps: ProgramTopicDeps) {
+    this.deps = deps;
   }
 
   announcedFolders(): ReadonlyMap<string, FolderDefinition> {
-    const all = [...this.#announced].filter(([device]) => !this.host.isBlocked(device));
+    const all = [...this.#announced].filter(([device]) => !this.deps.isBlocked(device));
     return new Map(all.flatMap(([, folders]) => [...folders]));
   }
 
   /** The devices (hex) that have the folder and are online. An announcement outlasts its device by minutes. */
   computersOf(folder: string): readonly string[] {
-    const { isReachable, isBlocked } = this.host;
+    const { isReachable, isBlocked } = this.deps;
     return [...this.#announced].flatMap(([device, folders]) =>
       folders.has(folder) && isReachable(device) && !isBlocked(device) ? device : [],
     );
@@ -53,18 +53,18 @@ export class GuestTopic implements Topic {
   }
 
   onAnnounced(device: string): void {
-    const body = this.host.announced().get(device);
-    const idOf = (it: FolderDefinition) => toHex(folderIdOf(this.host.pool, it));
+    const body = this.deps.announced().get(device);
+    const idOf = (it: FolderDefinition) => toHex(folderIdOf(this.deps.pool, it));
     const known = body && readKnownFolders(body).known;
     if (known) this.#announced.set(device, new Map(known.map((it) => [idOf(it), it])));
     else this.#announced.delete(device);
     this.#update();
-    this.host.changed();
+    this.deps.changed();
   }
 
   onPeer(peer: LivePeer): void {
-    const { clock } = this.host;
-    const send: Link['send'] = (frame) => this.host.send(peer, frame);
+    const { clock } = this.deps;
+    const send: Link['send'] = (frame) => this.deps.send(peer, frame);
     const after = clock.after.bind(clock);
     const requests = new PartRequests({ after, send, openDirect() {}, limits: undefined });
     this.#links.set(peer.device, { device: peer.device, send, requests });
@@ -81,7 +81,7 @@ export class GuestTopic implements Topic {
     const [frame, link] = [readFolderFrame(body), this.#links.get(device)];
     if (!frame.ok || frame.value.type !== 'ids' || link === undefined) return;
     const reading = this.opened.get(toHex(frame.value.folder))?.onIds(link, frame.value);
-    if (reading) this.host.log.spawn(reading, 'The changes of a shared folder were not read.');
+    if (reading) this.deps.log.spawn(reading, 'The changes of a shared folder were not read.');
   }
 
   onBulk({ device }: LivePeer, frame: Bytes): boolean {
@@ -110,6 +110,6 @@ export class GuestTopic implements Topic {
       const links = this.linksOf(id);
       index.follow(links.find((it) => it === index.link) ?? links[0]);
     }
-    if (this.opened.size > 0) this.host.onWantedChanged();
+    if (this.opened.size > 0) this.deps.onWantedChanged();
   }
 }

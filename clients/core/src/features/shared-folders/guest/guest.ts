@@ -15,7 +15,7 @@ import type { Room } from '../../../pool/room.ts';
 import type { RecordReader } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
-import { hostOf } from '../../program-topics/program-topics.ts';
+import { depsOf } from '../../program-topics/program-topics.ts';
 import { failed, type GuestFolderView, type sharedFolders } from '../api.ts';
 import { BackupParcels } from '../backup/backup-parcels.ts';
 import { isWriter } from '../batch-rules.ts';
@@ -69,7 +69,7 @@ export class Guest implements Part {
   #view: Partial<PoolView> = {};
 
   constructor(room: Room) {
-    const log = logOf(room.host.platform, 'folders');
+    const log = logOf(room.deps.platform, 'folders');
     const changed = () => {
       room.changed();
       this.#tidying.request();
@@ -81,7 +81,7 @@ export class Guest implements Part {
         'What a shared folder needs no more was not deleted.',
       ),
     );
-    this.#topic = room.topics.add('folders', (host) => new GuestTopic(hostOf(room, host)));
+    this.#topic = room.topics.add('folders', (deps) => new GuestTopic(depsOf(room, deps)));
     this.#records = new FolderRecords(room, changed);
     this.#parcels = new Parcels(room, this.#records, changed);
     this.#parcels.isGuest = true;
@@ -102,7 +102,7 @@ export class Guest implements Part {
   onPublished(): void {
     this.#backup.check();
     for (const folder of this.#opened.values()) {
-      this.#topic.host.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
+      this.#topic.deps.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
       folder.backup.check();
       if (folder.isOutlived) this.#tidying.request();
     }
@@ -152,7 +152,7 @@ export class Guest implements Part {
       // Only a computer that writes records reads parcels.
       const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
-        this.#records.mayWrite && isWriter(topic.host, definition, this.#room.deviceId);
+        this.#records.mayWrite && isWriter(topic.deps, definition, this.#room.deviceId);
       const waiting = folder?.waiting() ?? parcels.untaken(id);
       const isStuck = ({ id }: Parcel) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
@@ -195,13 +195,13 @@ export class Guest implements Part {
     await this.#room.allEntries();
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
-    const host = {
+    const deps = {
       ...{ room: this.#room, topic: this.#topic, parcels: this.#parcels },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
     // Most people never open a folder.
     const open = async () =>
-      (await import('./guest-folder.ts')).GuestFolder.open(host, id, definition);
+      (await import('./guest-folder.ts')).GuestFolder.open(deps, id, definition);
     const opening = this.#folders.get(id) ?? this.#erasing.then(open);
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
@@ -217,12 +217,12 @@ export class Guest implements Part {
   }
 
   async #start(typed: string, isReadOnly = false): Acted<Id> {
-    const [{ host, ref, userId }, name] = [this.#room, typed.normalize('NFC').trim()];
+    const [{ deps, ref, userId }, name] = [this.#room, typed.normalize('NFC').trim()];
     const owners = this.#room.view().members.filter(({ role }) => role === 'owner');
     const writers = [...new Set([userId, ...owners.map((it) => it.userId)])];
     const definition = {
       name,
-      nonce: host.platform.random.bytes(NONCE_BYTES),
+      nonce: deps.platform.random.bytes(NONCE_BYTES),
       starter: bytesOf(userId),
       gitignore: 1 as const,
       ...(isReadOnly && { writers: writers.slice(0, FOLDER_WRITERS_MAX).map(bytesOf) }),
@@ -285,17 +285,17 @@ export class Guest implements Part {
   }
 
   async #erase(id: string): Promise<void> {
-    const { ref, host } = this.#room;
-    await host.writer.settled();
+    const { ref, deps } = this.#room;
+    await deps.writer.settled();
     const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) => it(ref[1], id));
-    const rows = await Promise.all(prefixes.map((it) => host.platform.store.list(it)));
-    await Promise.all(rows.flat().map(([key]) => host.writer.erase(key)));
+    const rows = await Promise.all(prefixes.map((it) => deps.platform.store.list(it)));
+    await Promise.all(rows.flat().map(([key]) => deps.writer.erase(key)));
   }
 
   /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
   async #tidy(): Promise<void> {
     const [room, parcels] = [this.#room, this.#parcels];
-    const { platform } = room.host;
+    const { platform } = room.deps;
     await room.allEntries();
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];

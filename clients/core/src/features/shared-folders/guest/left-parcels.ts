@@ -53,12 +53,12 @@ export class LeftParcels {
   async #take(parcel: Parcel): Promise<boolean> {
     const content = await this.#parcels.open(parcel);
     if (content === undefined) return false;
-    const { host } = this.#topic;
+    const { deps } = this.#topic;
     for (const bytes of content.batches) {
       const changes = await acceptedChanges(
-        host,
+        deps,
         this.#index,
-        host.describe(parcel.device).id,
+        deps.describe(parcel.device).id,
         bytes,
       );
       if (typeof changes === 'string' || !this.#index.hasRoom) this.isPartial = true;

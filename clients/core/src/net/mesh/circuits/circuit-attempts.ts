@@ -10,15 +10,15 @@ import {
   CONNECT_RETRY_FIRST_MS,
   CONNECT_RETRY_MAX_MS,
 } from '../../limits.ts';
-import type { MeshDevice, MeshHost, MeshSelf } from '../mesh-host.ts';
+import type { MeshDeps, MeshDevice, MeshSelf } from '../mesh-deps.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
 import { relayTo, type Score } from '../scores.ts';
 import { Suspects } from '../suspects.ts';
 import { Circuit, type CircuitFault } from './circuit.ts';
 import type { PoolCircuits } from './pool-circuits.ts';
 
-export interface CircuitAttemptsHost {
-  readonly mesh: MeshHost;
+export interface CircuitAttemptsDeps {
+  readonly mesh: MeshDeps;
   readonly pool: Ref;
   readonly self: MeshSelf;
   readonly remote: MeshDevice;
@@ -37,7 +37,7 @@ const LASTING_MS = 60_000;
 
 export class CircuitAttempts {
   active: Circuit | undefined;
-  readonly #host: CircuitAttemptsHost;
+  readonly #deps: CircuitAttemptsDeps;
   readonly #suspects: Suspects;
   /** All circuits that are not closed, with the time at which they began. */
   readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
@@ -48,9 +48,9 @@ export class CircuitAttempts {
   #cancelPause: (() => void) | undefined;
   #cancelOverlap: (() => void) | undefined;
 
-  constructor(host: CircuitAttemptsHost) {
-    this.#host = host;
-    this.#suspects = new Suspects(host.mesh.platform.clock, toHex(host.remote.device));
+  constructor(deps: CircuitAttemptsDeps) {
+    this.#deps = deps;
+    this.#suspects = new Suspects(deps.mesh.platform.clock, toHex(deps.remote.device));
   }
 
   get isOpening(): boolean {
@@ -69,10 +69,10 @@ export class CircuitAttempts {
   offerIfDue(): void {
     if (this.#delayMs === undefined || this.#cancelPause || this.#hasCircuit()) return;
     const failuresOf = ({ device }: Peer) => this.#failures.get(device) ?? 0;
-    const [relay] = this.#host.relays().toSorted((a, b) => failuresOf(a) - failuresOf(b));
+    const [relay] = this.#deps.relays().toSorted((a, b) => failuresOf(a) - failuresOf(b));
     const via = relay && fromHex(relay.device);
     if (relay && via)
-      this.#create(this.#host.mesh.platform.random.bytes(16), relay, true).offer(via);
+      this.#create(this.#deps.mesh.platform.random.bytes(16), relay, true).offer(via);
   }
 
   onOffer(relay: Peer, offer: CircuitOffer): void {
@@ -88,7 +88,7 @@ export class CircuitAttempts {
     this.#cancelOverlap?.();
     this.#closeAllBut(active);
     if (active === undefined) return;
-    const { clock } = this.#host.mesh.platform;
+    const { clock } = this.#deps.mesh.platform;
     this.#cancelOverlap = clock.after(CIRCUIT_OVERLAP_MS, () => active.close());
   }
 
@@ -109,7 +109,7 @@ export class CircuitAttempts {
 
   /** The device with the lower id offers only if the other one does not. */
   #offerAfter(delayMs: number): void {
-    const { isInitiator, mesh } = this.#host;
+    const { isInitiator, mesh } = this.#deps;
     this.#endPause();
     this.#cancelPause = mesh.platform.clock.after(
       delayMs + (isInitiator ? 0 : CIRCUIT_ANSWER_MS),
@@ -126,13 +126,13 @@ export class CircuitAttempts {
   }
 
   #create(id: Bytes, relay: Peer, isOwn: boolean): Circuit {
-    const { mesh, pool, self, remote, score, circuits } = this.#host;
+    const { mesh, pool, self, remote, score, circuits } = this.#deps;
     const circuit = new Circuit(id, {
       ...{ platform: mesh.platform, pool: pool[1], poolHead: mesh.poolHead(pool) },
       ...{ self, remote, score, relay },
       onOpen: (opened, head) => this.#onOpen(opened, head),
       onClosed: (closed, fault) => this.#onClosed(closed, fault),
-      onPathChanged: () => this.#host.onChanged(),
+      onPathChanged: () => this.#deps.onChanged(),
     });
     this.#all.set(circuit, { sinceMs: mesh.platform.clock.nowMs(), isOwn });
     circuits.add(circuit);
@@ -145,25 +145,25 @@ export class CircuitAttempts {
     this.active = circuit;
     before?.close();
     this.#suspects.onAnswer(circuit.through);
-    return this.#host.onOpen(circuit, head);
+    return this.#deps.onOpen(circuit, head);
   }
 
   /** If both devices have offered a circuit at the same time, both keep the one that the device with the higher id offered. */
   #isPreferred(circuit: Circuit | undefined): boolean {
     const held = circuit && this.#all.get(circuit);
-    return held?.isOwn === this.#host.isInitiator && this.#ageMs(held) < 2 * CIRCUIT_ANSWER_MS;
+    return held?.isOwn === this.#deps.isInitiator && this.#ageMs(held) < 2 * CIRCUIT_ANSWER_MS;
   }
 
   #onClosed(circuit: Circuit, fault: CircuitFault | undefined): void {
     const held = this.#all.get(circuit);
     this.#all.delete(circuit);
-    this.#host.circuits.delete(circuit);
+    this.#deps.circuits.delete(circuit);
     if (this.active === circuit) this.active = undefined;
     if (fault === 'changed') circuit.relay.score?.strike(relayTo(circuit.device));
     else if (fault === 'silent') this.#suspects.add(circuit.relay);
     if (held !== undefined && (held.isOwn || circuit.wasOpened))
       this.#tryAgain(circuit, this.#ageMs(held));
-    this.#host.onChanged();
+    this.#deps.onChanged();
   }
 
   #tryAgain({ through }: Circuit, lastedMs: number): void {
@@ -171,11 +171,11 @@ export class CircuitAttempts {
     const failures = this.#failures.get(through) ?? 0;
     this.#failures.set(through, failures + 1);
     const range = { firstMs: CONNECT_RETRY_FIRST_MS, maxMs: CONNECT_RETRY_MAX_MS };
-    const pauseMs = backoffMs(range, failures, this.#host.mesh.platform.random);
+    const pauseMs = backoffMs(range, failures, this.#deps.mesh.platform.random);
     if (this.#delayMs !== undefined) this.#offerAfter(pauseMs);
   }
 
   #ageMs({ sinceMs }: { readonly sinceMs: number }): number {
-    return this.#host.mesh.platform.clock.nowMs() - sinceMs;
+    return this.#deps.mesh.platform.clock.nowMs() - sinceMs;
   }
 }

@@ -30,7 +30,7 @@ import { LaneReceiver, LaneSender } from './lanes.ts';
 /** `changed`: something arrived that the other end had not sent. `silent`: what it had sent did not arrive in time. */
 export type CircuitFault = 'changed' | 'silent';
 
-export interface CircuitHost extends Ends {
+export interface CircuitDeps extends Ends {
   /** The direct connection to the relay. */
   readonly relay: Peer;
   readonly score: Score;
@@ -54,7 +54,7 @@ export class Circuit implements Peer {
   readonly score: Score;
   roundTripMs: number | undefined;
   bulkMovedMs = 0;
-  readonly #host: CircuitHost;
+  readonly #deps: CircuitDeps;
   #finish: ((answer: CircuitAnswer) => Promise<Agreement | undefined>) | undefined;
   #senders: Record<Lane, LaneSender> | undefined;
   #receivers: Record<Lane, LaneReceiver> | undefined;
@@ -70,22 +70,22 @@ export class Circuit implements Peer {
   /** The number of consecutive ping intervals in which a bulk frame has arrived. */
   #busyPings = 0;
 
-  constructor(id: Bytes, host: CircuitHost) {
+  constructor(id: Bytes, deps: CircuitDeps) {
     this.id = id;
-    this.#host = host;
-    this.relay = host.relay;
-    this.pool = toHex(host.pool);
-    this.device = toHex(host.remote.device);
-    this.user = toHex(host.remote.user[1]);
-    this.through = host.relay.device;
+    this.#deps = deps;
+    this.relay = deps.relay;
+    this.pool = toHex(deps.pool);
+    this.device = toHex(deps.remote.device);
+    this.user = toHex(deps.remote.user[1]);
+    this.through = deps.relay.device;
     this.score = {
-      ...host.score,
+      ...deps.score,
       // While pings get no answer, the relay may be the one that fails.
       strike: (role) => {
-        if (this.#silentPings.control <= 1) host.score.strike(role);
+        if (this.#silentPings.control <= 1) deps.score.strike(role);
       },
     };
-    this.#cancelTimer = host.platform.clock.after(CIRCUIT_ANSWER_MS, () => this.close('silent'));
+    this.#cancelTimer = deps.platform.clock.after(CIRCUIT_ANSWER_MS, () => this.close('silent'));
   }
 
   get wasOpened(): boolean {
@@ -115,7 +115,7 @@ export class Circuit implements Peer {
   /** Begins the handshake. `via` is the relay's id. */
   offer(via: Bytes): void {
     this.#step(async () => {
-      const { offer, finish } = await makeOffer(this.#host, this.id, via);
+      const { offer, finish } = await makeOffer(this.#deps, this.id, via);
       this.#finish = finish;
       if (!this.#isClosed) this.relay.send(offer);
     });
@@ -126,7 +126,7 @@ export class Circuit implements Peer {
    */
   answer(offer: CircuitOffer): void {
     this.#step(async () => {
-      const answered = await answerOffer(this.#host, offer);
+      const answered = await answerOffer(this.#deps, offer);
       if (answered === undefined || this.#isClosed) return this.close('changed');
       this.#createLanes(answered.agreement);
       this.relay.send(answered.answer);
@@ -169,7 +169,7 @@ export class Circuit implements Peer {
     this.#cancelTimer();
     this.relay.send({ type: 'circuitEnd', circuit: this.id });
     this.#handlers?.onClosed();
-    this.#host.onClosed(this, fault);
+    this.#deps.onClosed(this, fault);
   }
 
   #step(run: () => Promise<void>): void {
@@ -185,7 +185,7 @@ export class Circuit implements Peer {
   #createLanes({ cipher, poolHead }: Agreement): void {
     const sender = (lane: Lane) =>
       new LaneSender(cipher('sent', lane), {
-        clock: this.#host.platform.clock,
+        clock: this.#deps.platform.clock,
         windowBytes: WINDOW_BYTES[lane],
         sendPiece: (piece) => this.#sendPiece(lane, piece),
         onDrained: () => this.#handlers?.[lane === 'bulk' ? 'onBulkDrained' : 'onControlDrained'](),
@@ -211,7 +211,7 @@ export class Circuit implements Peer {
 
   #open(head: Head): void {
     this.#cancelTimer();
-    this.#handlers = this.#host.onOpen(this, head);
+    this.#handlers = this.#deps.onOpen(this, head);
     if (this.#handlers === undefined) this.close();
     this.#handlers?.onBulkOpen();
     this.#ping();
@@ -240,14 +240,14 @@ export class Circuit implements Peer {
     if (frame.type === 'ping') {
       this.#bulkFramesAnnounced = frame.bulk ?? 0;
       if (this.#bulkFramesAnnounced > (this.#receivers?.bulk.frames ?? 0))
-        this.bulkMovedMs = this.#host.platform.clock.nowMs();
+        this.bulkMovedMs = this.#deps.platform.clock.nowMs();
       this.send({ type: 'pong', time: frame.time });
     } else if (frame.type === 'pong') {
-      const tookMs = this.#host.platform.clock.nowMs() - frame.time;
+      const tookMs = this.#deps.platform.clock.nowMs() - frame.time;
       if (tookMs < 0 || tookMs > CIRCUIT_LATE_MS) return;
       this.#silentPings.control = 0;
       this.roundTripMs = tookMs;
-      this.#host.onPathChanged();
+      this.#deps.onPathChanged();
     } else {
       // A request counts as an answer, because the other end asks for a block when an earlier block has arrived.
       if (frame.type === 'request') this.#silentPings.control = 0;
@@ -270,7 +270,7 @@ export class Circuit implements Peer {
       this.close('silent');
       return;
     }
-    const { clock } = this.#host.platform;
+    const { clock } = this.#deps.platform;
     this.#cancelTimer = clock.after(CIRCUIT_PING_MS, () => this.#ping());
     const bulk = this.#senders?.bulk.frames ?? 0;
     this.send({ type: 'ping', time: clock.nowMs(), bulk });

@@ -11,7 +11,7 @@ import {
   offerSignInput,
 } from '@rockpool/protocol/circuit';
 import type { Platform } from '../../../base/ports.ts';
-import type { MeshDevice, MeshSelf } from '../mesh-host.ts';
+import type { MeshDevice, MeshSelf } from '../mesh-deps.ts';
 import { createEphemeralKey, LaneCipher } from './cipher.ts';
 
 export interface Ends {

@@ -16,7 +16,7 @@ const BUFFER_LOW_BYTES = 256 * 1024;
 /** The flags and the tag of AES-GCM. */
 const PIECE_OVERHEAD_BYTES = 17;
 
-export interface LaneSenderHost {
+export interface LaneSenderDeps {
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly windowBytes: number;
   sendPiece(piece: Bytes): void;
@@ -29,17 +29,17 @@ export class LaneSender {
   bufferedBytes = 0;
   frames = 0;
   readonly #cipher: LaneCipher;
-  readonly #host: LaneSenderHost;
+  readonly #deps: LaneSenderDeps;
   readonly #sealed: Bytes[] = [];
   #sealing: Promise<void> = Promise.resolve();
   #credit: number;
   #key: { sinceMs: number; bytes: number };
 
-  constructor(cipher: LaneCipher, host: LaneSenderHost) {
+  constructor(cipher: LaneCipher, deps: LaneSenderDeps) {
     this.#cipher = cipher;
-    this.#host = host;
-    this.#credit = host.windowBytes;
-    this.#key = { sinceMs: host.clock.nowMs(), bytes: 0 };
+    this.#deps = deps;
+    this.#credit = deps.windowBytes;
+    this.#key = { sinceMs: deps.clock.nowMs(), bytes: 0 };
   }
 
   send(frame: Bytes): void {
@@ -54,18 +54,18 @@ export class LaneSender {
           this.#sealed.push(piece);
           this.#flush();
         },
-        () => this.#host.onFailed(),
+        () => this.#deps.onFailed(),
       );
     }
   }
 
   onCredit(bytes: number): void {
-    this.#credit = Math.min(this.#host.windowBytes, this.#credit + bytes);
+    this.#credit = Math.min(this.#deps.windowBytes, this.#credit + bytes);
     this.#flush();
   }
 
   #keyFlag(bytes: number): number {
-    const nowMs = this.#host.clock.nowMs();
+    const nowMs = this.#deps.clock.nowMs();
     this.#key.bytes += bytes;
     const isOld = Math.abs(nowMs - this.#key.sinceMs) >= CIRCUIT_KEY_MS;
     if (!isOld && this.#key.bytes <= CIRCUIT_KEY_BYTES) return 0;
@@ -83,13 +83,13 @@ export class LaneSender {
       this.#sealed.shift();
       this.#credit -= piece.length;
       this.bufferedBytes -= piece.length;
-      this.#host.sendPiece(piece);
+      this.#deps.sendPiece(piece);
     }
-    if (before > BUFFER_LOW_BYTES && this.bufferedBytes <= BUFFER_LOW_BYTES) this.#host.onDrained();
+    if (before > BUFFER_LOW_BYTES && this.bufferedBytes <= BUFFER_LOW_BYTES) this.#deps.onDrained();
   }
 }
 
-export interface LaneReceiverHost {
+export interface LaneReceiverDeps {
   onFrame(frame: Bytes): void;
   /** A piece could not be opened, or too much has arrived. */
   onInvalid(): void;
@@ -98,15 +98,15 @@ export interface LaneReceiverHost {
 export class LaneReceiver {
   frames = 0;
   readonly #cipher: LaneCipher;
-  readonly #host: LaneReceiverHost;
+  readonly #deps: LaneReceiverDeps;
   #opening: Promise<void> = Promise.resolve();
   #waitingBytes = 0;
   /** The pieces of a frame that is not complete. */
   #begun: Bytes | undefined;
 
-  constructor(cipher: LaneCipher, host: LaneReceiverHost) {
+  constructor(cipher: LaneCipher, deps: LaneReceiverDeps) {
     this.#cipher = cipher;
-    this.#host = host;
+    this.#deps = deps;
   }
 
   /** `piece` need be valid only during the call. */
@@ -115,7 +115,7 @@ export class LaneReceiver {
     const cost = Math.max(piece.length, 1024);
     this.#waitingBytes += cost;
     if (this.#waitingBytes > CIRCUIT_INBOX_BYTES_MAX) {
-      this.#host.onInvalid();
+      this.#deps.onInvalid();
       return;
     }
     const isMore = ((piece[0] ?? 0) & PIECE_FLAGS.more) !== 0;
@@ -123,7 +123,7 @@ export class LaneReceiver {
     const opened = this.#cipher.open(piece).catch(() => undefined);
     this.#opening = Promise.all([opened, this.#opening]).then(([plain]) => {
       this.#waitingBytes -= cost;
-      if (plain === undefined) this.#host.onInvalid();
+      if (plain === undefined) this.#deps.onInvalid();
       else this.#join(plain, isMore);
     });
   }
@@ -131,10 +131,10 @@ export class LaneReceiver {
   #join(plain: Bytes, isMore: boolean): void {
     const frame = this.#begun === undefined ? plain : concatBytes(this.#begun, plain);
     this.#begun = isMore ? frame : undefined;
-    if (frame.length > CHANNEL_FRAME_BYTES_MAX) this.#host.onInvalid();
+    if (frame.length > CHANNEL_FRAME_BYTES_MAX) this.#deps.onInvalid();
     else if (!isMore) {
       this.frames++;
-      this.#host.onFrame(frame);
+      this.#deps.onFrame(frame);
     }
   }
 }

@@ -8,7 +8,7 @@ import type { RecentIds } from '../recent-ids.ts';
 import type { Circuit } from './circuit.ts';
 import type { Relay } from './relay.ts';
 
-export interface PoolCircuitsHost {
+export interface PoolCircuitsDeps {
   /** This device, in hex. */
   readonly self: string;
   readonly relay: Relay;
@@ -20,12 +20,12 @@ export interface PoolCircuitsHost {
 }
 
 export class PoolCircuits {
-  readonly #host: PoolCircuitsHost;
+  readonly #deps: PoolCircuitsDeps;
   /** The circuits that end here, by id in hex. */
   readonly #circuits = new Map<string, Circuit>();
 
-  constructor(host: PoolCircuitsHost) {
-    this.#host = host;
+  constructor(deps: PoolCircuitsDeps) {
+    this.#deps = deps;
   }
 
   add(circuit: Circuit): void {
@@ -34,14 +34,14 @@ export class PoolCircuits {
 
   delete(circuit: Circuit): void {
     this.#circuits.delete(toHex(circuit.id));
-    if (circuit.wasOpened) this.#host.usedIds.add(circuit.id);
+    if (circuit.wasOpened) this.#deps.usedIds.add(circuit.id);
   }
 
   /** `peer` is a direct connection. */
   onFrame(peer: Peer, frame: Extract<ChannelFrame, { circuit: Bytes }>): void {
     const circuit = this.#find(peer, frame.circuit);
     if (frame.type === 'circuitOffer') this.#onOffer(peer, frame);
-    else if (circuit === undefined) this.#host.relay.onFrame(peer, frame);
+    else if (circuit === undefined) this.#deps.relay.onFrame(peer, frame);
     else if (frame.type === 'circuitAnswer') circuit.onAnswer(frame);
     else if (frame.type === 'circuitData') circuit.onPiece('control', frame.piece);
     else if (frame.type === 'circuitCredit') circuit.onCredit(frame.lane, frame.bytes);
@@ -53,28 +53,28 @@ export class PoolCircuits {
     const read = readBulkPiece(frame);
     if (read === undefined) return false;
     const circuit = this.#find(peer, read.circuit);
-    if (circuit === undefined) this.#host.relay.onPiece(peer, read.circuit, 'bulk', read.piece);
+    if (circuit === undefined) this.#deps.relay.onPiece(peer, read.circuit, 'bulk', read.piece);
     else circuit.onPiece('bulk', read.piece);
     return true;
   }
 
   onPeerClosed(peer: Peer): void {
     for (const circuit of this.#through(peer)) circuit.close();
-    this.#host.relay.endCircuits(peer);
+    this.#deps.relay.endCircuits(peer);
   }
 
   #onOffer(peer: Peer, offer: CircuitOffer): void {
-    const { self, relay, usedIds } = this.#host;
+    const { self, relay, usedIds } = this.#deps;
     const [to, via] = [toHex(offer.to), toHex(offer.via)];
     if (via === self) {
-      relay.onOffer(peer, this.#host.directTo(to), offer);
+      relay.onOffer(peer, this.#deps.directTo(to), offer);
       return;
     }
     // A replayed offer gets no `circuitEnd`, which would end the circuit that it has opened.
     if (usedIds.has(offer.circuit) || this.#circuits.has(toHex(offer.circuit))) return;
     const opening = this.#through(peer).filter(({ isOpen }) => !isOpen).length;
     const isValid = to === self && via === peer.device && opening < CIRCUITS_PER_NEIGHBOUR_MAX;
-    if (!isValid || !this.#host.onOffer(peer, offer))
+    if (!isValid || !this.#deps.onOffer(peer, offer))
       peer.send({ type: 'circuitEnd', circuit: offer.circuit });
   }
 

@@ -18,7 +18,7 @@ import {
   RELAY_IDLE_MS,
   RELAYED_CIRCUITS_MAX,
 } from '../../limits.ts';
-import type { MeshHost } from '../mesh-host.ts';
+import type { MeshDeps } from '../mesh-deps.ts';
 import type { Peer } from '../peer.ts';
 
 interface Relayed {
@@ -41,12 +41,12 @@ interface End {
 const PIECE_COST_BYTES = 64;
 
 export class Relay {
-  readonly #host: Pick<MeshHost, 'platform' | 'relayQuota'>;
+  readonly #deps: Pick<MeshDeps, 'platform' | 'relayQuota'>;
   /** By the circuit's id in hex. */
   readonly #circuits = new Map<string, Relayed>();
 
-  constructor(host: Pick<MeshHost, 'platform' | 'relayQuota'>) {
-    this.#host = host;
+  constructor(deps: Pick<MeshDeps, 'platform' | 'relayQuota'>) {
+    this.#deps = deps;
   }
 
   pairs(): Relaying['pairs'] {
@@ -101,7 +101,7 @@ export class Relay {
     if (lane === 'bulk') receiver.peer.sendBulk(encodeBulkPiece(circuit, piece));
     else receiver.peer.send({ type: 'circuitData', circuit, piece });
     this.#giveCredit(relayed, sender, receiver, lane);
-    this.#host.relayQuota.add(piece.length + PIECE_COST_BYTES);
+    this.#deps.relayQuota.add(piece.length + PIECE_COST_BYTES);
   }
 
   onDrained(peer: Peer): void {
@@ -121,7 +121,7 @@ export class Relay {
     // A full buffer refuses new circuits, because each would get fresh credit, however much earlier circuits have left there.
     if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
     if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;
-    const { platform, relayQuota } = this.#host;
+    const { platform, relayQuota } = this.#deps;
     const isAlwaysOn = platform.deviceKind === 'anchor';
     const max = isAlwaysOn ? ALWAYS_ON_RELAYED_CIRCUITS_MAX : RELAYED_CIRCUITS_MAX;
     const opened = this.#of(from).filter(({ ends }) => ends[0].peer === from).length;
@@ -142,7 +142,7 @@ export class Relay {
       return;
     }
     relayed.isUsed = false;
-    const { clock } = this.#host.platform;
+    const { clock } = this.#deps.platform;
     relayed.cancelCheck = clock.after(RELAY_IDLE_MS, () => this.#endWhenIdle(relayed));
   }
 

@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { FileConnection, Peer } from '../peer.ts';
-import type { ExtraHost, ExtraParts } from './extra-host.ts';
+import type { ExtraDeps, ExtraParts } from './extra-deps.ts';
 import {
   EXTRA_RETRY_MS,
   EXTRA_SIGNALS_MAX,
@@ -20,7 +20,7 @@ export async function loadExtraConnections(
   parts: ExtraParts,
 ): Promise<ExtraConnections> {
   const { clock } = parts.platform;
-  const host: ExtraHost = {
+  const deps: ExtraDeps = {
     ...parts,
     sendSignal: signalSender(clock, peer),
     onBulkMoved() {
@@ -28,13 +28,13 @@ export async function loadExtraConnections(
     },
   };
   const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
-  const tls = port && new (await import('./tls-sockets.ts')).TlsSockets(host, port);
-  return new ExtraConnections(peer, host, tls);
+  const tls = port && new (await import('./tls-sockets.ts')).TlsSockets(deps, port);
+  return new ExtraConnections(peer, deps, tls);
 }
 
 export class ExtraConnections {
   readonly #peer: Peer;
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #tls: TlsSockets | undefined;
   readonly #parallel: Parallel;
   #attemptMs = Number.NEGATIVE_INFINITY;
@@ -45,11 +45,11 @@ export class ExtraConnections {
   #isClosed = false;
   #cancelMove = () => {};
 
-  constructor(peer: Peer, host: ExtraHost, tls: TlsSockets | undefined) {
+  constructor(peer: Peer, deps: ExtraDeps, tls: TlsSockets | undefined) {
     this.#peer = peer;
-    this.#host = host;
+    this.#deps = deps;
     this.#tls = tls;
-    this.#parallel = new Parallel(host);
+    this.#parallel = new Parallel(deps);
   }
 
   /** The connections on which blocks should be requested now. */
@@ -61,7 +61,7 @@ export class ExtraConnections {
   move(pauseMs = EXTRA_RETRY_MS): void {
     if (this.#isClosed || this.#tls?.hasMoved) return;
     const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
-    this.#cancelMove = this.#host.platform.clock.after(pauseMs, again);
+    this.#cancelMove = this.#deps.platform.clock.after(pauseMs, again);
     this.#ifAllowed((path) => this.#tls?.open(path));
   }
 
@@ -69,7 +69,7 @@ export class ExtraConnections {
   open(): void {
     this.#noteRoundTrip(this.#peer.roundTripMs);
     if (this.#isLong && !this.#isClosed) this.#tls?.parallel?.open();
-    const nowMs = this.#host.platform.clock.nowMs();
+    const nowMs = this.#deps.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
     if (isRecent || this.#tls?.hasMoved) return;
     this.#attemptMs = nowMs;
@@ -115,9 +115,9 @@ export class ExtraConnections {
     this.#stepsWaiting++;
     const run = async () => {
       this.#stepsWaiting--;
-      const path = await this.#host.first.stats();
+      const path = await this.#deps.first.stats();
       for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) this.#noteRoundTrip(ms);
-      const isAllowed = path.relayed === false && this.#host.paths()?.relayOnly === false;
+      const isAllowed = path.relayed === false && this.#deps.paths()?.relayOnly === false;
       const isOpen = !this.#isClosed && this.#peer.bulkOpen;
       if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);
     };

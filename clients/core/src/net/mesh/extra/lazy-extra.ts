@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { logOf } from '../../../base/log.ts';
 import type { Peer } from '../peer.ts';
 import type { ExtraConnections } from './extra-connections.ts';
-import type { ExtraParts } from './extra-host.ts';
+import type { ExtraParts } from './extra-deps.ts';
 
 export class LazyExtra {
   readonly #peer: Peer;

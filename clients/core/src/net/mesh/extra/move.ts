@@ -4,7 +4,7 @@
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { ChannelWriter, MovableChannel } from '../movable-channel.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { StallWatch } from './stall-watch.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
@@ -17,15 +17,15 @@ const MOVE_TIMEOUT_MS = 60_000;
 /** When the other side closes, the last control frames may come later than the end of the bulk socket. */
 const LAST_FRAMES_MS = 500;
 
-type MoveHost = Pick<ExtraHost, 'channels' | 'onMoved' | 'onStalled' | 'close'> & {
-  readonly platform: Pick<ExtraHost['platform'], 'clock'>;
-  readonly first: Pick<ExtraHost['first'], 'close'>;
+type MoveDeps = Pick<ExtraDeps, 'channels' | 'onMoved' | 'onStalled' | 'close'> & {
+  readonly platform: Pick<ExtraDeps['platform'], 'clock'>;
+  readonly first: Pick<ExtraDeps['first'], 'close'>;
 };
 
 export class Move {
   /** From now on the connection cannot stay with WebRTC. */
   hasBegun = false;
-  readonly #host: MoveHost;
+  readonly #deps: MoveDeps;
   readonly #streams: readonly Stream[];
   readonly #channels: readonly ChannelMove[];
   readonly #onBegun: () => void;
@@ -36,12 +36,12 @@ export class Move {
 
   /** `streams` are in the order of `host.channels`. `path` is what was measured of the WebRTC connection. */
   constructor(
-    host: MoveHost,
+    deps: MoveDeps,
     streams: readonly Stream[],
     path: PathMeasurement,
     onBegun: () => void,
   ) {
-    this.#host = host;
+    this.#deps = deps;
     this.#streams = streams;
     this.#path = path;
     this.#onBegun = onBegun;
@@ -53,13 +53,13 @@ export class Move {
         else this.close();
       },
     };
-    this.#channels = host.channels.flatMap((channel, at) => {
+    this.#channels = deps.channels.flatMap((channel, at) => {
       const stream = streams[at];
       if (stream === undefined) return [];
       // Only the bulk channel needs a watch, because the connection's pings notice a stalled control channel.
       const isWatched = channel.label === 'bulk';
       const watch = isWatched
-        ? new StallWatch(host.platform.clock, stream, host.onStalled)
+        ? new StallWatch(deps.platform.clock, stream, deps.onStalled)
         : undefined;
       return [new ChannelMove(channel, stream, watch, events)];
     });
@@ -78,19 +78,19 @@ export class Move {
     this.#isClosed = true;
     this.#cancelMoveTimeout();
     for (const stream of this.#streams) stream.close();
-    if (this.hasBegun) this.#host.close();
-    else for (const channel of this.#host.channels) channel.listener = channel.handlers;
+    if (this.hasBegun) this.#deps.close();
+    else for (const channel of this.#deps.channels) channel.listener = channel.handlers;
   }
 
   #closeAfter(delayMs: number): () => void {
-    return this.#host.platform.clock.after(delayMs, () => this.close());
+    return this.#deps.platform.clock.after(delayMs, () => this.close());
   }
 
   #onEnded(): void {
     this.begin();
     if (this.#isMoved || !this.#channels.every(({ hasEnded }) => hasEnded)) return;
     this.#isMoved = true;
-    this.#host.onMoved(() => this.#measure());
+    this.#deps.onMoved(() => this.#measure());
     this.#closeDataChannelsIfDone();
   }
 
@@ -98,7 +98,7 @@ export class Move {
     const isDone = this.#isMoved && this.#channels.every(({ isReady }) => isReady);
     if (!isDone) return;
     this.#cancelMoveTimeout();
-    this.#host.first.close();
+    this.#deps.first.close();
   }
 
   #measure(): PathMeasurement {

@@ -7,7 +7,7 @@ import { freeBuffer } from '../../../base/free-buffer.ts';
 import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../../base/ports.ts';
 import { Negotiation } from '../negotiation.ts';
 import { ExtraConnection } from './extra-connection.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { EXTRA_OPEN_TIMEOUT_MS, EXTRA_SIGNALS_MAX } from './limits.ts';
 
 const LABELS = ['control', 'bulk'] as const;
@@ -16,7 +16,7 @@ type Label = (typeof LABELS)[number];
 export class ParallelConnection {
   /** Undefined until the other side has shown that it reads both channels. */
   usable: ExtraConnection | undefined;
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #connection: PeerConnection;
   readonly #negotiation: Negotiation;
   readonly #channels: Partial<Record<Label, Channel>> = {};
@@ -27,9 +27,9 @@ export class ParallelConnection {
   #signalCount = 0;
   #isClosed = false;
 
-  constructor(host: ExtraHost, number: number, paths: IcePaths, onClosed: () => void) {
-    const { platform, parties } = host;
-    this.#host = host;
+  constructor(deps: ExtraDeps, number: number, paths: IcePaths, onClosed: () => void) {
+    const { platform, parties } = deps;
+    this.#deps = deps;
     this.#onClosed = onClosed;
     this.#connection = platform.peers.create(paths, {
       onNegotiationNeeded: () => this.#negotiation.onNegotiationNeeded(),
@@ -46,9 +46,9 @@ export class ParallelConnection {
     });
     this.#negotiation = new Negotiation(this.#connection, !parties.initiator, {
       sendDescription: async (role, sdp, offer) =>
-        host.sendSignal({ type: 'description', number, role, sdp, ...(offer && { offer }) }),
+        deps.sendSignal({ type: 'description', number, role, sdp, ...(offer && { offer }) }),
       sendCandidate: (candidate, mid) =>
-        host.sendSignal({ type: 'candidate', number, candidate, mid }),
+        deps.sendSignal({ type: 'candidate', number, candidate, mid }),
       onBroken: () => this.close(),
     });
     this.#cancelTimeout = platform.clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.close());
@@ -96,7 +96,7 @@ export class ParallelConnection {
           const isFirst = this.usable !== this.#extra;
           this.usable = this.#extra;
           this.#extra?.onControl(frame);
-          if (isFirst) this.#host.handlers.onBulkOpen();
+          if (isFirst) this.#deps.handlers.onBulkOpen();
         }
       },
       onClose: () => this.close(),
@@ -115,7 +115,7 @@ export class ParallelConnection {
       return;
     }
     this.#cancelTimeout();
-    const { platform, handlers } = this.#host;
+    const { platform, handlers } = this.#deps;
     const transport = { control, bulk, close: () => this.close() };
     this.#extra = new ExtraConnection(platform.clock, transport, handlers);
   }

@@ -4,7 +4,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
 import { ExtraConnection } from './extra-connection.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { EXTRA_RETRY_MS, PARALLEL_SOCKETS_MAX } from './limits.ts';
 import { type PortSignal, SocketOpener, type SocketUse } from './socket-opener.ts';
 import { STREAM_KIND } from './stream-frames.ts';
@@ -14,19 +14,19 @@ export class ParallelSockets {
   /** Those on which the other device has sent a frame. */
   readonly usable = new Set<ExtraConnection>();
   readonly #chosen = new Set<ExtraConnection>();
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #opener: SocketOpener;
   readonly #use: SocketUse;
   #attemptMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: ExtraHost, port: TlsPort, address: string | undefined) {
-    this.#host = host;
-    this.#opener = new SocketOpener(host, port, 'sockets', PARALLEL_SOCKETS_MAX);
+  constructor(deps: ExtraDeps, port: TlsPort, address: string | undefined) {
+    this.#deps = deps;
+    this.#opener = new SocketOpener(deps, port, 'sockets', PARALLEL_SOCKETS_MAX);
     this.#use = { address, streamOf: (socket, role) => this.#streamOf(socket, role) };
   }
 
   open(): void {
-    const nowMs = this.#host.platform.clock.nowMs();
+    const nowMs = this.#deps.platform.clock.nowMs();
     if (Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS || !this.#mayGrow) return;
     this.#attemptMs = nowMs;
     this.#opener.start(this.#use);
@@ -42,14 +42,14 @@ export class ParallelSockets {
   }
 
   get #mayGrow(): boolean {
-    return this.#chosen.size < PARALLEL_SOCKETS_MAX && this.#host.paths()?.relayOnly === false;
+    return this.#chosen.size < PARALLEL_SOCKETS_MAX && this.#deps.paths()?.relayOnly === false;
   }
 
   /** One device chooses, because each side may have reached the other. Its first ping tells the other one. */
   #streamOf(socket: TlsSocket, role: Role): TlsStream {
-    const stream: TlsStream = new TlsStream(this.#host, socket, role, {
+    const stream: TlsStream = new TlsStream(this.#deps, socket, role, {
       onVerified: () => {
-        if (this.#host.parties.initiator) this.#choose(stream);
+        if (this.#deps.parties.initiator) this.#choose(stream);
       },
       onFrame: (kind, content) => {
         this.#choose(stream);
@@ -60,7 +60,7 @@ export class ParallelSockets {
   }
 
   #choose(stream: TlsStream): void {
-    const { platform, handlers } = this.#host;
+    const { platform, handlers } = this.#deps;
     const writerOf = (kind: number) => ({
       send: (frame: Bytes) => stream.write(kind, frame),
       get bufferedBytes() {
@@ -75,7 +75,7 @@ export class ParallelSockets {
       onPart: (kind) => {
         if (kind !== STREAM_KIND.frame) return;
         connection.onBulkPart();
-        this.#host.onBulkMoved();
+        this.#deps.onBulkMoved();
       },
       onDrained: () => connection.onDrained(),
       onClosed: () => {
@@ -95,6 +95,6 @@ export class ParallelSockets {
     else connection.close();
     if (!connection.bulkOpen || this.usable.has(connection)) return;
     this.usable.add(connection);
-    this.#host.handlers.onBulkOpen();
+    this.#deps.handlers.onBulkOpen();
   }
 }

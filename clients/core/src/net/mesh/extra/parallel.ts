@@ -4,7 +4,7 @@
 import type { ExtraSignal } from '@rockpool/protocol/extra';
 import type { PeerConnectionPort } from '../../../base/ports.ts';
 import type { ExtraConnection } from './extra-connection.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import {
   EXTRA_OPEN_TIMEOUT_MS,
   PARALLEL_CONNECTIONS_MAX,
@@ -16,14 +16,14 @@ import { ParallelConnection } from './parallel-connection.ts';
 const totals = new WeakMap<PeerConnectionPort, number>();
 
 export class Parallel {
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #connections = new Map<number, ParallelConnection>();
   #nextNumber = 0;
   /** When the newest connections were created. */
   #createdMs: number[] = [];
 
-  constructor(host: ExtraHost) {
-    this.#host = host;
+  constructor(deps: ExtraDeps) {
+    this.#deps = deps;
   }
 
   get connections(): readonly ExtraConnection[] {
@@ -33,12 +33,12 @@ export class Parallel {
   /** Opens the missing parallel connections. Only the initiator of the first connection offers, so that offers never cross. */
   open(): void {
     if (this.#connections.size >= PARALLEL_CONNECTIONS_MAX) return;
-    if (!this.#host.parties.initiator) this.#host.sendSignal({ type: 'more' });
+    if (!this.#deps.parties.initiator) this.#deps.sendSignal({ type: 'more' });
     else for (let i = 0; i < PARALLEL_CONNECTIONS_MAX; i++) this.#create(this.#nextNumber);
   }
 
   onSignal(signal: Exclude<ExtraSignal, { type: 'direct' | 'sockets' }>): void {
-    const { initiator } = this.#host.parties;
+    const { initiator } = this.#deps.parties;
     if (signal.type === 'more') {
       if (initiator) this.open();
       return;
@@ -53,8 +53,8 @@ export class Parallel {
   }
 
   #create(number: number): void {
-    const { peers, clock } = this.#host.platform;
-    const paths = this.#host.paths();
+    const { peers, clock } = this.#deps.platform;
+    const paths = this.#deps.paths();
     const nowMs = clock.nowMs();
     this.#createdMs = this.#createdMs.filter((ms) => Math.abs(nowMs - ms) < EXTRA_OPEN_TIMEOUT_MS);
     const count = Math.max(this.#connections.size, this.#createdMs.length);
@@ -69,7 +69,7 @@ export class Parallel {
     };
     // A relay has few allocations, and those are for devices that have no other path.
     const direct = { ...paths, turn: undefined };
-    this.#connections.set(number, new ParallelConnection(this.#host, number, direct, onClosed));
+    this.#connections.set(number, new ParallelConnection(this.#deps, number, direct, onClosed));
     totals.set(peers, total + 1);
   }
 }

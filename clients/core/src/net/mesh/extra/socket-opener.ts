@@ -4,7 +4,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import { DIRECT_KEY_BYTES, type ExtraSignal } from '@rockpool/protocol/extra';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { EXTRA_OPEN_TIMEOUT_MS, TLS_SOCKETS_PER_WANTED_MAX } from './limits.ts';
 import type { Role, TlsStream } from './tls-stream.ts';
 
@@ -27,15 +27,15 @@ interface Attempt extends SocketUse {
 export class SocketOpener {
   /** The streams that outlast their attempt. */
   readonly kept = new WeakSet<TlsStream>();
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #port: TlsPort;
   readonly #type: PortSignal['type'];
   readonly #wanted: number;
   #attempt: Attempt | undefined;
   #lastAnswerMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: ExtraHost, port: TlsPort, type: PortSignal['type'], wanted: number) {
-    this.#host = host;
+  constructor(deps: ExtraDeps, port: TlsPort, type: PortSignal['type'], wanted: number) {
+    this.#deps = deps;
     this.#port = port;
     this.#type = type;
     this.#wanted = wanted;
@@ -48,7 +48,7 @@ export class SocketOpener {
 
   /** Starts an attempt, unless one runs. */
   start({ address, streamOf }: SocketUse): void {
-    const { clock, random } = this.#host.platform;
+    const { clock, random } = this.#deps.platform;
     if (address === undefined || this.#attempt !== undefined) return;
     const stops = [clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.end())];
     this.#attempt = { address, streamOf, stops, streams: [], hasDialled: false };
@@ -58,7 +58,7 @@ export class SocketOpener {
   onSignal({ port, key }: PortSignal, use: SocketUse): void {
     if (this.#attempt === undefined) {
       // Otherwise another device could make this one dial and listen without end.
-      const nowMs = this.#host.platform.clock.nowMs();
+      const nowMs = this.#deps.platform.clock.nowMs();
       if (Math.abs(nowMs - this.#lastAnswerMs) < EXTRA_OPEN_TIMEOUT_MS) return;
       this.#lastAnswerMs = nowMs;
       this.start(use);
@@ -82,9 +82,9 @@ export class SocketOpener {
     const onSocket = (socket: TlsSocket) => this.#add(attempt, socket, 'server');
     const listener = await this.#port.listen(key, onSocket);
     if (this.#attempt !== attempt) return listener?.close();
-    if (listener === undefined) return this.#host.sendSignal({ type: this.#type });
+    if (listener === undefined) return this.#deps.sendSignal({ type: this.#type });
     attempt.stops.push(() => listener.close());
-    this.#host.sendSignal({ type: this.#type, port: listener.port, key });
+    this.#deps.sendSignal({ type: this.#type, port: listener.port, key });
   }
 
   #add(attempt: Attempt, socket: TlsSocket, role: Role): void {

@@ -2,7 +2,7 @@
 
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { MOVES_MAX, MOVES_PERIOD_MS } from './limits.ts';
 import { Move } from './move.ts';
 import { ParallelSockets } from './parallel-sockets.ts';
@@ -25,15 +25,15 @@ interface Attempt {
 export class TlsSockets {
   /** Set once the move has begun. */
   parallel: ParallelSockets | undefined;
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #port: TlsPort;
   readonly #opener: SocketOpener;
   #move: Move | undefined;
 
-  constructor(host: ExtraHost, port: TlsPort) {
-    this.#host = host;
+  constructor(deps: ExtraDeps, port: TlsPort) {
+    this.#deps = deps;
     this.#port = port;
-    this.#opener = new SocketOpener(host, port, 'direct', host.channels.length);
+    this.#opener = new SocketOpener(deps, port, 'direct', deps.channels.length);
   }
 
   get hasMoved(): boolean {
@@ -45,7 +45,7 @@ export class TlsSockets {
    * that this device starts: the other device may be starting one because its network has changed.
    */
   open(path: PathMeasurement): void {
-    const { platform, movedMs } = this.#host;
+    const { platform, movedMs } = this.#deps;
     const recent = movedMs.filter((ms) => Math.abs(platform.clock.nowMs() - ms) < MOVES_PERIOD_MS);
     if (recent.length < MOVES_MAX) this.#opener.start(this.#newUse(path));
   }
@@ -61,13 +61,13 @@ export class TlsSockets {
   }
 
   #newUse(path: PathMeasurement): SocketUse {
-    const address = this.#host.first.remoteAddress?.();
+    const address = this.#deps.first.remoteAddress?.();
     const attempt: Attempt = { address, path, offered: [], named: new Map() };
     return { address, streamOf: (socket, role) => this.#streamOf(attempt, socket, role) };
   }
 
   #streamOf(attempt: Attempt, socket: TlsSocket, role: Role): TlsStream {
-    const stream: TlsStream = new TlsStream(this.#host, socket, role, {
+    const stream: TlsStream = new TlsStream(this.#deps, socket, role, {
       onVerified: () => this.#offer(attempt),
       onFrame: (kind, [channel = -1]) => {
         if (kind !== STREAM_KIND.choice || !this.#onChoice(attempt, stream, channel))
@@ -79,7 +79,7 @@ export class TlsSockets {
 
   /** [EXT-8] One device chooses, because each side may have reached the other. */
   #offer(attempt: Attempt): void {
-    const { parties, channels } = this.#host;
+    const { parties, channels } = this.#deps;
     const verified = this.#opener.streams.filter(({ isVerified }) => isVerified);
     if (!parties.initiator || verified.length < channels.length || attempt.offered.length > 0)
       return;
@@ -89,7 +89,7 @@ export class TlsSockets {
 
   /** False if the other device may not name this stream for this channel. */
   #onChoice(attempt: Attempt, stream: TlsStream, channel: number): boolean {
-    const { parties, channels } = this.#host;
+    const { parties, channels } = this.#deps;
     const { named, offered, path } = attempt;
     const isNew = !named.has(channel) && ![...named.values()].includes(stream);
     const isAllowed = parties.initiator ? offered[channel] === stream : channel in channels;
@@ -97,18 +97,18 @@ export class TlsSockets {
     named.set(channel, stream);
     const streams = channels.flatMap((_, number) => named.get(number) ?? []);
     if (streams.filter(({ isVerified }) => isVerified).length < channels.length) return true;
-    this.#move = new Move(this.#host, streams, path, () => this.#onBegun(attempt, streams));
+    this.#move = new Move(this.#deps, streams, path, () => this.#onBegun(attempt, streams));
     if (parties.initiator) this.#move.begin();
     else streams.forEach(sendChoice);
     return true;
   }
 
   #onBegun({ address }: Attempt, streams: readonly TlsStream[]): void {
-    const { movedMs, platform } = this.#host;
+    const { movedMs, platform } = this.#deps;
     if (movedMs.push(platform.clock.nowMs()) > MOVES_MAX) movedMs.shift();
     for (const stream of streams) this.#opener.kept.add(stream);
     this.#opener.end();
-    this.parallel = new ParallelSockets(this.#host, this.#port, address);
+    this.parallel = new ParallelSockets(this.#deps, this.#port, address);
   }
 }
 

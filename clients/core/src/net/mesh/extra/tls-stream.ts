@@ -3,7 +3,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import { directSignInput } from '@rockpool/protocol/extra';
 import type { TlsSocket } from '../../../base/ports.ts';
-import type { ExtraHost } from './extra-host.ts';
+import type { ExtraDeps } from './extra-deps.ts';
 import { STREAM_KIND, StreamReader, streamHeader } from './stream-frames.ts';
 
 const SIGNATURE_BYTES = 64;
@@ -26,7 +26,7 @@ export class TlsStream {
   events: StreamEvents;
   bytesSent = 0;
   bytesReceived = 0;
-  readonly #host: ExtraHost;
+  readonly #deps: ExtraDeps;
   readonly #socket: TlsSocket;
   readonly #role: Role;
   readonly #signed: Promise<void>;
@@ -34,8 +34,8 @@ export class TlsStream {
   #early: readonly [kind: number, content: Bytes] | undefined;
   #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
 
-  constructor(host: ExtraHost, socket: TlsSocket, role: Role, events: StreamEvents) {
-    this.#host = host;
+  constructor(deps: ExtraDeps, socket: TlsSocket, role: Role, events: StreamEvents) {
+    this.#deps = deps;
     this.#socket = socket;
     this.#role = role;
     this.events = events;
@@ -78,18 +78,18 @@ export class TlsStream {
   }
 
   #signInput(from: Bytes, to: Bytes, role: Role): Bytes {
-    const { pool } = this.#host.parties;
+    const { pool } = this.#deps.parties;
     return directSignInput({ exporter: this.#socket.exporter, from, to, pool, role });
   }
 
   async #sign(): Promise<void> {
-    const { self, remote } = this.#host.parties;
-    const signature = await this.#host.sign(this.#signInput(self, remote, this.#role));
+    const { self, remote } = this.#deps.parties;
+    const signature = await this.#deps.sign(this.#signInput(self, remote, this.#role));
     this.write(STREAM_KIND.signature, signature);
   }
 
   async #verify(signature: Bytes): Promise<void> {
-    const { platform, parties } = this.#host;
+    const { platform, parties } = this.#deps;
     const role = this.#role === 'client' ? 'server' : 'client';
     const input = this.#signInput(parties.remote, parties.self, role);
     const isValid = await platform.crypto.verifyP256(parties.remotePoint, input, signature);

@@ -5,12 +5,12 @@ import { PARCELS, VERSIONS_MAX } from '../limits.ts';
 import { readPart } from '../read-part.ts';
 import { keepOutranked } from './outranked.ts';
 import { ParcelPace } from './parcel-pace.ts';
-import type { ParcelsHost } from './sender.ts';
+import type { ParcelsDeps } from './sender.ts';
 
 export const HEAD_ROWS = 'p/';
 
 export class ComputerBackup extends FolderBackup {
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #turn: UploadTurn;
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [string, object] | undefined;
@@ -18,11 +18,11 @@ export class ComputerBackup extends FolderBackup {
   #reported: string | undefined;
 
   /** `isRunning`: the folder works, and knows its disk. */
-  constructor(host: ParcelsHost, isRunning: () => boolean) {
-    const { folder, mail, topic, onNewer } = host;
+  constructor(deps: ParcelsDeps, isRunning: () => boolean) {
+    const { folder, mail, topic, onNewer } = deps;
     const { ledger, bin, stop, wake } = folder.parts;
     const { batches, rows } = ledger;
-    const turn = new UploadTurn(host, () => this.stored.all().at(-1)?.key);
+    const turn = new UploadTurn(deps, () => this.stored.all().at(-1)?.key);
     let earliestMs = Infinity;
     const isShared = (path: string) => !ledger.held(path)?.isUnshared;
     super(mail, {
@@ -67,7 +67,7 @@ export class ComputerBackup extends FolderBackup {
         wake();
       },
     });
-    this.#host = host;
+    this.#deps = deps;
     this.#turn = turn;
   }
 
@@ -85,7 +85,7 @@ export class ComputerBackup extends FolderBackup {
 
   /** [FOLD-17] Tells the pool whether the backup has all of this copy. All members store each report, so a small save makes none. */
   async report(): Promise<void> {
-    const { folder, mail, topic, computers } = this.#host;
+    const { folder, mail, topic, computers } = this.#deps;
     const [state, own] = [this.state(), computers().find(({ device }) => device === topic.self)];
     if (state === undefined) this.#reported = undefined;
     if (state === undefined || !own?.writes) return;
@@ -101,7 +101,7 @@ export class ComputerBackup extends FolderBackup {
 
   /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */
   async keepOutranked(): Promise<void> {
-    const { folder, mail, topic, computers } = this.#host;
+    const { folder, mail, topic, computers } = this.#deps;
     const { batches } = folder.parts.ledger;
     if (!this.isOn || this.reading !== 'done' || folder.puller.isBusy) return;
     const there = this.stored.items();
@@ -123,19 +123,19 @@ class UploadTurn {
   readonly pace: ParcelPace;
   /** It ends once nothing is owed. */
   isHurried = false;
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #newest: () => string | undefined;
   /** Since when others have added nothing to the backup, although it was their turn. */
   #waiting: { readonly newest: string | undefined; readonly sinceMs: number } | undefined;
 
-  constructor(host: ParcelsHost, newest: () => string | undefined) {
-    this.#host = host;
+  constructor(deps: ParcelsDeps, newest: () => string | undefined) {
+    this.#deps = deps;
     this.#newest = newest;
-    this.pace = new ParcelPace(host.folder, PARCELS.pauseMs);
+    this.pace = new ParcelPace(deps.folder, PARCELS.pauseMs);
   }
 
   due(owed: ReadonlySet<string>): readonly string[] {
-    const { batches } = this.#host.folder.parts.ledger;
+    const { batches } = this.#deps.folder.parts.ledger;
     const ids =
       owed.size === 0 ? [] : batches.ids().filter((it) => owed.has(it) && batches.isStored(it));
     this.isHurried &&= owed.size > 0;
@@ -151,7 +151,7 @@ class UploadTurn {
    * only as long as it has its parcel.
    */
   #ownShareOf(ids: readonly string[]): readonly string[] {
-    const { folder, mail, topic, computers } = this.#host;
+    const { folder, mail, topic, computers } = this.#deps;
     const uploads = (device: string) => device === topic.self || !mail.parcels.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
@@ -165,7 +165,7 @@ class UploadTurn {
   }
 
   #hasWaitedFor(othersCount: number): boolean {
-    const { clock, wake } = this.#host.folder.parts;
+    const { clock, wake } = this.#deps.folder.parts;
     const [nowMs, newest] = [clock.nowMs(), this.#newest()];
     if (othersCount === 0 || this.#waiting?.newest !== newest) this.#waiting = undefined;
     if (othersCount === 0) return false;

@@ -8,27 +8,27 @@ import {
 } from '@rockpool/client-core/folders';
 import { contentOf, pack } from './packing.ts';
 import { ParcelPace } from './parcel-pace.ts';
-import type { ParcelsHost } from './sender.ts';
+import type { ParcelsDeps } from './sender.ts';
 
 /** At least what a small file adds to a parcel beyond its content. */
 const FILE_OVERHEAD_BYTES = 600;
 
 export class GuestParcelSender {
   readonly pace: ParcelPace;
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #backup: FolderBackup;
   /** Own parcels whose current batches are to go again. */
   readonly #retired = new WeakSet<Parcel>();
 
-  constructor(host: ParcelsHost, backup: FolderBackup) {
-    this.#host = host;
+  constructor(deps: ParcelsDeps, backup: FolderBackup) {
+    this.#deps = deps;
     this.#backup = backup;
-    this.pace = new ParcelPace(host.folder, FOR_GUESTS.pauseMs);
+    this.pace = new ParcelPace(deps.folder, FOR_GUESTS.pauseMs);
   }
 
   /** Whether the mailbox is about to get something. */
   get isSending(): boolean {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { obstacle, files } = mail.mailbox();
     if (obstacle !== undefined || mail.fileBytesMax() === undefined) return false;
     const isOnItsWay = (it: Parcel) =>
@@ -37,7 +37,7 @@ export class GuestParcelSender {
   }
 
   async send(): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { parcels } = mail;
     const bytesMax = mail.fileBytesMax();
     const isWanted = bytesMax !== undefined && !this.#backup.isOn && mail.guests().length > 0;
@@ -65,18 +65,18 @@ export class GuestParcelSender {
   }
 
   readonly #isLeft = (parcel: Parcel) => {
-    const { parcels } = this.#host.mail;
+    const { parcels } = this.#deps.mail;
     return !parcels.isOwn(parcel) || parcels.isLeft(parcel);
   };
 
   #isOutdated(parcel: Parcel): boolean {
-    const { parcels } = this.#host.mail;
+    const { parcels } = this.#deps.mail;
     return parcels.isOld(parcel, FOR_GUESTS.lifeShare) || parcels.isHiddenFromSomebody(parcel);
   }
 
   /** The stored batches, the oldest first. None if they are too many. */
   #listed(bytesMax: number): readonly string[] {
-    const { batches } = this.#host.folder.parts.ledger;
+    const { batches } = this.#deps.folder.parts.ledger;
     const { ids } = batches.list(0, Infinity);
     const bytes = ids.reduce((sum, id) => sum + (batches.summaryOf(id)?.size ?? 0), 0);
     return bytes <= Math.min(bytesMax, FOR_GUESTS.listBytes) ? ids : [];
@@ -91,7 +91,7 @@ export class GuestParcelSender {
 
   /** Of the computers that are on, a batch's author sends it. If that is not among them, the one with the lowest number does. */
   #ownShareOf(ids: readonly string[]): readonly string[] {
-    const { folder, mail, topic, computers } = this.#host;
+    const { folder, mail, topic, computers } = this.#deps;
     const on = computers().filter(
       (it) => it.device === topic.self || !mail.parcels.isAway(it.device),
     );
@@ -103,7 +103,7 @@ export class GuestParcelSender {
   }
 
   async #leave(ids: readonly string[], bytesMax: number): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { ledger, stop, wake } = folder.parts;
     const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));
     const had = { has: (hash: string) => !chosen.has(hash) };

@@ -4,27 +4,27 @@ import type { Log } from '@rockpool/client-core';
 import { ComputerBackup } from './backup.ts';
 import { GuestParcelSender } from './for-guests.ts';
 import { ParcelReceiver } from './receiver.ts';
-import { ParcelSender, type ParcelsHost } from './sender.ts';
+import { ParcelSender, type ParcelsDeps } from './sender.ts';
 
 export class ParcelExchange {
   readonly sender: ParcelSender;
   readonly receiver: ParcelReceiver;
   readonly backup: ComputerBackup;
   readonly #forGuests: GuestParcelSender;
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #log: Log;
   #isRunning = false;
   #isDue = false;
   #restsUntilMs = 0;
 
-  constructor(host: ParcelsHost, log: Log) {
-    this.#host = host;
+  constructor(deps: ParcelsDeps, log: Log) {
+    this.#deps = deps;
     this.#log = log;
-    this.backup = new ComputerBackup(host, () => this.#mayWork);
-    host.folder.parts.backup = this.backup;
-    this.sender = new ParcelSender(host, this.backup);
-    this.receiver = new ParcelReceiver(host);
-    this.#forGuests = new GuestParcelSender(host, this.backup);
+    this.backup = new ComputerBackup(deps, () => this.#mayWork);
+    deps.folder.parts.backup = this.backup;
+    this.sender = new ParcelSender(deps, this.backup);
+    this.receiver = new ParcelReceiver(deps);
+    this.#forGuests = new GuestParcelSender(deps, this.backup);
   }
 
   /** Called after each turn of the folder, and whenever the pool may have changed. */
@@ -52,11 +52,11 @@ export class ParcelExchange {
   close(): void {
     this.#restsUntilMs = Infinity;
     this.backup.close();
-    this.#host.folder.parts.parcels.clear();
+    this.#deps.folder.parts.parcels.clear();
   }
 
   get #mayWork(): boolean {
-    const { folder, mail, topic, computers } = this.#host;
+    const { folder, mail, topic, computers } = this.#deps;
     const { settings, halt, failure, isStarting, hasPool, parts } = folder;
     const isStopped = halt !== undefined || failure !== undefined || parts.stop.aborted;
     const isPaused = settings.isPaused || settings.isEmptied || settings.isRecovering;
@@ -68,7 +68,7 @@ export class ParcelExchange {
   }
 
   async #run(): Promise<void> {
-    const { parts } = this.#host.folder;
+    const { parts } = this.#deps.folder;
     this.#isRunning = true;
     try {
       while (this.#isDue && this.#mayWork && this.#restsUntilMs !== Infinity) {

@@ -11,7 +11,7 @@ import type { FolderChange } from '@rockpool/protocol/live';
 import type { ReplacedBatch } from '../batches.ts';
 import { PARCELS, VERSIONS_MAX } from '../limits.ts';
 import { keepOutranked } from './outranked.ts';
-import type { ParcelsHost } from './sender.ts';
+import type { ParcelsDeps } from './sender.ts';
 
 interface Taking {
   /** Set once this device has all its batches. */
@@ -20,16 +20,16 @@ interface Taking {
 }
 
 export class ParcelReceiver {
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #taking = new Map<Parcel, Taking>();
 
-  constructor(host: ParcelsHost) {
-    this.#host = host;
+  constructor(deps: ParcelsDeps) {
+    this.#deps = deps;
   }
 
   /** The parcels with changes that the index lacks. One that the mailbox has dropped counts while its sender may still return. */
   awaited(): readonly Parcel[] {
-    const { folder, mail, topic } = this.#host;
+    const { folder, mail, topic } = this.#deps;
     const { batches } = folder.parts.ledger;
     const mayCome = (it: Parcel) =>
       !mail.parcels.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
@@ -39,7 +39,7 @@ export class ParcelReceiver {
   }
 
   async receive(): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const parcels = this.#forThisCopy();
     for (const [parcel, { content }] of this.#taking) {
       if (parcels.includes(parcel)) continue;
@@ -54,9 +54,9 @@ export class ParcelReceiver {
   }
 
   #forThisCopy(): readonly Parcel[] {
-    const { folder, mail, topic } = this.#host;
+    const { folder, mail, topic } = this.#deps;
     const { id, writer: copy, definition } = folder.settings;
-    const senders = new Set(this.#host.computers().map(({ device }) => device));
+    const senders = new Set(this.#deps.computers().map(({ device }) => device));
     return mail.parcels.all(id).filter((parcel) => {
       const [{ to, device, size }, receipts] = [parcel, mail.parcels.receiptsOf(parcel)];
       const sender = topic.describe(device);
@@ -68,7 +68,7 @@ export class ParcelReceiver {
   }
 
   async #take(parcel: Parcel, taking: Taking): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { parts, puller } = folder;
     // A connected computer may be sending the same files.
     if (taking.files && puller.isBusy) return;
@@ -86,7 +86,7 @@ export class ParcelReceiver {
 
   /** Undefined unless this device has had all batches of the parcel. */
   #storedFiles(parcel: Parcel, replaced: ReadonlyMap<string, ReplacedBatch>): Taking['files'] {
-    const { batches } = this.#host.folder.parts.ledger;
+    const { batches } = this.#deps.folder.parts.ledger;
     const found = parcel.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
     if (found.length < parcel.batches.length) return undefined;
     return found.flatMap((bytes) => decoded(bytes).changes).filter(({ kind }) => kind === 'file');
@@ -94,7 +94,7 @@ export class ParcelReceiver {
 
   /** Undefined if a batch may count later. */
   async #store(parcel: Parcel, content: ParcelContent): Promise<Taking['files']> {
-    const { folder, topic, mail, onNewer } = this.#host;
+    const { folder, topic, mail, onNewer } = this.#deps;
     const { device, timeMs } = parcel;
     const { ledger, clock, wake } = folder.parts;
     const { settings } = folder;
@@ -121,7 +121,7 @@ export class ParcelReceiver {
 
   /** Whether the parcel may have content that this device still needs. Of a guest's files it may have the only copy. */
   #needs({ to }: Parcel, { files = [], content }: Taking): boolean {
-    const { parts, puller } = this.#host.folder;
+    const { parts, puller } = this.#deps.folder;
     const { ledger } = parts;
     const hashes = new Set(content?.files.keys() ?? files.map(({ data }) => data));
     const isWaiting = ([path, reason]: readonly [string, string]) =>
@@ -135,7 +135,7 @@ export class ParcelReceiver {
   }
 
   async #confirm(parcel: Parcel, files: readonly FolderChange[]): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { ledger, save, mayWrite } = folder.parts;
     // A computer that only reads makes no conflict copy if another file takes the name.
     if (parcel.to === undefined && !mayWrite()) return;

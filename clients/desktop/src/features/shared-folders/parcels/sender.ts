@@ -15,7 +15,7 @@ import { PARCELS } from '../limits.ts';
 import { contentOf, movedContent, pack, tooLargeFiles } from './packing.ts';
 import { ParcelPace } from './parcel-pace.ts';
 
-export interface ParcelsHost {
+export interface ParcelsDeps {
   readonly folder: Folder;
   readonly mail: FolderMail;
   readonly topic: Parameters<typeof isWriter>[0] & { readonly self: string };
@@ -31,17 +31,17 @@ export type Delivery = 'left' | 'sending' | 'byBackup' | UnsentReason;
 
 export class ParcelSender {
   readonly pace: ParcelPace;
-  readonly #host: ParcelsHost;
+  readonly #deps: ParcelsDeps;
   readonly #backup: FolderBackup;
   /** What the last attempt that found no room has depended on, and the revision of the debts then. */
   #withoutRoom: { readonly basis: string; readonly revision: number } | undefined;
   /** Own parcels whose batches are to go again, together. */
   readonly #merged = new WeakSet<Parcel>();
 
-  constructor(host: ParcelsHost, backup: FolderBackup) {
-    this.#host = host;
+  constructor(deps: ParcelsDeps, backup: FolderBackup) {
+    this.#deps = deps;
     this.#backup = backup;
-    this.pace = new ParcelPace(host.folder, PARCELS.pauseMs);
+    this.pace = new ParcelPace(deps.folder, PARCELS.pauseMs);
   }
 
   /** Whether the mailbox or the backup has all that this device owes to the computer. */
@@ -52,21 +52,21 @@ export class ParcelSender {
 
   /** For each other computer (hex): the batches that are owed to it, by id. */
   deliveries(): ReadonlyMap<string, ReadonlyMap<string, Delivery>> {
-    const copies = this.#host.folder.parts.ledger.owed.copies();
+    const copies = this.#deps.folder.parts.ledger.owed.copies();
     const known = this.#others().filter(({ number }) => copies.includes(number));
     return new Map(known.map((it) => [it.device, this.#deliveriesTo(it)]));
   }
 
   /** How many files of the batch are too large for any parcel. None while the mailbox is off. */
   tooLargeFiles(id: string): number {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const bytesMax = largestParcel(mail.mailbox().limitBytes ?? Infinity);
     const count = tooLargeFiles(folder.parts.ledger, id, bytesMax);
     return count > 0 && mail.fileBytesMax() !== undefined ? count : 0;
   }
 
   #deliveriesTo({ device, number }: Computer): ReadonlyMap<string, Delivery> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { owed } = folder.parts.ledger;
     if (owed.to(number).size === 0) return new Map();
     const { obstacle, files } = mail.mailbox();
@@ -95,7 +95,7 @@ export class ParcelSender {
 
   /** Learns what is owed to whom. It does not wait, because a connection may close at any moment. */
   takeStock(): void {
-    const { ledger, wake } = this.#host.folder.parts;
+    const { ledger, wake } = this.#deps.folder.parts;
     const [{ owed }, others] = [ledger, this.#others()];
     const [known, { revision }] = [owed.copies(), owed];
     for (const copy of known) if (!others.some(({ number }) => number === copy)) owed.end(copy);
@@ -109,7 +109,7 @@ export class ParcelSender {
   }
 
   async send(): Promise<void> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const fileBytesMax = mail.fileBytesMax();
     this.#mergeIfMany();
     const unneeded = fileBytesMax === undefined ? this.#own() : this.#unneeded();
@@ -146,18 +146,18 @@ export class ParcelSender {
   }
 
   #others(): readonly Computer[] {
-    return this.#host.computers().filter(({ device }) => device !== this.#host.topic.self);
+    return this.#deps.computers().filter(({ device }) => device !== this.#deps.topic.self);
   }
 
   #own(): readonly Parcel[] {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const forComputers = mail.parcels.all(folder.settings.id).filter(({ to }) => to?.length !== 0);
     return forComputers.filter((it) => mail.parcels.isOwn(it));
   }
 
   /** A computer that has joined later gets all batches, because their authors may be gone. */
   #firstDebt(computer: Computer): readonly string[] {
-    const { folder, topic, computers } = this.#host;
+    const { folder, topic, computers } = this.#deps;
     const { batches } = folder.parts.ledger;
     const isLater = computers().some((it) => it.device === topic.self && it.ms <= computer.ms);
     const isOwn = (id: string) => topic.describe(batches.authorOf(id) ?? '').id === topic.self;
@@ -167,19 +167,19 @@ export class ParcelSender {
 
   /** When this copy last had all files of this device; 0 if never. */
   #inStepMs({ device, ms }: Computer): number {
-    const { folder, topic } = this.#host;
+    const { folder, topic } = this.#deps;
     const records = folder.devices.all().filter(([id]) => topic.describe(id).id === device);
     const inStepMs = Math.max(0, ...records.map(([, it]) => it.inStepMs ?? 0));
     return inStepMs > ms ? inStepMs : 0;
   }
 
   #isInStep({ device }: Computer): boolean {
-    const progress = this.#host.followings().find((it) => it.device === device)?.progress;
+    const progress = this.#deps.followings().find((it) => it.device === device)?.progress;
     return progress?.files === 0 || progress?.isBehind === 0;
   }
 
   #readReceipts({ device, number }: Computer): void {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { ledger, clock } = folder.parts;
     const all = mail.parcels.all(folder.settings.id);
     const receiptOf = (parcel: Parcel) => mail.parcels.receiptsOf(parcel).get(number);
@@ -197,7 +197,7 @@ export class ParcelSender {
 
   /** Its batches stay owed, and go again with all their content. */
   #wasTooThin(parcel: Parcel, copy: number): boolean {
-    return parcel.isThin && this.#host.mail.parcels.receiptsOf(parcel).get(copy)?.misses === 1;
+    return parcel.isThin && this.#deps.mail.parcels.receiptsOf(parcel).get(copy)?.misses === 1;
   }
 
   /** The own parcels that bring something to this copy. */
@@ -207,7 +207,7 @@ export class ParcelSender {
 
   /** The own parcels that bring an owed batch, and need no successor. */
   #current(): readonly Parcel[] {
-    const [{ owed }, { parcels }] = [this.#host.folder.parts.ledger, this.#host.mail];
+    const [{ owed }, { parcels }] = [this.#deps.folder.parts.ledger, this.#deps.mail];
     const isOwed = ({ to, batches }: Parcel) =>
       to?.some((copy) => batches.some((id) => owed.to(copy).has(id)));
     return this.#own().filter((it) => !this.#merged.has(it) && !parcels.isOld(it) && isOwed(it));
@@ -225,7 +225,7 @@ export class ParcelSender {
    * limits of their own, so that they never keep their successors out. Beyond those, the oldest go.
    */
   #unneeded(): readonly Parcel[] {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const current = this.#current();
     const outdated = this.#own().filter((it) => !current.includes(it));
     if (outdated.length === 0) return [];
@@ -256,7 +256,7 @@ export class ParcelSender {
 
   /** The computers that are off, each with the batches that it lacks and that no parcel brings it, from the mailbox or the backup. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
-    const { folder, mail } = this.#host;
+    const { folder, mail } = this.#deps;
     const { owed, batches } = folder.parts.ledger;
     const current = this.#current();
     const due = this.#others().flatMap((computer) => {

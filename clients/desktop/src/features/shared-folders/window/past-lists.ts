@@ -43,11 +43,11 @@ function pastOf(task: FolderTask): Past['newestFirst'] {
 }
 
 function authorship({ folders, folder }: FolderTask, change: PastChange): FolderAuthorship {
-  const host = folders.hostOf(folder);
-  if (host === undefined) throw new AgentError('SHARED_FOLDER_UNUSABLE');
-  const { id, name, person } = host.describe(change.author);
+  const deps = folders.depsOf(folder);
+  if (deps === undefined) throw new AgentError('SHARED_FOLDER_UNUSABLE');
+  const { id, name, person } = deps.describe(change.author);
   const device = name !== undefined && { device: name };
-  return { timeMs: change.timeMs, person, ...device, isThisDevice: id === host.self };
+  return { timeMs: change.timeMs, person, ...device, isThisDevice: id === deps.self };
 }
 
 /** Returns a function that says who last wrote some content at a path. */

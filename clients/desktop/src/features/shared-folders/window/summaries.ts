@@ -41,8 +41,8 @@ export function summariesOf(view: ClientView, folders: SharedFolders): readonly 
   for (const offered of folders.offered()) all.set(offered.id, offered);
   return [...all.values()].map((offered) => {
     const { id, name, pool, writers } = offeredRow(view, offered);
-    const [folder, host] = [folders.joined.get(id), folders.hostOf({ settings: offered })];
-    const people = offered.devices.flatMap((device) => host?.describe(device).person ?? []);
+    const [folder, deps] = [folders.joined.get(id), folders.depsOf({ settings: offered })];
+    const people = offered.devices.flatMap((device) => deps?.describe(device).person ?? []);
     return {
       ...{ id, name, poolId: pool.id, people: [...new Set(people)] },
       ...(folder ? standingOf(folders, folder) : { state: 'offered', overall: 'offered' }),

@@ -30,7 +30,7 @@ export function encodeLock({ credential, rpId, salt, key, isEnding }: LockRecord
     Uint8Array.of(VERSION, Number(isEnding)),
     salt,
     key,
-    encodeHost(rpId),
+    encodeEngineTab(rpId),
     credential,
   );
 }
@@ -54,16 +54,16 @@ export function decodeLock(stored: Bytes): LockRecord {
 
 /** Version 1 names no host: its passkey is bound to that of the page. */
 function fromVersion1(row: Bytes): Bytes {
-  const host = encodeHost(location.hostname);
+  const engineTab = encodeEngineTab(location.hostname);
   return concatBytes(
     Uint8Array.of(VERSION),
     row.subarray(1, RP_ID_AT),
-    host,
+    engineTab,
     row.subarray(RP_ID_AT),
   );
 }
 
-function encodeHost(host: string): Bytes {
+function encodeEngineTab(host: string): Bytes {
   return concatBytes(Uint8Array.of(host.length), utf8(host));
 }
 

@@ -5,7 +5,7 @@ import type { IcePaths, Platform } from '../../base/ports.ts';
 import type { PeerHandlers } from './peer.ts';
 import type { Score } from './scores.ts';
 
-export interface ConnectionHost<Connection> {
+export interface ConnectionDeps<Connection> {
   readonly platform: Platform;
   sign(message: Bytes): Promise<Bytes>;
   poolHead(): Head;

@@ -14,7 +14,7 @@ import type { Notice } from '../view/client.ts';
 import type { PoolView } from '../view/pool.ts';
 import type { SentMessages } from './sent-messages.ts';
 
-export interface PoolRoomHost {
+export interface PoolRoomDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly sent: SentMessages;

@@ -13,7 +13,7 @@ const NO_ARRIVAL = { kind: 'none' } as const;
 type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
   Partial<Rockpool>;
 
-export class Host implements Backend {
+export class EngineServer implements Backend {
   readonly #rockpool: Served;
   /** Each guest, with the view that it has got so far. */
   readonly #guests = new Map<Rpc, Shown | undefined>();

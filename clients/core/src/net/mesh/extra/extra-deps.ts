@@ -28,7 +28,7 @@ export interface ExtraParts {
   close(): void;
 }
 
-export interface ExtraHost extends ExtraParts {
+export interface ExtraDeps extends ExtraParts {
   /** A part of a block has come, so the other device is not silent. */
   onBulkMoved(): void;
   sendSignal(signal: ExtraSignal): void;

@@ -23,7 +23,7 @@ export interface MeshSelf {
 /** Why a connection is needed. `inUse`: the pool is in use. `due`: one of the two devices may have something for the other. */
 export type Need = 'inUse' | 'due';
 
-export interface MeshHost {
+export interface MeshDeps {
   readonly platform: Platform;
   self(): MeshSelf | undefined;
   /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */

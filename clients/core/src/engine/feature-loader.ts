@@ -6,7 +6,7 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import type { EngineContext, SignIn } from './context.ts';
 import type { DevicePart, Feature } from './feature.ts';
 
-export class FeatureHost {
+export class FeatureLoader {
   readonly #features: readonly Feature[];
   readonly #engine: EngineContext;
   /** By the name of their feature, in the order of the list. */

@@ -25,7 +25,7 @@ export type RecordSource = 'peer' | 'export' | 'unconnected' | 'witness';
 /** Whether whoever has handed over the records speaks for the author of this log. */
 export type IsFromAuthor = (logKey: string) => boolean;
 
-export interface PoolLogHost {
+export interface PoolLogDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Bytes;
