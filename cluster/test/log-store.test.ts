@@ -268,13 +268,13 @@ t.test(
     await Promise.resolve();
     stage('d', 'urgent', 20_000_000);
     let passed = false;
-    const room = store.waitForCapacity().then(() => {
+    const space = store.waitForCapacity().then(() => {
       passed = true;
     });
     await Promise.resolve();
     t.notOk(passed, 'no room while 20 MB wait');
     open();
-    await room;
+    await space;
     t.ok(passed);
     await store.close();
   },

@@ -95,7 +95,7 @@ journey(
     };
     const all = [
       fetchFilms,
-      runOutOfRoom,
+      runOutOfSpace,
       keepToHerself,
       share,
       goBack,
@@ -451,7 +451,7 @@ async function fetchFilms(scene: Scene): Promise<void> {
   });
 }
 
-async function runOutOfRoom(scene: Scene): Promise<void> {
+async function runOutOfSpace(scene: Scene): Promise<void> {
   const { test, ada, home, there, bensFolders, programs, check } = scene;
   await test.step('a full disk is reported until the files fit', async () => {
     const his = join(dirname(there), 'Archive');

@@ -20,7 +20,7 @@ t.test("a feature's code and texts choose its journeys, and a journey itself", a
 });
 
 t.test('changed code that no journey names is reported', async (t) => {
-  const unmatched = ['clients/core/src/pool/room.ts', 'e2e/kit/person.ts'];
+  const unmatched = ['clients/core/src/pool/open-pool.ts', 'e2e/kit/person.ts'];
   t.same(journeysFor([...unmatched, 'README.md'], JOURNEYS), { names: [], unmatched });
 });
 

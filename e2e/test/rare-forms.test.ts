@@ -296,7 +296,7 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a device has its person's key, and the opener of the passkey`, async (t) => {
       const e = await openAlone(restorable);
       t.match(e.view.me?.restore, { isOn: true, openingPasskeys: 1 });
-      t.same([e.room.personKeys.pairs.size, e.texts], [1, ['psst']]);
+      t.same([e.openPool.personKeys.pairs.size, e.texts], [1, ['psst']]);
       await e.stop();
     });
   }
@@ -329,7 +329,7 @@ for (const [commit, forms] of rare.rareSamples()) {
   if (talked && Object.keys(talked.rows).some((key) => key.startsWith('vouched/'))) {
     t.test(`${commit}: a device knows which signatures it has not verified`, async (t) => {
       const b = await openAlone(talked);
-      for (const { logs } of b.engine.rooms.values()) {
+      for (const { logs } of b.engine.openPools.values()) {
         for (const { key } of logs.logs())
           await b.world.time.settled(logs.reader.read(key, 0, Infinity));
       }
@@ -461,7 +461,7 @@ for (const [commit, forms] of rare.rareSamples()) {
         max.pool.members.flatMap((it) => (it.isDeleted ? it.name : [])),
         ['Lou'],
       );
-      t.ok(sharedSecrets(max.room)?.isRead);
+      t.ok(sharedSecrets(max.openPool)?.isRead);
       await max.stop();
     });
   }
@@ -473,7 +473,7 @@ for (const [commit, forms] of rare.rareSamples()) {
       const text = ida.pool.entries.find((it) => it.kind === 'text');
       t.same(text?.kind === 'text' && text.reactions?.map(({ emoji }) => emoji), ['👍']);
       const [hal] = ida.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
-      t.ok(ida.room.programs.hasWithdrawn(hal?.deviceId ?? '', 0));
+      t.ok(ida.openPool.programs.hasWithdrawn(hal?.deviceId ?? '', 0));
       const shapes: number[] = [];
       const opening = ida.rockpool.openBoard(ida.pool.id, {
         onUpdates: (updates) => shapes.push(...updates.flatMap(({ update }) => [...update])),

@@ -81,7 +81,7 @@ export {
   socketProofBytes,
 } from './chain/proofs.ts';
 export { type Replay, replayUser } from './chain/replay.ts';
-export { checkReservedRoom, takesBack } from './chain/reserved-room.ts';
+export { checkReservedSpace, takesBack } from './chain/reserved-space.ts';
 export {
   type DeviceEntry,
   decodePoolState,

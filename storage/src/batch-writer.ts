@@ -80,7 +80,7 @@ export class BatchWriter<E extends Error> {
   }
 
   /** Resolves when the writer accepts more operations. */
-  async room(): Promise<void> {
+  async space(): Promise<void> {
     while (this.#pending.bytes > PENDING_BYTES_MAX && this.#failure === undefined) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }

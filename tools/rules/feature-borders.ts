@@ -57,7 +57,7 @@ export const narrowRooms: Rule = {
           path,
           line: lineAt(text, match.index),
           what: 'a feature can reach the lifecycle of a room',
-          remedy: 'use Room of pool/room.ts, and FeatureContext of engine/context.ts',
+          remedy: 'use Room of pool/open-pool.ts, and FeatureContext of engine/context.ts',
         })),
       ),
 };

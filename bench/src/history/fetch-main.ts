@@ -107,8 +107,8 @@ function showsFirstPage({ view }: TestClient): boolean {
   return page[0]?.text === `message ${first}` && page.length === FIRST_PAGE_MESSAGES;
 }
 
-function lengthOf({ room }: TestClient): number {
-  return [...room.logs.logs()].reduce((sum, { length }) => sum + length, 0);
+function lengthOf({ openPool }: TestClient): number {
+  return [...openPool.logs.logs()].reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Resolves to the time at which the view fulfils the condition. */

@@ -92,7 +92,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   };
   let cancelCheck = clock.after(ALWAYS_ON_CHECK_MS, check);
   const unsubscribe = rockpool.subscribe(updateSoon);
-  const fileOf = (poolId: Id, entryId: Id) => engine.rooms.get(poolId)?.files.ofEntry(entryId);
+  const fileOf = (poolId: Id, entryId: Id) => engine.openPools.get(poolId)?.files.ofEntry(entryId);
 
   return {
     ...rockpool,

@@ -2,7 +2,7 @@
 
 import type { Id, PoolView, TextEntry } from '../src/index.ts';
 import { Programs } from '../src/pool/members/programs.ts';
-import type { PoolRoom } from '../src/pool/pool-room.ts';
+import type { PoolInstance } from '../src/pool/pool-instance.ts';
 import { threeInAPool } from './conversation.ts';
 import type { TestClient } from './test-client.ts';
 
@@ -44,7 +44,8 @@ export async function write(client: TestClient, text: string, replyTo?: Id): Pro
   await client.world.time.pass(3_000);
 }
 
-export const roomOf = ({ engine }: TestClient, id: Id) => engine.rooms.get(id) as PoolRoom;
+export const openPoolOf = ({ engine }: TestClient, id: Id) =>
+  engine.openPools.get(id) as PoolInstance;
 export const poolAt = ({ view }: TestClient, id: Id) =>
   view.pools.find((it) => it.id === id) as PoolView;
 

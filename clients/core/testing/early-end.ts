@@ -5,10 +5,10 @@ import type { TestClient } from './test-client.ts';
 
 /** Ends a membership by version 1 of `pool.end`, as releases up to 0.5.0 did. The fake cluster accepts it at any time. */
 export function endInVersion1(by: TestClient, user: Ref, logs: readonly LogEnd[]) {
-  const { engine, room, world } = by;
-  const submitted = submitPoolLink(engine, room.ref, async (chain) => {
+  const { engine, openPool, world } = by;
+  const submitted = submitPoolLink(engine, openPool.ref, async (chain) => {
     const { seq, head: prev } = newestState(chain);
-    const place = { v: 1, pool: room.ref, seq: seq + 1, prev, time: engine.session.nowMs() };
+    const place = { v: 1, pool: openPool.ref, seq: seq + 1, prev, time: engine.session.nowMs() };
     const link = encodeCbor({ ...place, kind: 'pool.end', author: ownAuthor(engine), user, logs });
     return { ok: true, value: await signStatement(engine, link) };
   });

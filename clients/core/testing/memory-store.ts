@@ -27,7 +27,7 @@ export interface MemoryOriginal {
 
 export class MemoryBlobs extends Blobs {
   /** Free bytes that the platform reports; undefined if it reports none. */
-  roomBytes: number | undefined;
+  spaceBytes: number | undefined;
   /** Names in the order in which they were flushed. */
   readonly flushed: string[] = [];
 
@@ -57,8 +57,8 @@ export class MemoryBlobs extends Blobs {
     return [...(await super.names()), ...this.#originals.keys()];
   }
 
-  override async room(): Promise<number | undefined> {
-    return this.roomBytes;
+  override async freeBytes(): Promise<number | undefined> {
+    return this.spaceBytes;
   }
 
   override async flush(name: string): Promise<void> {

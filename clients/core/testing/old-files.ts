@@ -49,8 +49,10 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   const { firstId, pool, cipher } = await visit(owner, async (it) => {
     const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
     await world.time.pass(3_000);
-    const key = await world.time.settled(boxesOf(it.room).backup.parts.keys.forSealing(FOR_ALL));
-    return { firstId, pool: it.room.ref[1], cipher: key.cipher };
+    const key = await world.time.settled(
+      boxesOf(it.openPool).backup.parts.keys.forSealing(FOR_ALL),
+    );
+    return { firstId, pool: it.openPool.ref[1], cipher: key.cipher };
   });
 
   const [keys, [logKey]] = [logKeys(pool, 'first'), recordPlace(firstId)];
@@ -119,11 +121,11 @@ export async function addRowsOfFiles(owner: TestDevice): Promise<void> {
 }
 
 /** Fills the history of transfers as the files would have. */
-async function noteTransfers({ engine, pool, room, world }: TestClient) {
+async function noteTransfers({ engine, pool, openPool, world }: TestClient) {
   const values = engine.signedIn?.values;
   if (values === undefined) throw new Error('the owner is not signed in');
   const notes = pool.files.slice(-TRANSFERS_MAX).map((entry) => {
-    const place = { poolId: room.id, deviceId: room.deviceId, timeMs: entry.timeMs };
+    const place = { poolId: openPool.id, deviceId: openPool.deviceId, timeMs: entry.timeMs };
     return noteTransfer(values, entry, place, { direction: 'sent' });
   });
   await world.time.settled(Promise.all(notes));

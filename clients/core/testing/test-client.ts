@@ -15,7 +15,7 @@ import {
   type PoolView,
   type Rockpool,
 } from '../src/index.ts';
-import type { PoolRoom } from '../src/pool/pool-room.ts';
+import type { PoolInstance } from '../src/pool/pool-instance.ts';
 import { rockpoolOf } from '../src/rockpool.ts';
 import { hasDefaults } from './defaults.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
@@ -182,10 +182,10 @@ export class TestClient {
     return this.#engine;
   }
 
-  get room(): PoolRoom {
-    const room = [...this.engine.rooms.values()].find(({ isOwn }) => !isOwn);
-    if (room === undefined) throw new Error('this client has no pool yet');
-    return room;
+  get openPool(): PoolInstance {
+    const openPool = [...this.engine.openPools.values()].find(({ isOwn }) => !isOwn);
+    if (openPool === undefined) throw new Error('this client has no pool yet');
+    return openPool;
   }
 
   get texts(): readonly string[] {

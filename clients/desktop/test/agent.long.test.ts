@@ -431,7 +431,7 @@ t.test('an agent that was removed from the account stops, and can be signed out'
 
 t.test('a file that does not fit is named, takes no space, and holds up no other', async (t) => {
   const { world, ada, ben, place, handle } = await benWithRequests();
-  place.blobs.roomBytes = RESERVE_BYTES + 500_000;
+  place.blobs.spaceBytes = RESERVE_BYTES + 500_000;
   await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('big', randomBytes(900_000))));
   await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('small', randomBytes(10))));
   await world.time.pass(2_000);

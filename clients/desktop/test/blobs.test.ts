@@ -61,7 +61,7 @@ t.test('a full disk causes the error name that the engine expects', async (t) =>
       freeBytes: async () => 2 ** 30,
       write: () => Promise.reject(full(code)),
     });
-    t.equal(await blobs.room(), 2 ** 30);
+    t.equal(await blobs.freeBytes(), 2 ** 30);
     await t.rejects(blobs.write('a1', 0, Uint8Array.of(1)), {
       name: 'QuotaExceededError',
       code: 'AGENT_DISK_FULL',
@@ -102,7 +102,7 @@ t.test('the number of open files is limited', async (t) => {
 
 t.test('the free space is that of the file system', async (t) => {
   const blobs = fileBlobs(await fresh());
-  t.ok(((await blobs.room()) ?? 0) > 0);
+  t.ok(((await blobs.freeBytes()) ?? 0) > 0);
   await blobs.close();
 });
 

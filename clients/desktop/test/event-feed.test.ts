@@ -246,9 +246,9 @@ t.test('an answer is reported with its link, which arrives a moment later', asyn
   const next = await open({ follow: true, last: 0 });
   const [answer = ''] = await write(ada, 'at six');
   await ada.world.time.pass(100);
-  const [of, to] = await Promise.all([answer, replyTo].map((id) => ada.room.message(id)));
+  const [of, to] = await Promise.all([answer, replyTo].map((id) => ada.openPool.message(id)));
   if (!of?.record || !to?.record) throw new Error('Ada lacks her own messages');
-  await ada.room.writeSecond('reply', { v: 1, of: of.record.id, to: to.record.id });
+  await ada.openPool.writeSecond('reply', { v: 1, of: of.record.id, to: to.record.id });
   t.match(await next(), [{ pool: { id: pool }, text: 'at six', replyTo: { entry: replyTo } }]);
 });
 

@@ -5,7 +5,7 @@ import { fileOf, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import type { AgentProgress, RequestMessage } from '../src/agent/control-messages.ts';
 import { LostOriginals } from '../src/features/files/lost-originals.ts';
-import { MissingRoomReport } from '../src/features/files/service.ts';
+import { MissingSpaceReport } from '../src/features/files/service.ts';
 import { encodeOriginal } from '../src/platform/originals/original.ts';
 import { handlerOf } from './kit/request-handler.ts';
 
@@ -76,7 +76,7 @@ t.test('an original that the agent cannot find is not offered', async (t) => {
 
 t.test('a pipe is refused if the disk is almost full, and leaves nothing', async (t) => {
   const { ben, place, ask, pool } = await benWithRequests(t);
-  place.blobs.roomBytes = 1_000_000;
+  place.blobs.spaceBytes = 1_000_000;
   const offer = ask({ op: 'offerPipe', pool, name: 'a', mediaType: '' }, randomBytes(2_000_000));
   await t.rejects(offer, { code: 'AGENT_DISK_FULL' });
   t.same([ben.files, await place.blobs.names()], [[], []]);
@@ -84,16 +84,16 @@ t.test('a pipe is refused if the disk is almost full, and leaves nothing', async
 
 t.test('`send` learns who lacks room, and that agent reports it once', async (t) => {
   const { world, ada, ben, ask, progress, pool, adaPlace } = await benWithRequests(t);
-  adaPlace.blobs.roomBytes = 1_000_000;
+  adaPlace.blobs.spaceBytes = 1_000_000;
   const { entryId } = await ben.succeeds(ben.rockpool.offerFile(pool, fileOf('a', randomBytes(9))));
-  const report = new MissingRoomReport();
+  const report = new MissingSpaceReport();
   const reported: string[] = [];
   ada.rockpool.subscribe(() => {
     reported.push(...report.update(ada.view).map(({ entry }) => entry.name));
   });
   world.time.after(3_000, () => void ada.rockpool.fetchFile(pool, entryId));
   await ask({ op: 'delivery', pool, entries: [entryId] });
-  t.ok(progress.some(({ withoutRoom }) => withoutRoom?.[0] === ada.view.me?.name));
+  t.ok(progress.some(({ withoutSpace }) => withoutSpace?.[0] === ada.view.me?.name));
   t.same(reported, ['a']);
 });
 

@@ -78,8 +78,10 @@ t.test("[FOLD-23] another member's record ends nothing", async (t) => {
   const { pool, owner, member, a, id } = await club(t);
   const { definition } = a.folders.offered()[0] ?? {};
   if (definition === undefined) throw new Error('the folder is not offered');
-  t.equal(Buffer.from(folderIdOf(member.client.room.ref[1], definition)).toString('hex'), id);
-  await pool.during(member.client.room.writeSecond('folderBackup', { v: 1, definition, on: 0 }));
+  t.equal(Buffer.from(folderIdOf(member.client.openPool.ref[1], definition)).toString('hex'), id);
+  await pool.during(
+    member.client.openPool.writeSecond('folderBackup', { v: 1, definition, on: 0 }),
+  );
   await pool.pass(5_000);
   t.has(owner.shown, { isBackedUp: true });
 });

@@ -199,11 +199,11 @@ t.test('[FOLD-21] a parcel that is withdrawn while it is read fails no action', 
   await pool.only(phone);
   await phone.add('photo', 'photo');
   await pool.pass(3_000);
-  const { room, engine } = phone.client;
+  const { openPool, engine } = phone.client;
   const { read } = engine.swarm;
   engine.swarm.read = async (id, ...range) => {
     engine.swarm.read = read;
-    for (const parcel of [...room.files.entriesOf(id)]) await room.retract(parcel);
+    for (const parcel of [...openPool.files.entriesOf(id)]) await openPool.retract(parcel);
     while (engine.swarm.file(id)) await sleep(1);
     return engine.swarm.read(id, ...range);
   };
@@ -361,12 +361,15 @@ t.test("a parcel outlasts the pool's time limit", async (t) => {
 
 t.test('the end of very many parcels does not make a device drop all its mail', async (t) => {
   const { pool, phone } = await FolderPool.of(t, ['phone']);
-  const { room } = phone.client;
+  const { openPool } = phone.client;
   pool.mailbox.state = 'down';
-  const retract = () => room.writeSecond('retract', { v: 1, of: randomBytes(32) }, FLAG_ROUTINE);
+  const retract = () =>
+    openPool.writeSecond('retract', { v: 1, of: randomBytes(32) }, FLAG_ROUTINE);
   await pool.during(Promise.all(Array.from({ length: 1_100 }, retract)));
   await pool.pass(100);
-  const due = text(Buffer.from((await phone.device.store.get(`mailboxDrops/${room.id}`)) ?? []));
+  const due = text(
+    Buffer.from((await phone.device.store.get(`mailboxDrops/${openPool.id}`)) ?? []),
+  );
   t.strictSame([due.includes('whatiretracted'), due.includes('whatcall')], [true, false]);
 });
 

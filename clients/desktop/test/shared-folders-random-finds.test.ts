@@ -286,10 +286,10 @@ t.test(
 );
 
 /** Each record of a parcel comes right after a receipt, as it does when a computer passes on a guest's change. */
-function writesReceipts({ client: { room } }: Member): void {
-  const write = room.writeSecond.bind(room);
+function writesReceipts({ client: { openPool } }: Member): void {
+  const write = openPool.writeSecond.bind(openPool);
   const receipt = { v: 1, of: new Uint8Array(32), copy: 1, files: 0, bytes: 0, misses: 0 } as const;
-  room.writeSecond = async (kind, ...rest) => {
+  openPool.writeSecond = async (kind, ...rest) => {
     if (kind === 'backupParcel') await write('parcelTaken', receipt);
     return write(kind, ...rest);
   };
@@ -326,10 +326,10 @@ t.test('[FOLD-25] a record beyond a gap in the backup backs nothing up', async (
   const { pool, a } = await backedUp(t, []);
   await a.client.succeeds(a.client.rockpool.setRestorable(true));
   await pool.pass(5_000);
-  const [club, { room }] = [new Club(pool, [a]), a.client];
-  const write = room.writeSecond.bind(room);
+  const [club, { openPool }] = [new Club(pool, [a]), a.client];
+  const write = openPool.writeSecond.bind(openPool);
   // More records wait than one item takes, and the newest go first.
-  room.writeSecond = async (kind, ...rest) => {
+  openPool.writeSecond = async (kind, ...rest) => {
     const others = Array.from({ length: kind === 'backupParcel' ? MAILBOX_ITEM_SPAN_MAX : 0 });
     await Promise.all(others.map(() => write('device', { v: 1, name: 'Laptop' })));
     return write(kind, ...rest);
@@ -355,7 +355,7 @@ t.test("[FOLD-24] a list is not current while a computer's chain cannot be read"
   await pool.pass(5_000);
   await pool.only(a);
   const computer = await new Club(pool, [a]).further(a, 'computer');
-  const user = computer.client.room.userId;
+  const user = computer.client.openPool.userId;
   await computer.join();
   await computer.holds({ plan: 'first' });
   await pool.pass(10_000);

@@ -38,7 +38,7 @@ const ON_ALL = weighted(
   [3, accidents.killSoon],
   [1, accidents.renewKeys],
   [2, accidents.fillDisk],
-  [8, accidents.makeRoom],
+  [8, accidents.makeSpace],
   [1, commands.leave],
   [8, commands.attend],
   [1, (step) => step.dice.below(2) === 0 && edits.removeAll(step)],
@@ -72,7 +72,7 @@ async function settle(run: Run, dice: Dice): Promise<boolean> {
   const steps = devices.map((device) => ({ run, device, dice }));
   for (const step of steps) {
     step.device.onDisk = (path) => path;
-    accidents.makeRoom(step);
+    accidents.makeSpace(step);
     if (!step.device.isRunning) await step.device.start();
   }
   for (const a of devices) for (const b of devices) run.network.connect(a, b);

@@ -33,9 +33,9 @@ t.test(
 t.test('another error leaves the reserve in place', async (t) => {
   const blobs = new MemoryBlobs();
   await fillReserve(blobs);
-  const withRoom = releaseReserveWhenFull(blobs, () => t.fail('it is not full'));
+  const withSpace = releaseReserveWhenFull(blobs, () => t.fail('it is not full'));
   const write = () => Promise.reject(new Error('taken over'));
-  await t.rejects(withRoom(write), { message: 'taken over' });
+  await t.rejects(withSpace(write), { message: 'taken over' });
   t.ok(await blobs.size(RESERVE_NAME));
 });
 

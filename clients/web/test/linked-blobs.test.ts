@@ -22,9 +22,9 @@ class LargeFile extends File {
   }
 }
 
-function storageWith(room: number) {
+function storageWith(freeBytes: number) {
   return Object.assign(new MemoryBlobs(), {
-    room: async () => room,
+    freeBytes: async () => freeBytes,
     asFile: async () => undefined,
     close() {},
   });

@@ -123,8 +123,11 @@ t.test('the question before a download says who has the file', async (t) => {
   t.equal(noteWords(file({ ...asked, peopleOnline: 2 })), '2 people online have all of it');
   t.match(noteWords(file(asked)), /^Nobody who is online has all of it/);
   t.match(noteWords(file({ ...asked, isOriginalLost: true })), /Attach it again/);
-  t.match(noteWords(file({ ...asked, lacksRoom: true })), /this device is almost full/);
-  t.match(noteWords({ ...file({ withoutRoom: ['Ben'] }), mine: true }), /space on a device of Ben/);
+  t.match(noteWords(file({ ...asked, lacksSpace: true })), /this device is almost full/);
+  t.match(
+    noteWords({ ...file({ withoutSpace: ['Ben'] }), mine: true }),
+    /space on a device of Ben/,
+  );
 });
 
 t.test('a file of this person shows how much others have received', async (t) => {

@@ -45,7 +45,7 @@ export class FullDisks {
  * A full node keeps following, because its devices need its reads and the others may need its vote. If that uses up
  * its disk it stops, which such a majority survives.
  */
-export function majorityHasRoom(
+export function majorityHasSpace(
   { voters, outgoing }: Configuration,
   full: readonly { readonly id: string }[],
 ): boolean {

@@ -14,7 +14,7 @@ import { FRAME_KIND } from '../format/peer-frame.ts';
 import { APPLICATION_BYTES_MAX } from '../format/peer-payload.ts';
 import { rowHeadBytes, rowKey, slotOfRowKey } from '../format/store-key.ts';
 import type { Transport } from '../machine.ts';
-import { majorityHasRoom } from '../meta/full-disks.ts';
+import { majorityHasSpace } from '../meta/full-disks.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import {
   type BackupRow,
@@ -127,7 +127,7 @@ export class ClusterNode implements Cluster {
   async submit(slot: Slot, command: Bytes, options?: { timeoutMs?: number }): Promise<Submitted> {
     const group = this.groupOf(slot);
     if (command.length > BODY_BYTES_MAX) throw failure('CLUSTER_TOO_LARGE');
-    if (!this.#hasRoom(group)) throw failure('CLUSTER_READ_ONLY');
+    if (!this.#hasSpace(group)) throw failure('CLUSTER_READ_ONLY');
     const timeoutMs = options?.timeoutMs ?? TIMEOUT_MS;
     return await this.#parts.driver.submissions.submit(group, slot, command, timeoutMs);
   }
@@ -257,7 +257,7 @@ export class ClusterNode implements Cluster {
         };
       }),
       full: meta.full.map(({ name }) => name),
-      majorityHasRoom: groups.every((group) => this.#hasRoom(group)),
+      majorityHasRoom: groups.every((group) => this.#hasSpace(group)),
       peers: this.#peers(),
       refusals: this.#parts.transport.refusals,
     };
@@ -267,11 +267,11 @@ export class ClusterNode implements Cluster {
     return this.#parts.stop();
   }
 
-  #hasRoom(group: number): boolean {
+  #hasSpace(group: number): boolean {
     const { full } = this.#parts.meta;
     if (full.length === 0) return true;
     const members = this.#parts.driver.member(group)?.raft.status().configuration;
-    return majorityHasRoom(members ?? EMPTY_CONFIGURATION, full);
+    return majorityHasSpace(members ?? EMPTY_CONFIGURATION, full);
   }
 
   #store(): LogStore {

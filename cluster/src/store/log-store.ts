@@ -310,7 +310,7 @@ export class LogStore {
   }
 
   waitForCapacity(): Promise<void> {
-    return this.#writer.room();
+    return this.#writer.space();
   }
 
   /** Writes everything that is staged. Rejects if a write failed. */

@@ -134,7 +134,7 @@ const {
 const founder = ann.open(second.adminFragment);
 await founder.succeeds(founder.rockpool.createAccount());
 await founder.succeeds(founder.rockpool.createPool('Reef'));
-await founder.room.write('profile', { v: 1, name: rare.LONG_NAME, hue: 0 });
+await founder.openPool.write('profile', { v: 1, name: rare.LONG_NAME, hue: 0 });
 const invite = await founder.succeeds(founder.rockpool.invite(founder.pool.id));
 await founder.stop();
 const invited = bob.open(new URL(invite.namedLink ?? '').hash.slice(1));
@@ -211,14 +211,14 @@ await session([ann], async (a) => {
     const entryId = await say(a, text);
     await act(a, (it, pool) => it.react(pool, entryId, '👍', true));
   }
-  const { logs } = a.room;
+  const { logs } = a.openPool;
   for (const key of logs.ownKeys) {
     const [awaited, , beyond] = (await logs.reader.read(key, 0, Infinity)).slice(-3);
     assert.ok(awaited && beyond);
     wires.push({ record: awaited.wire.record }, beyond.wire);
   }
 });
-await session([bob], (b) => second.time.settled(b.room.peers.sync.receive(wires)));
+await session([bob], (b) => second.time.settled(b.openPool.peers.sync.receive(wires)));
 later.behind = await bob.keep();
 
 // Bob has missed so much that he shows the newest message before he has stored the others.
@@ -382,12 +382,12 @@ await club.visit(eve, (e) => e.succeeds(e.rockpool.sendText(club.poolId, 'psst',
 later.restorable = await eve.keep();
 
 // Fay's computer has a shared folder. Eve's browser has added a file, which waits in a parcel, and another one was taken.
-await club.visit(fay, async ({ room }) => {
+await club.visit(fay, async ({ openPool }) => {
   const copy = { number: 1, ms: 1, writes: 1 } as const;
-  await room.writeSecond('folder', { v: 1, definition: rare.FOLDER, copy });
-  const folder = folderIdOf(room.ref[1], rare.FOLDER);
-  await room.writeSecond('folderKept', { v: 1, folder, on: 1 });
-  await room.writeSecond('parcelTaken', {
+  await openPool.writeSecond('folder', { v: 1, definition: rare.FOLDER, copy });
+  const folder = folderIdOf(openPool.ref[1], rare.FOLDER);
+  await openPool.writeSecond('folderKept', { v: 1, folder, on: 1 });
+  await openPool.writeSecond('parcelTaken', {
     v: 1,
     of: folder,
     copy: 1,
@@ -406,10 +406,10 @@ await folderRows.write(async () => {});
 later.guest = await eve.keep();
 
 // Fay's computer reports that the backup has all of another folder.
-await club.visit(fay, async ({ room }) => {
+await club.visit(fay, async ({ openPool }) => {
   const [definition, copy] = [rare.REPORTED_FOLDER, { number: 1, ms: 1, writes: 1 } as const];
-  await room.writeSecond('folderBackup', { v: 1, definition, on: 1 });
-  await room.writeSecond('folder', { v: 1, definition, copy, backedUp: 1 });
+  await openPool.writeSecond('folderBackup', { v: 1, definition, on: 1 });
+  await openPool.writeSecond('folder', { v: 1, definition, copy, backedUp: 1 });
 });
 
 // Eve has started a folder in the backup. A computer stores the same head of its parcel, under another key.
@@ -464,10 +464,10 @@ await session([hal], (h) => act(h, (it, pool) => it.endMembership(pool, jonId)))
 await (await load('clients/core/src/index')).prepareRestoredStore(hal.store);
 // Hal also erases one of two shapes.
 await session([hal, ida], async (h) => {
-  const erased = await h.room.writeSecond('board', { v: 1, update: Uint8Array.of(1) });
-  await h.room.writeSecond('board', { v: 1, update: Uint8Array.of(2) });
+  const erased = await h.openPool.writeSecond('board', { v: 1, update: Uint8Array.of(1) });
+  await h.openPool.writeSecond('board', { v: 1, update: Uint8Array.of(2) });
   await fourth.time.pass(5_000);
-  await h.room.retract(erased);
+  await h.openPool.retract(erased);
 });
 later.forked = await ida.keep();
 

@@ -45,7 +45,10 @@ export class ValueBuilder {
     const isTooLong = major === MAJOR.array && argument > (outline.lengthMax ?? Infinity);
     const fits = (outline.majors & (1 << major)) !== 0 && !isTooLong;
     if (major >= MAJOR.array) this.#containersLeft--;
-    if (this.isTooLarge || (!fits && !this.#hasRoomFor(major === MAJOR.array ? argument + 1 : 1))) {
+    if (
+      this.isTooLarge ||
+      (!fits && !this.#hasSpaceFor(major === MAJOR.array ? argument + 1 : 1))
+    ) {
       this.#skip(start);
       return null;
     }
@@ -67,7 +70,7 @@ export class ValueBuilder {
     for (let i = 0; i < count; i++) {
       const name = this.#name(this.#argument(), outline);
       const field = outline === ANYTHING ? ANYTHING : outline.fields?.get(name);
-      if (field === undefined && !this.#hasRoomFor(1)) {
+      if (field === undefined && !this.#hasSpaceFor(1)) {
         this.#skip(this.#at);
         continue;
       }
@@ -81,7 +84,7 @@ export class ValueBuilder {
     return map;
   }
 
-  #hasRoomFor(items: number): boolean {
+  #hasSpaceFor(items: number): boolean {
     this.#surplus += items;
     return !this.isCut;
   }

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Environment, Terminal } from '@rockpool/cli';
 import { MIRROR_FOLDER, mirrorFault } from '../backup/mirror-names.ts';
 import { Manifest } from '../mailbox/backup/manifest.ts';
-import { putIfRoom } from '../mailbox/backup/mirror.ts';
+import { putIfSpace } from '../mailbox/backup/mirror.ts';
 import { parseName, ROOT, withoutNames } from '../mailbox/backup/names.ts';
 import { isIntact } from '../mailbox/backup/notes.ts';
 import { DirectoryObjects } from '../mailbox/backup/objects.ts';
@@ -99,7 +99,7 @@ export async function restoreMirror(
     const add = async (name: string, bytes: Uint8Array) => {
       const present = await store.get(name);
       if (present === undefined || !isIntact(name, present))
-        await putIfRoom(store, name, bytes, freeMin.all);
+        await putIfSpace(store, name, bytes, freeMin.all);
     };
     const { contents, faults } = await readMirror(terminal, mirror, 'restoring', add);
     terminal.out(`Restored ${contents} into ${backup.place}.`);

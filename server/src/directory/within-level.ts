@@ -1,7 +1,7 @@
 // Links of a newer level than a log entry's rule version are refused, so that an entry has the same result on every replica.
 
 import {
-  checkReservedRoom,
+  checkReservedSpace,
   type PoolState,
   type PoolStatement,
   type Result,
@@ -34,5 +34,5 @@ export function mayAppend<
   const { kind, v } = within.value.statement;
   if (kind === 'pool.end' && v === 1 && level >= PLAIN_END_LEVEL)
     return refuse('CHAIN_MALFORMED', 'a new pool.end must have version 2');
-  return checkReservedRoom(within.value) ?? within;
+  return checkReservedSpace(within.value) ?? within;
 }

@@ -86,11 +86,14 @@ function lostData(cluster: ClusterStatus): Step | undefined {
   };
 }
 
-export function fullDisk({ full, majorityHasRoom }: ClusterStatus): Step | undefined {
+export function fullDisk({
+  full,
+  majorityHasRoom: majorityHasSpace,
+}: ClusterStatus): Step | undefined {
   if (full.length === 0) return undefined;
   return {
     tone: 'bad',
-    words: majorityHasRoom
+    words: majorityHasSpace
       ? 'a disk is nearly full, but changes go on because a majority has room'
       : 'changes are refused for lack of disk space',
     remedy: `Free some at ${nodesOf(full)}: rockpool doctor there says how much.`,

@@ -13,9 +13,9 @@ export function healthOf(
   quotaBytes = Infinity,
 ): MailboxHealth {
   const troubles = [
-    ['full', keeper.lacksRoomFor('all')],
+    ['full', keeper.lacksSpaceFor('all')],
     ['cannotWrite', keeper.cannotWrite || backups?.cannotWrite === true],
-    ['noFiles', keeper.lacksRoomFor('files') || backups?.lacksRoom === true],
+    ['noFiles', keeper.lacksSpaceFor('files') || backups?.lacksSpace === true],
     ['noStore', backups?.isUp === false],
     ['quota', (backups?.usage.of('bytes') ?? 0) >= QUOTA_SHARE_MAX * quotaBytes],
   ] as const;

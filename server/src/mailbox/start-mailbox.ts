@@ -84,7 +84,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     isErased: async (name) => peer !== undefined && keeper.replica.isErased(name, nowMs()),
   });
   countRequests(app, metrics);
-  const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
+  const freeFileBytes = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const visitorOf = watchVisitors(app, options.machinesHost);
   const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
   if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);
@@ -94,7 +94,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),
     serve: (request) => (role ? role.serve(request) : request()),
     passOn: role && passOn(role, visitorOf),
-    ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
+    ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, freeFileBytes) },
     tickets,
     health,
     limits: new RateLimits(options.allowances),

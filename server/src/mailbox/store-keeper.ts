@@ -93,9 +93,12 @@ export class StoreKeeper {
   get usedPercent(): number {
     const { quotas, freeMin } = this.#options;
     const { bytes, items } = this.total;
-    const room = this.freeBytes - freeMin.files;
-    if (room <= 0 || this.#store.hasFailed) return 100;
-    const share = Math.max(bytes / Math.min(quotas.diskBytes, bytes + room), items / quotas.items);
+    const freeBytes = this.freeBytes - freeMin.files;
+    if (freeBytes <= 0 || this.#store.hasFailed) return 100;
+    const share = Math.max(
+      bytes / Math.min(quotas.diskBytes, bytes + freeBytes),
+      items / quotas.items,
+    );
     return Math.min(100, Math.floor(100 * share));
   }
 
@@ -114,18 +117,18 @@ export class StoreKeeper {
 
   /** Throws a Refusal unless they fit. */
   takeSpace(bytes: number, isFile: boolean): void {
-    if (!this.hasRoom(bytes, isFile)) throw new Refusal('full');
+    if (!this.hasSpace(bytes, isFile)) throw new Refusal('full');
   }
 
   /** Counts the bytes if they fit. Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
-  hasRoom(bytes: number, isFile: boolean): boolean {
+  hasSpace(bytes: number, isFile: boolean): boolean {
     const fits = this.freeBytes - bytes >= this.#options.freeMin[isFile ? 'files' : 'all'];
     if (fits) this.freeBytes -= bytes;
     return fits;
   }
 
   /** Whether it would refuse a full upload. */
-  lacksRoomFor(kind: keyof FreeMin): boolean {
+  lacksSpaceFor(kind: keyof FreeMin): boolean {
     return this.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin[kind];
   }
 

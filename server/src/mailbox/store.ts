@@ -14,7 +14,7 @@ import type { KeyRange, Operation } from '@rockpool/storage';
 import type { BlockFiles } from './block-files.ts';
 import { Catalog, type PutPlan } from './catalog/catalog.ts';
 import type { Item, ItemRow, Switch } from './catalog/entries.ts';
-import type { Quotas } from './catalog/make-room.ts';
+import type { Quotas } from './catalog/make-space.ts';
 import type { Database } from './database.ts';
 import { Drops } from './drops.ts';
 import { loadCatalog } from './load-catalog.ts';

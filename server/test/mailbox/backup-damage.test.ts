@@ -127,7 +127,7 @@ t.test('it notices without traffic that it lacks room or cannot write', async (t
   const after = async (change: () => unknown) => {
     change();
     await it.scrub();
-    return [it.backups.lacksRoom, it.backups.cannotWrite];
+    return [it.backups.lacksSpace, it.backups.cannotWrite];
   };
   const probe = join(it.store, 'probe');
   t.same(await after(() => mkdirSync(probe)), [false, true]);

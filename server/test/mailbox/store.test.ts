@@ -5,7 +5,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
-import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
+import type { Quotas } from '../../src/mailbox/catalog/make-space.ts';
 import { openStore } from '../../src/mailbox/open-store.ts';
 import { type Asker, COUNTS_MAX, rowOf } from '../../src/mailbox/requests.ts';
 import { dataKey, encodeItem, itemKey, rowRange } from '../../src/mailbox/rows.ts';

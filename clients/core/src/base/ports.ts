@@ -258,7 +258,7 @@ export interface BlobPort {
   /** Resolves once everything written so far survives a power failure. */
   flush(name: string): Promise<void>;
   /** Free bytes for this app; undefined if the platform does not report them. */
-  room(): Promise<number | undefined>;
+  freeBytes(): Promise<number | undefined>;
   /** Bytes used; undefined if there is no such blob. */
   size(name: string): Promise<number | undefined>;
   remove(name: string): Promise<void>;

@@ -83,8 +83,8 @@ export function accountPasskeys(engine: EngineContext): readonly PasskeyView[] {
 
 /** A device writes its name to all its pools. */
 function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefined {
-  for (const room of engine.rooms.values()) {
-    const name = room.deviceNames.of(deviceId);
+  for (const openPool of engine.openPools.values()) {
+    const name = openPool.deviceNames.of(deviceId);
     if (name !== undefined) return name;
   }
   for (const { summary } of engine.pools.values()) {

@@ -7,7 +7,7 @@ import type { ActionResult } from '../base/result.ts';
 import { failed } from '../base/result.ts';
 import { failureOf } from '../base/store/store-failure.ts';
 import { pausedFailure } from '../identity/chains/alarm.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import type { Engine } from './engine.ts';
@@ -97,21 +97,27 @@ class ActionRunner {
     // A pool may show entries of another one that the person has left, and their files must still open.
     const mayHaveLeft = declared.action.isLocal && instead.value.poolId !== poolId;
     const run = async () => {
-      const room = await engine.sleep.use(instead.value.poolId);
-      if (room === undefined || !(room.isMember || mayHaveLeft)) return failed('CHAIN_UNKNOWN');
-      return this.#inRoom(declared, room, instead.value.args);
+      const openPool = await engine.sleep.use(instead.value.poolId);
+      if (openPool === undefined || !(openPool.isMember || mayHaveLeft))
+        return failed('CHAIN_UNKNOWN');
+      return this.#inOpenPool(declared, openPool, instead.value.args);
     };
     return engine.sleep.whileOpen([instead.value.poolId], run).catch(this.#failure(declared));
   }
 
-  async #inRoom(declared: Declared, room: PoolRoom, args: readonly unknown[]): Promise<Result> {
+  async #inOpenPool(
+    declared: Declared,
+    openPool: PoolInstance,
+    args: readonly unknown[],
+  ): Promise<Result> {
     const { feature, name, action } = declared;
     const engine = this.#engine;
-    if (!action.isLocal && room.isSendingPaused) return pausedFailure(room.alarm.current());
-    if (action.isNotForOwnPool && room.isOwn) return this.#finish(failed('POOL_IS_OWN'));
+    if (!action.isLocal && openPool.isSendingPaused) return pausedFailure(openPool.alarm.current());
+    if (action.isNotForOwnPool && openPool.isOwn) return this.#finish(failed('POOL_IS_OWN'));
     return this.#inOrder(declared, async () => {
       const part =
-        room.parts.get(feature.api.name) ?? (await engine.features.use(feature))?.pool?.(room);
+        openPool.parts.get(feature.api.name) ??
+        (await engine.features.use(feature))?.pool?.(openPool);
       return part === undefined ? failed('AUTH_REQUIRED') : handlerOf(part, name)(...args);
     });
   }

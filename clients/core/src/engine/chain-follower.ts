@@ -15,9 +15,9 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { addedDeviceNotices } from './device-notices.ts';
-import { MEMBERS_READ_MAX, ROOMS_OPENING_MAX } from './limits.ts';
+import { MEMBERS_READ_MAX, POOLS_OPENING_MAX } from './limits.ts';
 import { LostLinks } from './lost-links.ts';
 import type { Retries, Tried } from './retries.ts';
 import type { SignedIn, SignedInDeps } from './signed-in.ts';
@@ -77,7 +77,7 @@ export class ChainFollower {
     this.#memberPages = pages;
     await this.#readOwnChain(pages);
     const { pools } = answer.value;
-    const isMany = pools.filter((ref) => !this.#isKnown(ref)).length > ROOMS_OPENING_MAX;
+    const isMany = pools.filter((ref) => !this.#isKnown(ref)).length > POOLS_OPENING_MAX;
     const queue = isMany && platform.poolsSleep ? this.#engine.signedIn : undefined;
     // Verifying many chains takes seconds on a phone, so a new device shows its saved list first.
     const ordered = queue ? await queue.inListOrder(pools) : pools;
@@ -159,12 +159,12 @@ export class ChainFollower {
     this.#memberPages = new Map();
     if (this.#engine.session.online)
       await this.#refreshUsers(await this.#membersOfSmallPools(), known);
-    for (const room of this.#engine.rooms.values()) await this.readLapsedMembers(room);
+    for (const openPool of this.#engine.openPools.values()) await this.readLapsedMembers(openPool);
     await this.lost.check();
   }
 
   /** [CLI-50] An extension leaves no trace in a pool, so in a large one nothing else tells that a device has not expired. */
-  async readLapsedMembers({ members }: PoolRoom): Promise<void> {
+  async readLapsedMembers({ members }: PoolInstance): Promise<void> {
     const { session } = this.#engine;
     if (members.all().size <= MEMBERS_READ_MAX || !session.online) return;
     const lapsed = [...members.all().values()]

@@ -42,12 +42,12 @@ export const INITIAL_VIEW: ClientView = {
 export function clientView(before: ClientView, input: ViewInput): ClientView {
   const { engine, stage, notices, signInEndedMs } = input;
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
-  const rooms = stage === 'signedIn' ? [...engine.pools.values()] : [];
-  let pools: ClientView['pools'] = rooms
-    .filter((room) => room.isMember && !room.isOwn && !room.summary?.isUnopened)
-    .map((room) => room.publishView());
+  const openPools = stage === 'signedIn' ? [...engine.pools.values()] : [];
+  let pools: ClientView['pools'] = openPools
+    .filter((openPool) => openPool.isMember && !openPool.isOwn && !openPool.summary?.isUnopened)
+    .map((openPool) => openPool.publishView());
   for (const part of stage === 'signedIn' ? input.parts : []) pools = part.pools?.(pools) ?? pools;
-  const ownPool = rooms.find((room) => room.isOwn)?.publishView();
+  const ownPool = openPools.find((openPool) => openPool.isOwn)?.publishView();
   const samePools =
     pools.length === before.pools.length && pools.every((pool, i) => pool === before.pools[i]);
   const view: ClientView = {

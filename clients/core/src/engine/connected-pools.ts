@@ -3,7 +3,7 @@
 import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import type { Need } from '../net/mesh/mesh-deps.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { hasAllRecords, isDownloading, isLacking } from '../pool/sleep/exchange-needs.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { Id } from '../view/entries.ts';
@@ -22,7 +22,7 @@ export class ConnectedPools {
   /** By pool in which something is lacking: the devices that were connected since they came online. */
   readonly #asked = new Map<Id, Set<Id>>();
   /** They take a pass over all files, so they are kept until the room changes. */
-  readonly #facts = new WeakMap<PoolRoom, { isLacking: boolean; isDownloading: boolean }>();
+  readonly #facts = new WeakMap<PoolInstance, { isLacking: boolean; isDownloading: boolean }>();
   /** By sleeping pool: the devices that its room had met. */
   readonly #met = new Map<Id, ReadonlySet<Id>>();
   readonly #changed = new Set<Id>();
@@ -70,7 +70,7 @@ export class ConnectedPools {
     if (cancel === undefined) this.#reconsider(id);
   }
 
-  onRoomChanged(id: Id): void {
+  onPoolChanged(id: Id): void {
     this.#changed.add(id);
     this.#check.request();
   }
@@ -88,68 +88,69 @@ export class ConnectedPools {
     this.#met.clear();
   }
 
-  onAsleep({ id, peers }: PoolRoom): void {
+  onAsleep({ id, peers }: PoolInstance): void {
     this.#met.set(id, peers.met);
   }
 
-  onOpened({ id, peers }: PoolRoom): void {
+  onOpened({ id, peers }: PoolInstance): void {
     peers.met = this.#met.get(id) ?? peers.met;
   }
 
   /** Whether the person is using the pool, or something runs in it. */
-  isInUse(room: PoolRoom): boolean {
-    if (room.isOwn || this.isShown(room.id) || this.#used.has(room.id)) return true;
-    return room.isBusy || this.#factsOf(room).isDownloading;
+  isInUse(openPool: PoolInstance): boolean {
+    if (openPool.isOwn || this.isShown(openPool.id) || this.#used.has(openPool.id)) return true;
+    return openPool.isBusy || this.#factsOf(openPool).isDownloading;
   }
 
-  isLacking(room: PoolRoom): boolean {
-    return isLacking(room) || isFollowUpDue(this.#engine, room);
+  isLacking(openPool: PoolInstance): boolean {
+    return isLacking(openPool) || isFollowUpDue(this.#engine, openPool);
   }
 
   need(id: Id, device: Id): Need | undefined {
     const summary = this.#engine.pools.get(id)?.summary;
-    const room = this.#engine.rooms.get(id);
-    if (room !== undefined && this.isInUse(room)) return 'inUse';
+    const openPool = this.#engine.openPools.get(id);
+    if (openPool !== undefined && this.isInUse(openPool)) return 'inUse';
     // Members count on it, and cannot know that it was set back to a backup.
-    if (this.#engine.platform.deviceKind === 'anchor' && !room?.peers.met.has(device)) return 'due';
-    const lacks = room ? this.#factsOf(room).isLacking : summary?.isLacking;
+    if (this.#engine.platform.deviceKind === 'anchor' && !openPool?.peers.met.has(device))
+      return 'due';
+    const lacks = openPool ? this.#factsOf(openPool).isLacking : summary?.isLacking;
     if (lacks && !this.#asked.get(id)?.has(device)) return 'due';
-    const isInStep = room ? hasAllRecords(room, device) : summary?.inStep.includes(device);
+    const isInStep = openPool ? hasAllRecords(openPool, device) : summary?.inStep.includes(device);
     return isInStep ? undefined : 'due';
   }
 
   /** Whether a connection is wanted although nothing needs it. */
   keepsIdle(id: Id, device: Id): boolean {
-    const { platform, session, rooms, mesh } = this.#engine;
-    const room = rooms.get(id);
+    const { platform, session, openPools, mesh } = this.#engine;
+    const openPool = openPools.get(id);
     // Opening it again would need a node.
     if (!session.online && mesh.connectedDevices(id).includes(device)) return true;
-    if (room === undefined || platform.poolsSleep) return false;
+    if (openPool === undefined || platform.poolsSleep) return false;
     if (!AGENT_KINDS.includes(platform.deviceKind)) return platform.deviceKind === 'browser';
     // An agent would keep the pool from sleeping in a browser.
-    return AGENT_KINDS.includes(room.device(device)?.kind) && !room.authors.chatPeople;
+    return AGENT_KINDS.includes(openPool.device(device)?.kind) && !openPool.authors.chatPeople;
   }
 
-  #factsOf(room: PoolRoom) {
-    const facts = this.#facts.get(room) ?? {
-      isLacking: this.isLacking(room),
-      isDownloading: isDownloading(room),
+  #factsOf(openPool: PoolInstance) {
+    const facts = this.#facts.get(openPool) ?? {
+      isLacking: this.isLacking(openPool),
+      isDownloading: isDownloading(openPool),
     };
-    this.#facts.set(room, facts);
+    this.#facts.set(openPool, facts);
     return facts;
   }
 
   #reconsider(id: Id): void {
-    const { rooms, mesh } = this.#engine;
-    const room = rooms.get(id);
-    if (room === undefined) return;
-    const before = this.#facts.get(room);
+    const { openPools, mesh } = this.#engine;
+    const openPool = openPools.get(id);
+    if (openPool === undefined) return;
+    const before = this.#facts.get(openPool);
     // A source whose connection breaks during a download must be asked again.
     const wasLacking = before?.isLacking && !before.isDownloading;
-    this.#facts.delete(room);
+    this.#facts.delete(openPool);
     const asked = [...(this.#asked.get(id) ?? []), ...mesh.connectedDevices(id)];
     if (wasLacking) this.#asked.set(id, new Set(asked));
-    else if (wasLacking === false && !room.history.isReading) this.#asked.delete(id);
+    else if (wasLacking === false && !openPool.history.isReading) this.#asked.delete(id);
     mesh.reconsider(id);
   }
 }

@@ -12,9 +12,9 @@ import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { MailboxService } from '../mailbox/service.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
-import type { PoolRoomDeps } from '../pool/pool-room-deps.ts';
-import type { ListedPool, Room } from '../pool/room.ts';
+import type { ListedPool, OpenPool } from '../pool/open-pool.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
+import type { PoolInstanceDeps } from '../pool/pool-instance-deps.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
@@ -28,7 +28,7 @@ export interface ActionCall {
 }
 
 /** How features get at pools that may be asleep. Where pools do not sleep, all rooms are open anyway. */
-export interface PoolSleep<R = PoolRoom> {
+export interface PoolSleep<R = PoolInstance> {
   /** Resolves with the pool's room, which stays open for a few seconds. */
   wake(id: Id): Promise<R | undefined>;
   /** The same for something that the person does. The pool also connects to its devices. */
@@ -43,24 +43,24 @@ export interface PoolSleep<R = PoolRoom> {
   deferUnopened(isDeferred: boolean): void;
 }
 
-export interface EngineContext extends Context<PoolRoom, KnownPool> {
+export interface EngineContext extends Context<PoolInstance, KnownPool> {
   readonly names: OwnNames;
 }
 
-export type FeatureContext = Context<Room, ListedPool>;
+export type FeatureContext = Context<OpenPool, ListedPool>;
 
-interface Context<R, Pool extends ListedPool> extends PoolRoomDeps, AccountContext {
+interface Context<R, Pool extends ListedPool> extends PoolInstanceDeps, AccountContext {
   /** All pools by id (hex), also the person's own and those that they have left. */
   readonly pools: ReadonlyMap<string, Pool>;
   readonly sleep: PoolSleep<R>;
   /** This device has read its chains since it last connected to a node. */
   readonly hasCaughtUp: boolean;
   /** Those of the pools that are open. */
-  readonly rooms: ReadonlyMap<string, R>;
+  readonly openPools: ReadonlyMap<string, R>;
   /** The stored pools are not all listed yet. */
   readonly isStarting: boolean;
   readonly names: Pick<OwnNames, 'chosen' | 'renameDevice' | 'renamePerson'> & {
-    writtenRooms(): readonly R[];
+    writtenPools(): readonly R[];
   };
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;

@@ -24,18 +24,18 @@ export function createMesh(
   background: (work: Promise<unknown>) => void,
 ): Mesh {
   const { platform, paths, chains } = engine;
-  const roomOf = (ref: Ref) => engine.rooms.get(toHex(ref[1]));
+  const openPoolOf = (ref: Ref) => engine.openPools.get(toHex(ref[1]));
 
   function onPeer(connection: Peer, head: Head): PeerHandlers {
-    const room = engine.rooms.get(connection.pool);
-    if (room === undefined) throw new Error('the pool of this peer is not open');
-    const comparison = chains.comparePeerHead(room.ref, head);
-    room.alarm.setPeerDiffers(connection.device, comparison === 'other');
+    const openPool = engine.openPools.get(connection.pool);
+    if (openPool === undefined) throw new Error('the pool of this peer is not open');
+    const comparison = chains.comparePeerHead(openPool.ref, head);
+    openPool.alarm.setPeerDiffers(connection.device, comparison === 'other');
     if (comparison === 'newer' || comparison === 'other') {
       const seq = comparison === 'newer' ? head[0] : 0;
-      background(follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
+      background(follower.refreshPool(openPool.ref).then(() => openPool.alarm.onPeerSeq(seq)));
     }
-    return room.removals.addPeer(connection, head[0], () => room.peers.add(connection));
+    return openPool.removals.addPeer(connection, head[0], () => openPool.peers.add(connection));
   }
 
   let reportedMs = Number.NEGATIVE_INFINITY;
@@ -65,18 +65,18 @@ export function createMesh(
     },
     ...needsOf(engine),
     awaitedDevices: (pool) => {
-      const room = roomOf(pool);
-      const authors = [...(room?.files.awaitedAuthors() ?? [])];
+      const openPool = openPoolOf(pool);
+      const authors = [...(openPool?.files.awaitedAuthors() ?? [])];
       const devices = authors.flatMap((user) => [
-        ...(room?.members.all().get(user)?.devices.keys() ?? []),
+        ...(openPool?.members.all().get(user)?.devices.keys() ?? []),
       ]);
       const all = () =>
-        [...(room?.members.all().values() ?? [])].flatMap((it) => [...it.devices.keys()]);
-      const judges = room?.review.wantedAmong(all) ?? [];
-      return [...devices, ...(room?.topics.wanted() ?? []), ...judges];
+        [...(openPool?.members.all().values() ?? [])].flatMap((it) => [...it.devices.keys()]);
+      const judges = openPool?.review.wantedAmong(all) ?? [];
+      return [...devices, ...(openPool?.topics.wanted() ?? []), ...judges];
     },
-    stalledFiles: (pool) => (roomOf(pool) ? engine.swarm.stalledRoots(toHex(pool[1])) : []),
-    servesFile: (pool, root) => !!roomOf(pool) && engine.swarm.servesRoot(toHex(pool[1]), root),
+    stalledFiles: (pool) => (openPoolOf(pool) ? engine.swarm.stalledRoots(toHex(pool[1])) : []),
+    servesFile: (pool, root) => !!openPoolOf(pool) && engine.swarm.servesRoot(toHex(pool[1]), root),
     pendingChainReads: () => follower.pendingReads(),
     refreshChains: async (pool, user) => {
       const reading = engine.refreshChains(pool, user);
@@ -84,7 +84,7 @@ export function createMesh(
       // `background` reports the failure.
       await reading.catch(() => {});
     },
-    poolHead: (pool) => roomOf(pool)?.head ?? [0, pool[1]],
+    poolHead: (pool) => openPoolOf(pool)?.head ?? [0, pool[1]],
     paths: () => paths.current(),
     get lacksRelay() {
       return paths.lacksRelay;

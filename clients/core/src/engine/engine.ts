@@ -26,7 +26,7 @@ import type { Mesh } from '../net/mesh/mesh.ts';
 import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
 import { Session } from '../net/session/session.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { SentMessages } from '../pool/sent-messages.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView, Notice, Stage } from '../view/client.ts';
@@ -78,7 +78,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
   readonly credibility: Credibility;
-  readonly rooms = new Map<string, PoolRoom>();
+  readonly openPools = new Map<string, PoolInstance>();
   readonly pools = new Map<string, KnownPool>();
   readonly failures: RecentFailures;
   readonly pairing: Pairing;
@@ -234,16 +234,16 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     return [...this.features.parts()].flatMap((part) => part.filesInUse?.() ?? []);
   }
 
-  async introduce(room: PoolRoom): Promise<void> {
-    for (const part of this.features.parts()) await part.introduce?.(room);
+  async introduce(openPool: PoolInstance): Promise<void> {
+    for (const part of this.features.parts()) await part.introduce?.(openPool);
   }
 
   refreshPool(ref: Ref): void {
     this.#background(this.#follower.refreshPool(ref));
   }
 
-  readLapsedMembers(room: PoolRoom): void {
-    this.#background(this.#follower.readLapsedMembers(room));
+  readLapsedMembers(openPool: PoolInstance): void {
+    this.#background(this.#follower.readLapsedMembers(openPool));
   }
 
   onPoolsChanged(): void {
@@ -313,7 +313,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     });
     const unwatchVisibility = this.platform.visibility?.watch(() => {
       this.session.onVisibilityChanged();
-      for (const room of this.rooms.values()) room.onVisibilityChanged();
+      for (const openPool of this.openPools.values()) openPool.onVisibilityChanged();
       if (this.platform.visibility?.isHidden()) this.signedIn?.mailbox.scheduler.hurry();
       this.signedIn?.sleep.saveSummaries();
       // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
@@ -333,7 +333,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   /** Starts all that needs an account, and opens `first` and the person's own pool. A borrowed computer has no own pool. */
-  async #signIn(account: Account, first?: Id): Promise<PoolRoom | undefined> {
+  async #signIn(account: Account, first?: Id): Promise<PoolInstance | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
     await this.#inTurn(async () => {
       if (this.#scope.isClosed) throw new Error('the engine was stopped');
@@ -402,10 +402,10 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     await saveAccount(this.writer, account);
     this.#account = account;
     await this.names.load();
-    const room = await this.#signIn(account);
-    if (room !== undefined) {
+    const openPool = await this.#signIn(account);
+    if (openPool !== undefined) {
       for (const part of this.features.parts()) part.onNewDevice?.(secrets);
-      await this.names.share(room);
+      await this.names.share(openPool);
     }
     await this.session.authenticate();
     this.#setStage('signedIn');
@@ -422,8 +422,8 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   async #reopenAs(account: Account): Promise<void> {
     await saveAccount(this.writer, account);
     // The old keys sign the ends of their logs. Without them, the logs just stay open.
-    for (const room of this.rooms.values())
-      await room.closeLogs().catch((cause) => this.fail('Logs could not be closed.', cause));
+    for (const openPool of this.openPools.values())
+      await openPool.closeLogs().catch((cause) => this.fail('Logs could not be closed.', cause));
     this.#account = account;
     this.mesh.restart();
     await this.signedIn?.reopenAll();
@@ -446,7 +446,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     const closed = Promise.all([this.features.signOut(), this.signedIn?.close()]);
     this.#background(this.#inTurn(() => closed));
     this.signedIn = undefined;
-    this.rooms.clear();
+    this.openPools.clear();
     this.pools.clear();
     this.#setStage('signedOut');
   }
@@ -455,27 +455,27 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     return this.session.authenticateAs(this.#deviceOf(account));
   }
 
-  async openPool(ref: Ref): Promise<PoolRoom> {
+  async openPool(ref: Ref): Promise<PoolInstance> {
     if (this.signedIn === undefined) throw new Error('cannot open a pool without an account');
-    const room = await this.signedIn.open(ref);
-    room.activate();
+    const openPool = await this.signedIn.open(ref);
+    openPool.activate();
     this.#watchList.sendSoon();
-    await this.names.share(room);
-    return room;
+    await this.names.share(openPool);
+    return openPool;
   }
 
   refreshChains(pool: Ref, user?: Ref): Promise<void> {
     return this.#follower.refreshThrottled(pool, user);
   }
 
-  changed(room?: Id): void {
-    if (room !== undefined) this.signedIn?.connected.onRoomChanged(room);
+  changed(poolId?: Id): void {
+    if (poolId !== undefined) this.signedIn?.connected.onPoolChanged(poolId);
     this.#publisher.publishSoon();
   }
 
   /** Publishes the view at once, so that the caller of an action finds its effect there. */
   publishNow(): void {
-    for (const room of this.rooms.values()) room.pathsChanged();
+    for (const openPool of this.openPools.values()) openPool.pathsChanged();
     this.#publisher.publishNow();
   }
 
@@ -501,7 +501,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   #onServerTime(): void {
-    for (const room of this.rooms.values()) this.#background(room.onServerTime());
+    for (const openPool of this.openPools.values()) this.#background(openPool.onServerTime());
   }
 
   #onOnline(): void {
@@ -557,10 +557,10 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   #onChainChanged(name: ChainName, ref: Ref): void {
-    if (name === 'user') for (const room of this.rooms.values()) room.userChanged(ref);
+    if (name === 'user') for (const openPool of this.openPools.values()) openPool.userChanged(ref);
     else {
       const wasMember = this.isMemberOf(ref);
-      this.rooms.get(toHex(ref[1]))?.chainChanged();
+      this.openPools.get(toHex(ref[1]))?.chainChanged();
       if (!wasMember && this.isMemberOf(ref)) this.#watchList.sendSoon();
     }
     this.signedIn?.onChainChanged(name, ref);
@@ -575,7 +575,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   #pathsChanged(): void {
     // A neighbour may not have heard that this device was shut out, so this one closes the connections itself.
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
-    for (const room of this.rooms.values()) room.pathsChanged();
+    for (const openPool of this.openPools.values()) openPool.pathsChanged();
     this.changed();
   }
 

@@ -2,7 +2,7 @@
 
 import { logOf } from '../base/log.ts';
 import { stopEach } from '../base/stop-each.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import type { EngineContext, SignIn } from './context.ts';
 import type { DevicePart, Feature } from './feature.ts';
 
@@ -58,10 +58,10 @@ export class FeatureLoader {
     this.#running = new Map([...this.#running, ...started]);
   }
 
-  addPartsTo(room: PoolRoom): void {
-    const summary = this.#engine.pools.get(room.id)?.summary;
+  addPartsTo(openPool: PoolInstance): void {
+    const summary = this.#engine.pools.get(openPool.id)?.summary;
     for (const [name, part] of this.#running)
-      if (part.pool) room.addPart(name, part.pool(room, summary));
+      if (part.pool) openPool.addPart(name, part.pool(openPool, summary));
   }
 
   /** Stops the parts that have started with the account. */

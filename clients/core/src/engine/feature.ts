@@ -7,8 +7,8 @@ import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
 import type { SignInSecrets } from '../identity/person/opener.ts';
+import type { ListedPool, OpenPool } from '../pool/open-pool.ts';
 import type { PoolPart } from '../pool/pool-part.ts';
-import type { ListedPool, Room } from '../pool/room.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import type { Me } from '../view/account.ts';
 import type { Id } from '../view/entries.ts';
@@ -112,14 +112,14 @@ export type PartOf<Api extends FeatureApi> = DevicePart &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
     ? unknown
-    : { pool(room: Room, summary?: Summary): PoolPartOf<Api> });
+    : { pool(openPool: OpenPool, summary?: Summary): PoolPartOf<Api> });
 
 /** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
 export interface DevicePart {
   /** Reads the store. No pool opens, and no event comes, before this resolves. */
   load?(): Promise<unknown>;
   /** Called each time that a pool opens. `summary` is the one with which it has slept. */
-  pool?(room: Room, summary?: Summary): PoolPart;
+  pool?(openPool: OpenPool, summary?: Summary): PoolPart;
   /** A pool is listed with its summary: at the start, or because its room closes. */
   onAsleep?(pool: ListedPool): void;
   /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
@@ -129,7 +129,7 @@ export interface DevicePart {
   /** For the same kind of feature: the call that runs instead of this one. Undefined if the call is not its concern. */
   redirect?(call: ActionCall): Acted<ActionCall> | undefined;
   /** Writes into a pool what its members should know of the person, unless that is written already. */
-  introduce?(room: Room): Promise<unknown>;
+  introduce?(openPool: OpenPool): Promise<unknown>;
   /** The entries whose files must stay on this device. */
   filesInUse?(): readonly Id[];
   /** The engine has started. A part that starts later, with a new account, is not told. */

@@ -10,7 +10,7 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { entryOf } from '../records/logs/log-ends.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
@@ -47,11 +47,11 @@ export class RemovalFollowUp {
   }
 
   async #followUpAll(): Promise<void> {
-    const { rooms, platform } = this.#engine;
+    const { openPools, platform } = this.#engine;
     if (!mayFollowUp(this.#engine) || this.#scope.isClosed) return;
     const refusals: Refusal[] = [];
-    for (const room of [...rooms.values()]) {
-      if (room.isMember && !room.isOwn) refusals.push(...(await this.#followUp(room)));
+    for (const openPool of [...openPools.values()]) {
+      if (openPool.isMember && !openPool.isOwn) refusals.push(...(await this.#followUp(openPool)));
     }
     if (!refusals.some(({ code }) => isPassing(code))) {
       this.#refusals = 0;
@@ -62,42 +62,44 @@ export class RemovalFollowUp {
   }
 
   /** Each change is worked out again before each try, because other devices do the same work. */
-  async #followUp(room: PoolRoom): Promise<readonly Refusal[]> {
+  async #followUp(openPool: PoolInstance): Promise<readonly Refusal[]> {
     const engine = this.#engine;
-    const ownDevices = [...(room.members.all().get(room.userId)?.devices.values() ?? [])];
-    const invites = room.members.openInvites(engine.session.nowMs());
+    const ownDevices = [...(openPool.members.all().get(openPool.userId)?.devices.values() ?? [])];
+    const invites = openPool.members.openInvites(engine.session.nowMs());
     const ends: (() => PoolChange | undefined)[] = [];
     for (const device of ownDevices) {
       const id = toHex(device.device);
-      if (endOfLogs(room, device) === undefined) this.#waits.forget(room, id);
+      if (endOfLogs(openPool, device) === undefined) this.#waits.forget(openPool, id);
       else {
-        const mayWait = await this.#mayWait(room, id);
-        const waits = () => mayWait && mayLackRecords(room, id);
-        ends.push(() => (waits() ? undefined : endOfLogs(room, device)));
+        const mayWait = await this.#mayWait(openPool, id);
+        const waits = () => mayWait && mayLackRecords(openPool, id);
+        ends.push(() => (waits() ? undefined : endOfLogs(openPool, device)));
       }
     }
-    if (ends.some((end) => end() !== undefined)) await catchUp(room);
+    if (ends.some((end) => end() !== undefined)) await catchUp(openPool);
     const changes = [
       ...ends,
       ...invites.map(
         ({ id }) =>
           () =>
-            withdrawal(engine, room, id),
+            withdrawal(engine, openPool, id),
       ),
-      ...[...room.review.keptEnds().keys()].map((subject) => () => correction(room, subject)),
+      ...[...openPool.review.keptEnds().keys()].map(
+        (subject) => () => correction(openPool, subject),
+      ),
     ];
     const refusals: Refusal[] = [];
     for (const change of changes) {
       if (this.#scope.isClosed || change() === undefined) continue;
-      const done = await changePool(engine, room.ref, change);
+      const done = await changePool(engine, openPool.ref, change);
       if (done === 'offline') break;
       if (!done.ok) refusals.push(done);
     }
     return refusals;
   }
 
-  async #mayWait(room: PoolRoom, device: string): Promise<boolean> {
-    const [name, leftMs] = [`${room.id}/${device}`, await this.#waits.leftMs(room, device)];
+  async #mayWait(openPool: PoolInstance, device: string): Promise<boolean> {
+    const [name, leftMs] = [`${openPool.id}/${device}`, await this.#waits.leftMs(openPool, device)];
     this.#cancelWaits.get(name)?.();
     if (leftMs <= 0) return false;
     this.#cancelWaits.set(
@@ -113,13 +115,17 @@ function mayFollowUp(engine: EngineContext): boolean {
 }
 
 /** Whether this device has something to write into the pool's chain, now or after a wait. */
-export function isFollowUpDue(engine: EngineContext, room: PoolRoom): boolean {
-  if (!room.isMember || room.isOwn || !mayFollowUp(engine)) return false;
-  const { members, userId, review } = room;
+export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): boolean {
+  if (!openPool.isMember || openPool.isOwn || !mayFollowUp(engine)) return false;
+  const { members, userId, review } = openPool;
   return (
-    [...(members.all().get(userId)?.devices.values() ?? [])].some((it) => endOfLogs(room, it)) ||
-    members.openInvites(engine.session.nowMs()).some(({ id }) => withdrawal(engine, room, id)) ||
-    [...review.keptEnds().keys()].some((subject) => correction(room, subject))
+    [...(members.all().get(userId)?.devices.values() ?? [])].some((it) =>
+      endOfLogs(openPool, it),
+    ) ||
+    members
+      .openInvites(engine.session.nowMs())
+      .some(({ id }) => withdrawal(engine, openPool, id)) ||
+    [...review.keptEnds().keys()].some((subject) => correction(openPool, subject))
   );
 }
 
@@ -127,11 +133,14 @@ export function isFollowUpDue(engine: EngineContext, room: PoolRoom): boolean {
  * A device that was shut out could go on writing with old dates, so the chain says where its logs end. Devices that lack the
  * history would refuse all of it after an end without logs.
  */
-function endOfLogs(room: PoolRoom, { user, device, entry }: PoolDevice): PoolChange | undefined {
+function endOfLogs(
+  openPool: PoolInstance,
+  { user, device, entry }: PoolDevice,
+): PoolChange | undefined {
   const id = toHex(device);
   if (entry.ended === undefined || entry.ended.by === 'device') return undefined;
-  if (room.chainEnds.names(id)) return undefined;
-  const logs = room.logs
+  if (openPool.chainEnds.names(id)) return undefined;
+  const logs = openPool.logs
     .endsOf(id)
     .slice(-LOG_ENDS_MAX)
     .map((end) => [device, ...end] as const);
@@ -139,11 +148,15 @@ function endOfLogs(room: PoolRoom, { user, device, entry }: PoolDevice): PoolCha
 }
 
 /** [POOL-11] A device that was shut out while its person was an owner may have made or known any invite of its time. */
-function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChange | undefined {
-  const { members, userId } = room;
+function withdrawal(
+  engine: EngineContext,
+  openPool: PoolInstance,
+  id: string,
+): PoolChange | undefined {
+  const { members, userId } = openPool;
   const isOpen = members.openInvites(engine.session.nowMs()).some((it) => it.id === id);
-  if (!isOpen || room.members.all().get(userId)?.entry.role !== 'owner') return undefined;
-  const chain = engine.chains.pool(room.ref);
+  if (!isOpen || openPool.members.all().get(userId)?.entry.role !== 'owner') return undefined;
+  const chain = engine.chains.pool(openPool.ref);
   const link = chain?.links[chain.states.findLastIndex(({ head }) => toHex(head) === id)];
   const peeked = link && peekPoolStatement(link.envelope);
   if (link === undefined || !peeked?.ok) return undefined;
@@ -157,7 +170,7 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
       : Math.max(link.time, ownerSinceMs) <=
           (engine.chains.user(user)?.links[ending.seq]?.time ?? 0);
   };
-  const owners = [...room.members.all().values()].filter(({ entry }) => entry.role === 'owner');
+  const owners = [...openPool.members.all().values()].filter(({ entry }) => entry.role === 'owner');
   const isKnown = owners.some(({ entry, devices }) => {
     const ownerSinceMs = chain?.links[entry.ownerSeq ?? entry.joinedSeq]?.time ?? 0;
     return [...devices.values()].some((it) => knewIt(it, ownerSinceMs));
@@ -166,13 +179,14 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
 }
 
 /** [POOL-9] The chain repeats rulings where it can, so that they outlast the logs that have them. */
-function correction(room: PoolRoom, subject: string): PoolChange | undefined {
-  const statement = room.chainEnds.newest(subject);
+function correction(openPool: PoolInstance, subject: string): PoolChange | undefined {
+  const statement = openPool.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
   const { user, device } = statement;
   // The same statement would remove somebody who has joined again, and one about a device would end all invites.
-  const hasEffect = device === undefined ? room.members.has(user) : room.view().invites.length > 0;
-  const kept = [...(room.review.keptEnds().get(subject) ?? [])];
+  const hasEffect =
+    device === undefined ? openPool.members.has(user) : openPool.view().invites.length > 0;
+  const kept = [...(openPool.review.keptEnds().get(subject) ?? [])];
   if (hasEffect || kept.length === 0) return undefined;
   // Statements add up, so the next one goes on where this one has no room.
   const logs = kept.slice(0, LOG_ENDS_MAX).map(entryOf);

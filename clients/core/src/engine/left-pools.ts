@@ -8,15 +8,15 @@ import { Soon } from '../base/soon.ts';
 import { Turns } from '../base/turns.ts';
 import { memberAudience } from '../blocks/files/audience.ts';
 import { membershipChange } from '../pool/members/membership-change.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import type { Id } from '../view/entries.ts';
 import type { EngineContext } from './context.ts';
 import { beginErasing } from './erase-rows.ts';
 import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
 
 /** When the person left the pool by their own signature. Undefined for a member, after a removal, and if the chain has forked. */
-export function leftAtMs({ deps, ref, self, userId, members, isMember }: Room) {
+export function leftAtMs({ deps, ref, self, userId, members, isMember }: OpenPool) {
   const chain = deps.chains.pool(ref);
   if (isMember || chain === undefined || deps.chains.isForked('pool', ref)) return undefined;
   const seq = findFormerMember(members.state, self.user)?.endedSeq;
@@ -24,8 +24,8 @@ export function leftAtMs({ deps, ref, self, userId, members, isMember }: Room) {
   return end && toHex(end.author) === userId ? chain.links[end.seq]?.time : undefined;
 }
 
-export function isErasingDue(room: PoolRoom): boolean {
-  return leftAtMs(room) !== undefined && logKeysOf(room).length > 0;
+export function isErasingDue(openPool: PoolInstance): boolean {
+  return leftAtMs(openPool) !== undefined && logKeysOf(openPool).length > 0;
 }
 
 /** Closes the room at once, runs `whileClosed`, and opens the pool again. */
@@ -56,40 +56,43 @@ export class LeftPools {
   async #eraseAll(): Promise<void> {
     const engine = this.#engine;
     if (engine.isStarting) return this.check.request();
-    for (const room of [...engine.rooms.values()]) {
-      if (!isErasingDue(room)) continue;
+    for (const openPool of [...engine.openPools.values()]) {
+      if (!isErasingDue(openPool)) continue;
       this.#recheck.request();
       // Any other pool may offer one of its files, or show some of its whispers.
-      await Promise.all([...engine.rooms.values()].map((it) => it.allEntries()));
+      await Promise.all([...engine.openPools.values()].map((it) => it.allEntries()));
       if (this.#scope.isClosed) return;
-      const parts = [...room.parts.values()];
+      const parts = [...openPool.parts.values()];
       if (parts.some((part) => part.outlastsLeaving?.())) continue;
       await Promise.all(parts.map((part) => part.onLeft?.()));
       await engine.replacing;
-      const isStillLeft = engine.rooms.get(room.id) === room && leftAtMs(room) !== undefined;
-      if (isStillLeft && !this.#scope.isClosed) await this.#erase(room);
+      const isStillLeft =
+        engine.openPools.get(openPool.id) === openPool && leftAtMs(openPool) !== undefined;
+      if (isStillLeft && !this.#scope.isClosed) await this.#erase(openPool);
     }
   }
 
-  async #erase(room: PoolRoom): Promise<void> {
-    const kept = new Set([...room.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
-    if (kept.size > 0 && logKeysOf(room).every((key) => room.logs.isSecond(key))) return;
-    const { sleep, pools, rooms } = this.#engine;
-    const hasFiles = room.history.hasSettled || [...room.files.all()].length > 0;
+  async #erase(openPool: PoolInstance): Promise<void> {
+    const kept = new Set([...openPool.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
+    if (kept.size > 0 && logKeysOf(openPool).every((key) => openPool.logs.isSecond(key))) return;
+    const { sleep, pools, openPools } = this.#engine;
+    const hasFiles = openPool.history.hasSettled || [...openPool.files.all()].length > 0;
     const others = hasFiles ? [...pools.keys()] : [];
     const withdraw = async () => {
-      const staying = others.filter((id) => id !== room.id).flatMap((id) => rooms.get(id) ?? []);
+      const staying = others
+        .filter((id) => id !== openPool.id)
+        .flatMap((id) => openPools.get(id) ?? []);
       await Promise.all(staying.map((it) => it.allFiles()));
-      await this.#withdrawFiles(room, kept);
+      await this.#withdrawFiles(openPool, kept);
     };
-    await this.#reopen(room.ref, async () => {
+    await this.#reopen(openPool.ref, async () => {
       await sleep.whileOpen(others, withdraw);
-      await beginErasing(this.#engine, room.ref, kept);
+      await beginErasing(this.#engine, openPool.ref, kept);
     });
   }
 
   /** The files go first, because only the records say which they are. */
-  #withdrawFiles({ id, members, files }: PoolRoom, kept: ReadonlySet<Id>): Promise<void> {
+  #withdrawFiles({ id, members, files }: PoolInstance, kept: ReadonlySet<Id>): Promise<void> {
     const { members: present, former = [] } = members.state;
     const whispered = [...present, ...former].map(({ user }) => memberAudience(id, toHex(user[1])));
     const keptFiles = new Set([...kept].flatMap((entryId) => files.ofEntry(entryId)?.id ?? []));
@@ -97,7 +100,7 @@ export class LeftPools {
   }
 }
 
-function logKeysOf({ logs }: PoolRoom): readonly string[] {
+function logKeysOf({ logs }: PoolInstance): readonly string[] {
   const held = [...logs.logs()].filter(({ length }) => length > 0);
   return [...held.map(({ key }) => key), ...logs.logsWithLoose()];
 }

@@ -45,13 +45,13 @@ export const SLEEP_CHECK_MS = 1_000;
 export const DUE_CHECK_MAX_MS = 60_000;
 /** After a start, due pools wait this long, in which the page draws the pool that it opens at, and takes its pushed messages. */
 export const FIRST_POOL_ALONE_MS = 1_000;
-export const ROOMS_OPENING_MAX = 4;
+export const POOLS_OPENING_MAX = 4;
 /** No further pool opens for due work while this many rooms have opened within WOKEN_LATELY_MS. */
 export const WOKEN_LATELY_MAX = 32;
 export const WOKEN_LATELY_MS = 10_000;
 /** A room that is open for the first time gets this long for its first message, before further ones compete with it. */
 export const FIRST_FILL_MS = 3_000;
-export const ROOMS_FILLING_MAX = 8;
+export const POOLS_FILLING_MAX = 8;
 export const FILLING_CHECK_MS = 100;
 
 export const VIEW_INTERVAL_MS = 16;

@@ -3,7 +3,7 @@
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { LOG_END_LAST_WAIT_MS, LOG_END_WAIT_MS } from './limits.ts';
 
 const rowShape = map({ v: oneOf(1), sinceMs: uint() });
@@ -16,13 +16,13 @@ interface Wait {
 
 export class LogEndWaits {
   /** By the key of their rows. They end with their room, whose rows may be erased. */
-  readonly #waits = new WeakMap<PoolRoom, Map<string, Wait>>();
+  readonly #waits = new WeakMap<PoolInstance, Map<string, Wait>>();
 
   /** Begins the wait for a device (hex), unless it has begun. Resolves with the time that is left of it. */
-  async leftMs(room: PoolRoom, device: string): Promise<number> {
-    const { deps, ref } = room;
-    const waits = this.#waits.get(room) ?? new Map<string, Wait>();
-    this.#waits.set(room, waits);
+  async leftMs(openPool: PoolInstance, device: string): Promise<number> {
+    const { deps, ref } = openPool;
+    const waits = this.#waits.get(openPool) ?? new Map<string, Wait>();
+    this.#waits.set(openPool, waits);
     const key = rowKeys.logEndWait(ref[1], device);
     const nowMs = Math.floor(deps.session.nowMs());
     let wait = waits.get(key);
@@ -39,8 +39,8 @@ export class LogEndWaits {
     return wait.untilMs - nowMs;
   }
 
-  forget(room: PoolRoom, device: string): void {
-    const key = rowKeys.logEndWait(room.ref[1], device);
-    if (this.#waits.get(room)?.delete(key)) room.deps.writer.putUnawaited(key, undefined);
+  forget(openPool: PoolInstance, device: string): void {
+    const key = rowKeys.logEndWait(openPool.ref[1], device);
+    if (this.#waits.get(openPool)?.delete(key)) openPool.deps.writer.putUnawaited(key, undefined);
   }
 }

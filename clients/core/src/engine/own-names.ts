@@ -12,16 +12,16 @@ import {
 } from '../identity/account.ts';
 import type { NameTag } from '../pool/members/people.ts';
 import { ownProgram } from '../pool/members/programs.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { logIdOf } from '../records/logs/device-log.ts';
 
 export interface OwnNamesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
-  readonly rooms: ReadonlyMap<string, PoolRoom>;
+  readonly openPools: ReadonlyMap<string, PoolInstance>;
   account(): Account | undefined;
   /** Lets the features write what else a pool should know of the person. */
-  introduce(room: PoolRoom): Promise<void>;
+  introduce(openPool: PoolInstance): Promise<void>;
 }
 
 export class OwnNames {
@@ -29,9 +29,9 @@ export class OwnNames {
   #person: NameTag | undefined;
   #device: string | undefined;
   /** The device name that is being written, or was written last. */
-  readonly #written = new WeakMap<PoolRoom, string>();
-  readonly #profileWrites = new WeakMap<PoolRoom, Promise<unknown>>();
-  readonly #programWrites = new WeakMap<PoolRoom, Promise<unknown>>();
+  readonly #written = new WeakMap<PoolInstance, string>();
+  readonly #profileWrites = new WeakMap<PoolInstance, Promise<unknown>>();
+  readonly #programWrites = new WeakMap<PoolInstance, Promise<unknown>>();
 
   constructor(deps: OwnNamesDeps) {
     this.#deps = deps;
@@ -45,10 +45,10 @@ export class OwnNames {
 
   /** The newest name and colour that the person chose, here or on another device. */
   get chosen(): NameTag | undefined {
-    const tagIn = (rooms: Iterable<PoolRoom>) =>
-      [...rooms].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
+    const tagIn = (openPools: Iterable<PoolInstance>) =>
+      [...openPools].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
     // New names are not written to pools that the person has left.
-    return tagIn(this.writtenRooms()) ?? this.#person ?? tagIn(this.#deps.rooms.values());
+    return tagIn(this.writtenPools()) ?? this.#person ?? tagIn(this.#deps.openPools.values());
   }
 
   get device(): string | undefined {
@@ -58,7 +58,8 @@ export class OwnNames {
   async renamePerson(person: NameTag): Promise<void> {
     this.#person = person;
     await saveProfile(this.#deps.writer, person);
-    for (const room of this.writtenRooms()) await room.write('profile', { v: 1, ...person });
+    for (const openPool of this.writtenPools())
+      await openPool.write('profile', { v: 1, ...person });
   }
 
   async renameDevice(name: string): Promise<void> {
@@ -68,61 +69,61 @@ export class OwnNames {
   }
 
   /** Writes the names to a pool that does not have them yet. */
-  async share(room: PoolRoom): Promise<void> {
+  async share(openPool: PoolInstance): Promise<void> {
     const { chosen } = this;
     const userId = this.#userId;
-    if (userId === undefined || !room.isMember) return;
-    await this.#shareProgram(room);
-    const known = room.people.tag(userId);
+    if (userId === undefined || !openPool.isMember) return;
+    await this.#shareProgram(openPool);
+    const known = openPool.people.tag(userId);
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
       // The action and the node's report both open a new pool. A welcome would lack the first of two equal records.
       const writing =
-        this.#profileWrites.get(room) ??
-        room
+        this.#profileWrites.get(openPool) ??
+        openPool
           .write('profile', { v: 1, name: chosen.name, hue: chosen.hue })
-          .finally(() => this.#profileWrites.delete(room));
-      this.#profileWrites.set(room, writing);
+          .finally(() => this.#profileWrites.delete(openPool));
+      this.#profileWrites.set(openPool, writing);
       await writing;
     }
-    await this.#deps.introduce(room);
-    await this.#shareDevice(room);
+    await this.#deps.introduce(openPool);
+    await this.#shareDevice(openPool);
   }
 
   /** Also names the person in their own pool, which is missing in the accounts that 0.1.0 stored. */
   async shareDevice(): Promise<void> {
-    for (const room of this.writtenRooms()) {
-      const lacksPerson = room.isOwn && room.people.tag(room.id) === undefined;
-      await (lacksPerson ? this.share(room) : this.#shareDevice(room));
+    for (const openPool of this.writtenPools()) {
+      const lacksPerson = openPool.isOwn && openPool.people.tag(openPool.id) === undefined;
+      await (lacksPerson ? this.share(openPool) : this.#shareDevice(openPool));
     }
   }
 
   /** The same for a pool that wakes. */
-  async shareDeviceIn(room: PoolRoom): Promise<void> {
-    if (room.isMember && !room.isSendingPaused) await this.#shareDevice(room);
+  async shareDeviceIn(openPool: PoolInstance): Promise<void> {
+    if (openPool.isMember && !openPool.isSendingPaused) await this.#shareDevice(openPool);
   }
 
-  async #shareProgram(room: PoolRoom): Promise<void> {
+  async #shareProgram(openPool: PoolInstance): Promise<void> {
     const program = ownProgram(this.#deps.platform);
-    const [, incarnation] = logIdOf(room.logs.ownKeys[1] ?? '');
-    const isAnew = room.programs.isNamedElsewhere(room.deviceId, incarnation);
-    if (!isAnew && room.programs.isNamedAs(room.deviceId, program)) return;
+    const [, incarnation] = logIdOf(openPool.logs.ownKeys[1] ?? '');
+    const isAnew = openPool.programs.isNamedElsewhere(openPool.deviceId, incarnation);
+    if (!isAnew && openPool.programs.isNamedAs(openPool.deviceId, program)) return;
     const body = isAnew ? ({ ...program, anew: 1 } as const) : program;
     const writing =
-      this.#programWrites.get(room) ??
-      room.writeSecond('program', body).finally(() => this.#programWrites.delete(room));
-    this.#programWrites.set(room, writing);
+      this.#programWrites.get(openPool) ??
+      openPool.writeSecond('program', body).finally(() => this.#programWrites.delete(openPool));
+    this.#programWrites.set(openPool, writing);
     await writing;
   }
 
-  async #shareDevice(room: PoolRoom): Promise<void> {
-    await this.#shareProgram(room);
+  async #shareDevice(openPool: PoolInstance): Promise<void> {
+    await this.#shareProgram(openPool);
     const account = this.#deps.account();
     const name = this.device;
     if (account === undefined || name === undefined) return;
-    const known = this.#written.get(room) ?? room.deviceNames.of(toHex(account.device));
+    const known = this.#written.get(openPool) ?? openPool.deviceNames.of(toHex(account.device));
     if (known === name) return;
-    this.#written.set(room, name);
-    await room.writeSecond('device', { v: 1, name });
+    this.#written.set(openPool, name);
+    await openPool.writeSecond('device', { v: 1, name });
   }
 
   get #userId(): string | undefined {
@@ -134,9 +135,9 @@ export class OwnNames {
    * The pools to which names are written. Those with the newest names come first, because an always-on device
    * learns nothing in pools that it does not keep.
    */
-  writtenRooms(): readonly PoolRoom[] {
-    const rank = ({ isOwn, values }: PoolRoom): number => (isOwn ? 1 : values.isKept ? 0 : 2);
-    const written = [...this.#deps.rooms.values()].filter(
+  writtenPools(): readonly PoolInstance[] {
+    const rank = ({ isOwn, values }: PoolInstance): number => (isOwn ? 1 : values.isKept ? 0 : 2);
+    const written = [...this.#deps.openPools.values()].filter(
       (it) => it.isMember && !it.isSendingPaused,
     );
     const byRank = Map.groupBy(written, rank);

@@ -13,7 +13,7 @@ import { SharedValues } from '../identity/values/shared-values.ts';
 import { SleepingBoxes } from '../mailbox/mail/sleeping-boxes.ts';
 import { addBoxes } from '../mailbox/pool-boxes.ts';
 import { MailboxService } from '../mailbox/service.ts';
-import { PoolRoom } from '../pool/pool-room.ts';
+import { PoolInstance } from '../pool/pool-instance.ts';
 import { ORDER_SECTION, orderKey } from '../pool/pool-values.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
 import { type KnownPool, SleepingPool } from '../pool/sleep/sleeping-pool.ts';
@@ -28,13 +28,13 @@ import { LeftPools } from './left-pools.ts';
 import { Sleep } from './sleep.ts';
 
 export interface SignedInDeps extends EngineContext {
-  readonly rooms: Map<string, PoolRoom>;
+  readonly openPools: Map<string, PoolInstance>;
   readonly pools: Map<string, KnownPool>;
   readonly features: FeatureLoader;
   readonly signedIn: SignedIn | undefined;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
-  readLapsedMembers(room: PoolRoom): void;
+  readLapsedMembers(openPool: PoolInstance): void;
   /** The pools in which this device is online have changed. */
   onPoolsChanged(): void;
   publishNow(): void;
@@ -42,7 +42,7 @@ export interface SignedInDeps extends EngineContext {
 
 /** The swarm outlives a sign-in. */
 export function createSwarm(engine: SignedInDeps): Swarm {
-  const { platform, writer, rooms, features } = engine;
+  const { platform, writer, openPools, features } = engine;
   return new Swarm({
     platform,
     writer,
@@ -51,7 +51,7 @@ export function createSwarm(engine: SignedInDeps): Swarm {
       return account !== undefined && pool === toHex(account.user[1]);
     },
     onChanged: (id) => {
-      for (const room of rooms.values()) room.files.changed(id);
+      for (const openPool of openPools.values()) openPool.files.changed(id);
       for (const part of features.parts()) part.onFileChanged?.(id);
       for (const it of engine.signedIn?.mailbox.scheduler.visitors ?? []) it.onFileChanged?.(id);
     },
@@ -69,7 +69,7 @@ export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
   readonly personKeys = new PersonKeys(() => {
-    for (const room of this.#engine.rooms.values()) room.readMembers();
+    for (const openPool of this.#engine.openPools.values()) openPool.readMembers();
     this.#outdatePoolsOf(this.account.user);
   });
   readonly scope: OwnScope;
@@ -81,12 +81,12 @@ export class SignedIn implements SignIn {
   readonly #engine: SignedInDeps;
   readonly #suspensions: Suspensions;
   readonly #left: LeftPools;
-  readonly #opening = new Map<string, Promise<PoolRoom>>();
+  readonly #opening = new Map<string, Promise<PoolInstance>>();
   readonly #closing = new Map<string, Promise<unknown>>();
   #screen = { shown: [] as readonly Id[], scrolled: [] as readonly Id[] };
 
   constructor(engine: SignedInDeps, account: Account) {
-    const { platform, writer, session, rooms } = engine;
+    const { platform, writer, session, openPools } = engine;
     this.#engine = engine;
     this.account = account;
     this.scope = new OwnScope(platform);
@@ -104,7 +104,7 @@ export class SignedIn implements SignIn {
       this.#reopen(ref, whileClosed),
     );
     this.#suspensions = new Suspensions(engine, () => {
-      for (const room of rooms.values()) room.readMembers();
+      for (const openPool of openPools.values()) openPool.readMembers();
       for (const { user } of this.#suspensions.all()) this.#outdatePoolsOf(user);
     });
     this.connected = new ConnectedPools(engine, this.scope);
@@ -124,32 +124,32 @@ export class SignedIn implements SignIn {
 
   setScreen(shown: readonly Id[], scrolled: readonly Id[]): void {
     this.#screen = { shown, scrolled };
-    for (const room of this.#engine.rooms.values()) this.#showOnScreen(room);
+    for (const openPool of this.#engine.openPools.values()) this.#showOnScreen(openPool);
     this.connected.setShown(shown);
     this.mailbox.scheduler.shown = shown;
     for (const id of shown) this.sleep.onShown(id);
   }
 
-  #showOnScreen(room: PoolRoom): void {
-    const isShown = this.#screen.shown.includes(room.id);
-    if (isShown) room.entries.window.onShown();
-    room.unread.setOnScreen(isShown && !this.#screen.scrolled.includes(room.id));
-    if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
+  #showOnScreen(openPool: PoolInstance): void {
+    const isShown = this.#screen.shown.includes(openPool.id);
+    if (isShown) openPool.entries.window.onShown();
+    openPool.unread.setOnScreen(isShown && !this.#screen.scrolled.includes(openPool.id));
+    if (isShown && openPool.isOwn) openPool.unread.markLogs(openPool.logs.ownKeys);
   }
 
   async #putToSleep(ref: Ref, summary: Summary): Promise<void> {
     const engine = this.#engine;
-    const { chains, mesh, session, rooms } = engine;
+    const { chains, mesh, session, openPools } = engine;
     const deps = {
       ...{ chains, mesh, session, shared: this.values, suspensions: this.#suspensions },
       self: engine.account() ?? this.account,
       changed: () => engine.changed(),
     };
     const pool = new SleepingPool(deps, ref, summary);
-    const room = rooms.get(pool.id);
-    if (room !== undefined) this.connected.onAsleep(room);
-    const closed = room?.close();
-    rooms.delete(pool.id);
+    const openPool = openPools.get(pool.id);
+    if (openPool !== undefined) this.connected.onAsleep(openPool);
+    const closed = openPool?.close();
+    openPools.delete(pool.id);
     engine.pools.set(pool.id, pool);
     for (const part of engine.features.parts()) part.onAsleep?.(pool);
     this.sleepingBoxes.add(pool);
@@ -160,9 +160,9 @@ export class SignedIn implements SignIn {
   }
 
   /** Opens a pool whose chain is stored here, unless it is open. */
-  open(ref: Ref): Promise<PoolRoom> {
+  open(ref: Ref): Promise<PoolInstance> {
     const id = toHex(ref[1]);
-    const held = this.#engine.rooms.get(id);
+    const held = this.#engine.openPools.get(id);
     if (held !== undefined) return Promise.resolve(held);
     const prepare = () => this.#closing.get(id) ?? finishErasing(this.#engine, ref);
     return this.#opening.get(id) ?? this.#openAfter(ref, prepare());
@@ -174,7 +174,7 @@ export class SignedIn implements SignIn {
     const ref = chains.poolRefs().find((it) => toHex(it[1]) === id);
     if (id === undefined || ref === undefined) return;
     await (pools.has(id) ? this.open(ref) : this.openStored(ref));
-    this.#engine.rooms.get(id)?.activate();
+    this.#engine.openPools.get(id)?.activate();
   }
 
   /** Opens a pool unless it sleeps. Does not wait for one whose erasing an earlier run has begun, which may take minutes. */
@@ -205,9 +205,9 @@ export class SignedIn implements SignIn {
     return refs.toSorted((a, b) => msOf(b) - msOf(a));
   }
 
-  #openAfter(ref: Ref, work: Promise<unknown>): Promise<PoolRoom> {
+  #openAfter(ref: Ref, work: Promise<unknown>): Promise<PoolInstance> {
     const id = toHex(ref[1]);
-    const opening = work.then(() => this.#loadRoom(ref)).finally(() => this.#opening.delete(id));
+    const opening = work.then(() => this.#loadPool(ref)).finally(() => this.#opening.delete(id));
     this.#opening.set(id, opening);
     return opening;
   }
@@ -215,8 +215,8 @@ export class SignedIn implements SignIn {
   async #reopen(ref: Ref, whileClosed: () => Promise<void>): Promise<void> {
     const engine = this.#engine;
     const id = toHex(ref[1]);
-    const closed = Promise.resolve(engine.rooms.get(id)?.close());
-    engine.rooms.delete(id);
+    const closed = Promise.resolve(engine.openPools.get(id)?.close());
+    engine.openPools.delete(id);
     engine.pools.delete(id);
     const erased = closed.then(whileClosed).then(() => finishErasing(engine, ref));
     // The person may have joined again meanwhile.
@@ -225,54 +225,54 @@ export class SignedIn implements SignIn {
 
   /** Closes and opens all pools again, after this device has got new keys. */
   async reopenAll(): Promise<void> {
-    for (const room of [...this.#engine.rooms.values()]) {
-      await room.close();
-      await this.#loadRoom(room.ref);
+    for (const openPool of [...this.#engine.openPools.values()]) {
+      await openPool.close();
+      await this.#loadPool(openPool.ref);
     }
   }
 
-  async #loadRoom(ref: Ref): Promise<PoolRoom> {
+  async #loadPool(ref: Ref): Promise<PoolInstance> {
     const engine = this.#engine;
     const account = engine.account();
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
-    const room = new PoolRoom(engine, ref, account, this, this.#suspensions);
-    addBoxes(room, this, engine.pools.get(room.id)?.summary?.memos);
-    engine.features.addPartsTo(room);
-    await room.load().catch(async (cause: unknown) => {
+    const openPool = new PoolInstance(engine, ref, account, this, this.#suspensions);
+    addBoxes(openPool, this, engine.pools.get(openPool.id)?.summary?.memos);
+    engine.features.addPartsTo(openPool);
+    await openPool.load().catch(async (cause: unknown) => {
       // Closing the room itself would save what it has not read.
-      await room.scope.close();
+      await openPool.scope.close();
       throw cause;
     });
-    if (engine.pools.get(room.id)?.summary) await room.entries.window.filled;
+    if (engine.pools.get(openPool.id)?.summary) await openPool.entries.window.filled;
     if (this.scope.isClosed) {
-      await room.close();
+      await openPool.close();
       throw new Error('this device was signed out while the pool opened');
     }
     // The device may have stopped before its features followed a deletion.
-    void room.allEntries().then(() => engine.onDeleted());
+    void openPool.allEntries().then(() => engine.onDeleted());
     this.followUp.runSoon();
-    const slept = engine.pools.get(room.id)?.summary;
-    engine.rooms.set(room.id, room);
-    engine.pools.set(room.id, room);
-    if (!room.isMember) this.#left.check.request();
-    this.sleep.onOpened(room, slept);
-    this.connected.onOpened(room);
-    if (slept === undefined || slept.dueMs <= engine.session.nowMs()) room.activate();
-    room.keeping.resume();
-    room.valuesChanged();
-    room.readMembers();
-    engine.readLapsedMembers(room);
-    this.#showOnScreen(room);
-    if (slept !== undefined) this.#onWoken(room, slept);
-    return room;
+    const slept = engine.pools.get(openPool.id)?.summary;
+    engine.openPools.set(openPool.id, openPool);
+    engine.pools.set(openPool.id, openPool);
+    if (!openPool.isMember) this.#left.check.request();
+    this.sleep.onOpened(openPool, slept);
+    this.connected.onOpened(openPool);
+    if (slept === undefined || slept.dueMs <= engine.session.nowMs()) openPool.activate();
+    openPool.keeping.resume();
+    openPool.valuesChanged();
+    openPool.readMembers();
+    engine.readLapsedMembers(openPool);
+    this.#showOnScreen(openPool);
+    if (slept !== undefined) this.#onWoken(openPool, slept);
+    return openPool;
   }
 
-  #onWoken(room: PoolRoom, slept: Summary): void {
+  #onWoken(openPool: PoolInstance, slept: Summary): void {
     const engine = this.#engine;
-    if (room.isMember !== slept.isMember) engine.onPoolsChanged();
-    if (room.isPassive || !engine.session.online) return;
+    if (openPool.isMember !== slept.isMember) engine.onPoolsChanged();
+    if (openPool.isPassive || !engine.session.online) return;
     // These are done at each connection, for the rooms that are open then.
-    const work = room.onServerTime().then(() => engine.names.shareDeviceIn(room));
+    const work = openPool.onServerTime().then(() => engine.names.shareDeviceIn(openPool));
     logOf(engine.platform, 'engine').spawn(work, 'A pool that woke was not brought up to date.');
   }
 
@@ -302,7 +302,7 @@ export class SignedIn implements SignIn {
       if (!pool.values.isAmong(section, keys)) continue;
       // The listed name only stands in for one that has not arrived.
       if (section !== 'pool' || pool.name === undefined) this.sleep.outdate(pool.id);
-      engine.rooms.get(pool.id)?.valuesChanged();
+      engine.openPools.get(pool.id)?.valuesChanged();
       if (section === 'keep' && engine.platform.deviceKind === 'anchor') this.#onKeptChanged(pool);
     }
     engine.changed();

@@ -5,7 +5,7 @@ import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import { isTextOrFile } from '../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import { SleepingPool } from '../pool/sleep/sleeping-pool.ts';
 import { summarize } from '../pool/sleep/summarize.ts';
 import { basisOf, type Summary, unopenedSummary } from '../pool/sleep/summary.ts';
@@ -19,9 +19,9 @@ import {
   FILLING_CHECK_MS,
   FIRST_FILL_MS,
   FIRST_POOL_ALONE_MS,
+  POOLS_FILLING_MAX,
+  POOLS_OPENING_MAX,
   QUIET_MS,
-  ROOMS_FILLING_MAX,
-  ROOMS_OPENING_MAX,
   SLEEP_CHECK_MS,
   WOKEN_LATELY_MAX,
   WOKEN_LATELY_MS,
@@ -32,7 +32,7 @@ export interface SleepDeps {
   readonly engine: EngineContext;
   readonly scope: Scope;
   readonly connected: ConnectedPools;
-  open(ref: Ref): Promise<PoolRoom>;
+  open(ref: Ref): Promise<PoolInstance>;
   /** Lists the pool with this summary, and closes its room if it has one. */
   putToSleep(ref: Ref, summary: Summary): Promise<unknown>;
 }
@@ -47,7 +47,7 @@ export class Sleep implements PoolSleep {
   /** By pool: the time before which its room stays open. */
   readonly #untilMs = new Map<Id, number>();
   /** When each room opened, and the summary with which it had slept. */
-  readonly #opened = new WeakMap<PoolRoom, { ms: number; slept: Summary | undefined }>();
+  readonly #opened = new WeakMap<PoolInstance, { ms: number; slept: Summary | undefined }>();
   /** When a due pool began to open. If that fails, it is tried again after a pause. */
   readonly #triedMs = new WeakMap<SleepingPool, number>();
   /** The summaries of the rooms that close because the engine stops. */
@@ -63,7 +63,7 @@ export class Sleep implements PoolSleep {
     this.#deps = deps;
     this.#engine = engine;
     this.#rows = new SummaryRows(engine, (id, isRecord) => this.#onWritten(id, isRecord));
-    this.#check = new Soon(scope, SLEEP_CHECK_MS, () => this.#checkRooms());
+    this.#check = new Soon(scope, SLEEP_CHECK_MS, () => this.#checkOpenPools());
     this.#waking = new Soon(scope, 0, () => this.#wakeDue());
   }
 
@@ -102,15 +102,15 @@ export class Sleep implements PoolSleep {
     return [...this.#engine.pools.values()].filter((it) => it instanceof SleepingPool);
   }
 
-  async wake(id: Id): Promise<PoolRoom | undefined> {
-    const { rooms, pools } = this.#engine;
+  async wake(id: Id): Promise<PoolInstance | undefined> {
+    const { openPools, pools } = this.#engine;
     if (pools.get(id)?.summary) await this.whileOpen([id], () => undefined);
     this.#keep(id, QUIET_MS);
-    rooms.get(id)?.activate();
-    return rooms.get(id);
+    openPools.get(id)?.activate();
+    return openPools.get(id);
   }
 
-  use(id: Id): Promise<PoolRoom | undefined> {
+  use(id: Id): Promise<PoolInstance | undefined> {
     if (this.#engine.pools.has(id)) this.#deps.connected.markUsed(id);
     return this.wake(id);
   }
@@ -121,7 +121,7 @@ export class Sleep implements PoolSleep {
     try {
       const pools = [...held].flatMap((id) => this.#engine.pools.get(id) ?? []);
       for (const closed = pools.filter((it) => it.summary); closed.length > 0; ) {
-        const some = closed.splice(0, ROOMS_OPENING_MAX);
+        const some = closed.splice(0, POOLS_OPENING_MAX);
         await Promise.all(some.map(async ({ ref }) => (await this.#deps.open(ref)).allEntries()));
       }
       return await work();
@@ -142,7 +142,7 @@ export class Sleep implements PoolSleep {
     if (pool instanceof SleepingPool) {
       pool.outdate();
       this.#waking.request();
-    } else this.#engine.rooms.get(id)?.activate();
+    } else this.#engine.openPools.get(id)?.activate();
     this.#rows.markDue(id);
     this.#keep(id, QUIET_MS);
   }
@@ -154,14 +154,14 @@ export class Sleep implements PoolSleep {
     this.keepOpen(id, QUIET_MS);
   }
 
-  onOpened(room: PoolRoom, slept: Summary | undefined): void {
-    this.#opened.set(room, { ms: this.#nowMs(), slept });
-    this.#keep(room.id, QUIET_MS);
+  onOpened(openPool: PoolInstance, slept: Summary | undefined): void {
+    this.#opened.set(openPool, { ms: this.#nowMs(), slept });
+    this.#keep(openPool.id, QUIET_MS);
   }
 
   onStarted(): void {
     const { firstScreen } = this.#engine.platform;
-    if (this.#engine.rooms.has(firstScreen?.poolId ?? '')) {
+    if (this.#engine.openPools.has(firstScreen?.poolId ?? '')) {
       this.#isFirstTurn = true;
       this.#deps.scope.after(FIRST_POOL_ALONE_MS, () => {
         this.#isFirstTurn = false;
@@ -182,15 +182,15 @@ export class Sleep implements PoolSleep {
 
   /** The page may be stopped now, and the next start should not have to open these rooms first. */
   saveSummaries(): void {
-    for (const room of [...this.#mayClose(), ...this.#shown()])
-      if (this.#isRead(room)) this.#saveWhileOpen(room);
+    for (const openPool of [...this.#mayClose(), ...this.#shown()])
+      if (this.#isRead(openPool)) this.#saveWhileOpen(openPool);
   }
 
   /** Closes all rooms. That writes rows, so their summaries are saved afterwards. */
   async closeAll(): Promise<void> {
-    for (const room of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
-      this.#last.set(room.id, { ...summarize(room, false), dueMs: 0 });
-    await Promise.all([...this.#engine.rooms.values()].map((room) => room.close()));
+    for (const openPool of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
+      this.#last.set(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
+    await Promise.all([...this.#engine.openPools.values()].map((openPool) => openPool.close()));
     for (const [id, summary] of this.#last) this.#rows.save(id, summary);
   }
 
@@ -207,61 +207,63 @@ export class Sleep implements PoolSleep {
     this.#check.request();
   }
 
-  #mayClose(): readonly PoolRoom[] {
-    const { rooms, platform } = this.#engine;
-    const all = platform.poolsSleep ? [...rooms.values()] : [];
+  #mayClose(): readonly PoolInstance[] {
+    const { openPools, platform } = this.#engine;
+    const all = platform.poolsSleep ? [...openPools.values()] : [];
     return all.filter(({ id, isOwn }) => !isOwn && !this.#deps.connected.isShown(id));
   }
 
   /** The shown rooms that get a summary. */
-  #shown(): readonly PoolRoom[] {
-    const { rooms, platform } = this.#engine;
-    const all = platform.firstScreen ? [...rooms.values()] : [];
+  #shown(): readonly PoolInstance[] {
+    const { openPools, platform } = this.#engine;
+    const all = platform.firstScreen ? [...openPools.values()] : [];
     return all.filter(({ id, isOwn }) => !isOwn && this.#deps.connected.isShown(id));
   }
 
   /** Whether the room shows all that its rows say. */
-  #isRead(room: PoolRoom): boolean {
-    return room.isRead && !this.#rows.isWriting(room.id);
+  #isRead(openPool: PoolInstance): boolean {
+    return openPool.isRead && !this.#rows.isWriting(openPool.id);
   }
 
-  #checkRooms(): void {
+  #checkOpenPools(): void {
     const { mesh } = this.#engine;
-    for (const room of this.#shown()) {
-      if (this.#isRead(room)) this.#saveWhileOpen(room);
+    for (const openPool of this.#shown()) {
+      if (this.#isRead(openPool)) this.#saveWhileOpen(openPool);
       else this.#check.request();
     }
-    const rooms = this.#mayClose();
-    for (const room of rooms.filter((it) => this.#isRead(it))) {
-      const { id } = room;
+    const openPools = this.#mayClose();
+    for (const openPool of openPools.filter((it) => this.#isRead(it))) {
+      const { id } = openPool;
       const isKept =
         this.#nowMs() < (this.#untilMs.get(id) ?? 0) || [...this.#holds].some((it) => it.has(id));
-      const isInUse = isKept || this.#deps.connected.isInUse(room) || mesh.isInUse(id);
-      if (isInUse || this.#hasWork(room)) this.#saveWhileOpen(room);
-      else this.#close(room).catch((cause) => this.#engine.fail('A pool was not closed.', cause));
+      const isInUse = isKept || this.#deps.connected.isInUse(openPool) || mesh.isInUse(id);
+      if (isInUse || this.#hasWork(openPool)) this.#saveWhileOpen(openPool);
+      else
+        this.#close(openPool).catch((cause) => this.#engine.fail('A pool was not closed.', cause));
     }
-    if (rooms.length === 0) return;
+    if (openPools.length === 0) return;
     this.#check.request();
     this.#waking.request();
   }
 
-  #hasWork(room: PoolRoom): boolean {
+  #hasWork(openPool: PoolInstance): boolean {
     const engine = this.#engine;
-    if (!room.isPassive && (!engine.hasCaughtUp || engine.platform.onlySends)) return true;
-    return room.hasWork || isErasingDue(room) || isFollowUpDue(engine, room);
+    if (!openPool.isPassive && (!engine.hasCaughtUp || engine.platform.onlySends)) return true;
+    return openPool.hasWork || isErasingDue(openPool) || isFollowUpDue(engine, openPool);
   }
 
   /** The room may begin work without writing a row, so this summary is due. */
-  #saveWhileOpen(room: PoolRoom): void {
-    if (!this.#rows.has(room.id)) this.#rows.save(room.id, { ...summarize(room, false), dueMs: 0 });
+  #saveWhileOpen(openPool: PoolInstance): void {
+    if (!this.#rows.has(openPool.id))
+      this.#rows.save(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
   }
 
-  async #close(room: PoolRoom): Promise<void> {
-    const { id, ref } = room;
+  async #close(openPool: PoolInstance): Promise<void> {
+    const { id, ref } = openPool;
     this.#engine.mesh.disconnect(id);
-    const made = summarize(room, this.#deps.connected.isLacking(room));
+    const made = summarize(openPool, this.#deps.connected.isLacking(openPool));
     // A passive room has not done what was due then.
-    const beforeMs = (room.isPassive && this.#opened.get(room)?.slept?.dueMs) || Infinity;
+    const beforeMs = (openPool.isPassive && this.#opened.get(openPool)?.slept?.dueMs) || Infinity;
     const closed = this.#deps.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
     const { pools } = this.#engine;
     const summary = pools.get(id)?.summary;
@@ -272,7 +274,7 @@ export class Sleep implements PoolSleep {
 
   /** After a long absence all pools may be due, so they open a few at a time, the most recently active first. */
   #wakeDue(): void {
-    const { session, rooms, isStarting } = this.#engine;
+    const { session, openPools, isStarting } = this.#engine;
     if (isStarting || this.#isFirstTurn) return;
     const nowMs = session.nowMs();
     const waiting = this.#sleeping;
@@ -282,15 +284,15 @@ export class Sleep implements PoolSleep {
     const due = mayOpen.filter(
       (it) => it.summary.dueMs <= nowMs && nowMs >= (this.#triedMs.get(it) ?? 0) + DUE_CHECK_MAX_MS,
     );
-    const lately = [...rooms.values()].filter(
+    const lately = [...openPools.values()].filter(
       (it) => this.#nowMs() - (this.#opened.get(it)?.ms ?? 0) < WOKEN_LATELY_MS,
     );
     const filling = this.#filling();
     // The pool for which the person waits has the connection to itself.
     const isAwaited = filling.some(({ id }) => this.#deps.connected.isShown(id));
-    const beside = isAwaited ? 0 : ROOMS_FILLING_MAX - filling.length;
+    const beside = isAwaited ? 0 : POOLS_FILLING_MAX - filling.length;
     const count =
-      Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#opening;
+      Math.min(POOLS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#opening;
     for (const pool of due.sort((a, b) => newestMs(b) - newestMs(a)).slice(0, Math.max(0, count))) {
       this.#triedMs.set(pool, nowMs);
       this.#opening += 1;
@@ -308,11 +310,11 @@ export class Sleep implements PoolSleep {
   }
 
   /** The rooms that have just opened for the first time, and wait for their first message. */
-  #filling(): readonly PoolRoom[] {
-    return [...this.#engine.rooms.values()].filter((room) => {
-      const { ms = 0, slept } = this.#opened.get(room) ?? {};
+  #filling(): readonly PoolInstance[] {
+    return [...this.#engine.openPools.values()].filter((openPool) => {
+      const { ms = 0, slept } = this.#opened.get(openPool) ?? {};
       const isYoung = slept?.isUnopened && this.#nowMs() < ms + FIRST_FILL_MS;
-      return isYoung && !room.view().entries.some(isTextOrFile);
+      return isYoung && !openPool.view().entries.some(isTextOrFile);
     });
   }
 

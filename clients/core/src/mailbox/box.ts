@@ -22,7 +22,7 @@ import {
 } from '@rockpool/protocol/mailbox';
 import type { Scope } from '../base/scope.ts';
 import { Turns } from '../base/turns.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Place } from './cipher.ts';
 import { READ_AHEAD_BYTES_MAX, READ_PAGES_MAX } from './limits.ts';
 import type { MailboxService } from './service.ts';
@@ -78,7 +78,7 @@ export class Box {
   switch: MailboxAnswer<'look'>['switch'];
   limit: BackupAnswer<'look'>['limit'];
   /** [BKP-19] As of the last look. */
-  room: number | undefined;
+  freeBytes: number | undefined;
   /** Undefined until the first look. */
   cursor: Bytes | undefined;
   /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
@@ -106,15 +106,15 @@ export class Box {
   /** With `backupKinds` it is the pool's backup, of which it lists the streams of these kinds. */
   constructor(
     service: MailboxService,
-    room: Pick<Room, 'ref' | 'scope' | 'self'>,
+    openPool: Pick<OpenPool, 'ref' | 'scope' | 'self'>,
     onLooked: () => void,
     backupKinds?: BackupRequest<'look'>['kinds'],
   ) {
     this.#kinds = backupKinds;
     this.#service = service;
-    this.#pool = room.ref;
-    this.#scope = room.scope;
-    this.#account = room.self.user[1];
+    this.#pool = openPool.ref;
+    this.#scope = openPool.scope;
+    this.#account = openPool.self.user[1];
     this.#onLooked = onLooked;
   }
 
@@ -206,7 +206,7 @@ export class Box {
     this.#list(meanwhile);
     this.switch = last.switch;
     this.limit = 'limit' in last ? last.limit : undefined;
-    this.room = 'room' in last ? last.room : undefined;
+    this.freeBytes = 'room' in last ? last.room : undefined;
     this.#onLooked();
   }
 

@@ -13,7 +13,7 @@ import {
   type ShapeType,
   toHex,
 } from '@rockpool/protocol';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
@@ -31,23 +31,23 @@ const rowShape = map({ v: oneOf(1), due: array(dueShape, DUE_DROPS_MAX) });
 type Due = ShapeType<typeof dueShape>;
 
 export class DueDrops {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #rowKey: string;
   #due: readonly Due[] = [];
 
-  constructor(room: Room, rowSuffix = '') {
-    this.#room = room;
-    this.#rowKey = `mailboxDrops/${room.id}${rowSuffix}`;
+  constructor(openPool: OpenPool, rowSuffix = '') {
+    this.#openPool = openPool;
+    this.#rowKey = `mailboxDrops/${openPool.id}${rowSuffix}`;
   }
 
   async load(): Promise<void> {
-    const row = decoded(await this.#room.deps.platform.store.get(this.#rowKey), rowShape);
+    const row = decoded(await this.#openPool.deps.platform.store.get(this.#rowKey), rowShape);
     this.#add(row?.due ?? []);
   }
 
   /** Reads a new record of any kind. Returns whether it has made something due. */
   onRecord(record: HeldRecord): boolean {
-    const isOwn = deviceOf(record.logKey) === this.#room.deviceId;
+    const isOwn = deviceOf(record.logKey) === this.#openPool.deviceId;
     // There may be thousands of those, and a list that overflows drops all mail.
     const isRoutine = ((record.header.flags ?? 0) & FLAG_ROUTINE) !== 0;
     if (isRoutine && (!isOwn || this.#due.length >= DUE_DROPS_MAX / 2)) return false;
@@ -79,18 +79,18 @@ export class DueDrops {
   /** If the store fails and this device stops too, the items stay until they end. */
   #save(): void {
     const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
-    this.#room.deps.writer.putUnawaited(this.#rowKey, row);
+    this.#openPool.deps.writer.putUnawaited(this.#rowKey, row);
   }
 }
 
 export class Drops extends DueDrops {
   readonly #deps: UploadDeps;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
 
   constructor(deps: UploadDeps) {
-    super(deps.room);
+    super(deps.openPool);
     this.#deps = deps;
-    this.#room = deps.room;
+    this.#openPool = deps.openPool;
   }
 
   /** A cleared whiteboard must not make the list overflow, which would drop undelivered mail. The backup is cleaned instead. */
@@ -108,7 +108,7 @@ export class Drops extends DueDrops {
     for (const it of due) {
       // Each account drops its own items. Only the owner who has acted drops those of others, who may be away for long.
       const mayDrop = ({ stream }: Part) =>
-        (it.isOwn && this.#room.isOwner) || toHex(stream.account) === this.#room.userId;
+        (it.isOwn && this.#openPool.isOwner) || toHex(stream.account) === this.#openPool.userId;
       parts.push(...(await this.#partsFor(it)).filter(mayDrop));
     }
     const dropped = new Set(parts.map(({ stream }) => stream.id));
@@ -128,13 +128,15 @@ export class Drops extends DueDrops {
     // The box would go on listing the moved records in places where the others hold different ones.
     const earlier = index
       .logKeys()
-      .filter((key) => needs.isOwn(key) && !this.#room.logs.ownKeys.includes(key));
+      .filter((key) => needs.isOwn(key) && !this.#openPool.logs.ownKeys.includes(key));
     const streams = earlier.flatMap((logKey) => index.ofLog(logKey)).map(({ stream }) => stream);
-    return streams.filter(({ account }) => toHex(account) === this.#room.userId).map(allItemsOf);
+    return streams
+      .filter(({ account }) => toHex(account) === this.#openPool.userId)
+      .map(allItemsOf);
   }
 
   async #partsWith(id: Bytes): Promise<readonly Part[]> {
-    const { logs } = this.#room;
+    const { logs } = this.#openPool;
     const { index } = this.#deps;
     const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
     return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [

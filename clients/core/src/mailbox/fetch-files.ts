@@ -4,7 +4,7 @@
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import { sampleBlocks } from '../blocks/files/sample-blocks.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Box, Part, PartAnswer } from './box.ts';
 import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
@@ -29,7 +29,7 @@ const REQUESTS_AT_ONCE = 2;
 export class FileFetcher {
   /** Whether this device waited for any file when `tags` was last called. */
   isWaiting = false;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #index: StreamIndex;
   readonly #offers: Offers;
@@ -46,17 +46,17 @@ export class FileFetcher {
   /** The streams in which `hasNewPointer` has last seen one, each with its version. */
   #pointers = new Set<string>();
 
-  constructor(room: Room, box: Box, index: StreamIndex, offers: Offers) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, index: StreamIndex, offers: Offers) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#index = index;
     this.#offers = offers;
-    this.#pace = new Pace(room.deps.platform.clock, READ_BLOCKS_MAX);
+    this.#pace = new Pace(openPool.deps.platform.clock, READ_BLOCKS_MAX);
   }
 
   /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
   tags(backup: BackupRoute): Pick<OwnNews, 'has' | 'wants' | 'lacksBackup'> {
-    const room = this.#room;
+    const openPool = this.#openPool;
     const offers = this.#offers.all().toReversed();
     const wanted = offers.filter((it) => this.#isWanted(it));
     this.isWaiting = wanted.length > 0;
@@ -64,10 +64,12 @@ export class FileFetcher {
     // [BOX-25] Nobody is asked for what this device can download from the backup.
     const isAskedFor = (offer: OfferedFile) =>
       ['due', 'absent'].includes(backup.stateOf(offer)) ||
-      (isUnreadable && comesFromBackup(room, offer));
+      (isUnreadable && comesFromBackup(openPool, offer));
     const wants = tagsOf(wanted.filter(isAskedFor));
     return {
-      has: tagsOf(offers.filter((it) => isRecent(room, it) && room.files.hasCome(it.entry.id))),
+      has: tagsOf(
+        offers.filter((it) => isRecent(openPool, it) && openPool.files.hasCome(it.entry.id)),
+      ),
       wants,
       ...(isUnreadable && wants.length > 0 && { lacksBackup: 1 }),
     };
@@ -88,7 +90,7 @@ export class FileFetcher {
 
   /** Whether this device would download a block of the file now, if the box listed it. */
   awaits(offer: OfferedFile): boolean {
-    if (this.#room.files.hasCome(offer.entry.id)) return false;
+    if (this.#openPool.files.hasCome(offer.entry.id)) return false;
     const [block] = this.#missingBlocks(offer);
     return block !== undefined;
   }
@@ -99,7 +101,7 @@ export class FileFetcher {
       .all()
       .filter(
         ({ entry }) =>
-          !this.#room.files.hasCome(entry.id) && this.#index.ofFile(entry.id).length > 0,
+          !this.#openPool.files.hasCome(entry.id) && this.#index.ofFile(entry.id).length > 0,
       );
   }
 
@@ -113,7 +115,7 @@ export class FileFetcher {
 
   /** The status must not show that this device has the file from another pool, or is downloading it there. */
   #isWanted({ entry, file }: OfferedFile): boolean {
-    const { files } = this.#room;
+    const { files } = this.#openPool;
     return (file.complete ? !files.hasCome(entry.id) : file.wanted) && files.wouldFetch(entry.id);
   }
 
@@ -136,7 +138,10 @@ export class FileFetcher {
       );
       for (const block of blocks) this.#coming.add(block);
       try {
-        await this.#room.deps.platform.transferLimits?.turn('down', blocks.length * BLOCK_BYTES);
+        await this.#openPool.deps.platform.transferLimits?.turn(
+          'down',
+          blocks.length * BLOCK_BYTES,
+        );
         const answers = await this.#pace.time(() => this.#box.read(parts));
         await Promise.all(answers.map((answer) => this.#store(answer)));
       } finally {
@@ -148,7 +153,7 @@ export class FileFetcher {
   /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
   #nextParts(): readonly FilePart[] {
     const offers = this.#listedAndLacking();
-    const { exchange } = this.#room.deps.swarm;
+    const { exchange } = this.#openPool.deps.swarm;
     // Of the files that devices send, the box begins with the one that they would send last.
     const inOrder = offers
       .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
@@ -181,8 +186,9 @@ export class FileFetcher {
 
   #missingBlocks(offer: OfferedFile): Iterable<number> {
     const { entry, file } = offer;
-    const onlyForReads = this.#box.isBackup && !comesFromBackup(this.#room, offer);
-    if (!file.complete) return this.#room.deps.swarm.exchange.unservedBlocks(file.id, onlyForReads);
+    const onlyForReads = this.#box.isBackup && !comesFromBackup(this.#openPool, offer);
+    if (!file.complete)
+      return this.#openPool.deps.swarm.exchange.unservedBlocks(file.id, onlyForReads);
     return onlyForReads ? [] : this.#missingOfSample(entry.id, file);
   }
 
@@ -197,7 +203,7 @@ export class FileFetcher {
 
   async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
     const { offer, isSample, stream, key, range } = part;
-    const { files, deps } = this.#room;
+    const { files, deps } = this.#openPool;
     const { entry, file } = offer;
     const cipher = cipherFor(offer, key);
     const audiences = files.audiences(
@@ -226,7 +232,7 @@ export class FileFetcher {
     block: number,
     { data, proof }: OpenedBlock,
   ): Promise<boolean> {
-    const { platform, swarm } = this.#room.deps;
+    const { platform, swarm } = this.#openPool.deps;
     const leaf = await platform.crypto.sha256(leafInput(data));
     if (!(await file.verifyLeaf(block, leaf, proof))) return false;
     this.#sampled.set(entry.id, (this.#sampled.get(entry.id) ?? new Set<number>()).add(block));
@@ -234,7 +240,7 @@ export class FileFetcher {
     this.#sampled.delete(entry.id);
     swarm.exchange.serveProven(file.id, audiences);
     // An offer that is not served now would have its sample downloaded for ever.
-    return this.#room.files.hasCome(entry.id);
+    return this.#openPool.files.hasCome(entry.id);
   }
 }
 

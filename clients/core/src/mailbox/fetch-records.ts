@@ -9,7 +9,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
 import { type Box, endOf, type Item, type Part, type PartAnswer, type Stream } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
@@ -32,7 +32,7 @@ interface Asked {
 export class RecordFetcher {
   /** The held records that contradict what the box had, by log. Their authors must see them. */
   readonly contradicting = new Map<string, HeldRecord>();
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #index: StreamIndex;
   /** By stream. */
@@ -44,8 +44,8 @@ export class RecordFetcher {
   /** The first request of the next `fetch`. */
   #ahead: Promise<readonly PartAnswer<LogPart>[]> | undefined;
 
-  constructor(room: Room, box: Box, index: StreamIndex) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, index: StreamIndex) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#index = index;
   }
@@ -62,7 +62,7 @@ export class RecordFetcher {
     // `fetch` gets the failure.
     this.#ahead?.catch(() => {});
     await readingEnds;
-    const ownIds = this.#room.logs.idsOf(this.#room.deviceId);
+    const ownIds = this.#openPool.logs.idsOf(this.#openPool.deviceId);
     let parts = this.#index
       .logKeys()
       .filter((logKey) => ownIds.includes(deviceOf(logKey)))
@@ -81,7 +81,7 @@ export class RecordFetcher {
     const newest = (await this.#open(answer)).records.at(-1);
     const signed = newest && decodeAnyRecord(newest.record);
     if (signed?.ok) {
-      const [held] = await this.#room.logs.reader.readAt([[logKey, signed.value.header.seq]]);
+      const [held] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
       // All of the stream is read, so that the logs are parted at the first record that differs.
       if (held === undefined || !equalBytes(held.id, recordLink(signed.value.headerBytes))) {
         for await (const [, items] of this.#box.readAll([stream])) {
@@ -124,12 +124,12 @@ export class RecordFetcher {
 
   /** Whether the last `fetch` has left records unverified, and no node gives their chains for now. Junk alone never makes it true. */
   async lacksChains(): Promise<boolean> {
-    const { members, ref } = this.#room;
+    const { members, ref } = this.#openPool;
     const streams = [...this.#unverified].flatMap((id) => this.#box.streams.get(id) ?? []);
     const users = streams.flatMap((it) => members.all().get(toHex(it.account)) ?? []);
     try {
       if (streams.length > 0)
-        await new FreshChains(this.#room).read([ref, ...users.map(({ entry }) => entry.user)]);
+        await new FreshChains(this.#openPool).read([ref, ...users.map(({ entry }) => entry.user)]);
       return false;
     } catch (cause) {
       if (cause instanceof NotNow) return true;
@@ -184,16 +184,16 @@ export class RecordFetcher {
   }
 
   #lengthOf(logKey: string): number {
-    return this.#room.logs.log(logKey)?.length ?? 0;
+    return this.#openPool.logs.log(logKey)?.length ?? 0;
   }
 
   #endOf(logKey: string, listed: number): number {
-    return Math.min(listed, this.#room.logs.endOf(logKey)?.count ?? listed);
+    return Math.min(listed, this.#openPool.logs.endOf(logKey)?.count ?? listed);
   }
 
   #neededFrom(logKey: string): number {
-    if (this.#room.logs.unconfirmed.seeksBranchOf(logKey)) return 0;
-    return Math.min(this.#lengthOf(logKey), this.#room.logs.missingBodies.first(logKey));
+    if (this.#openPool.logs.unconfirmed.seeksBranchOf(logKey)) return 0;
+    return Math.min(this.#lengthOf(logKey), this.#openPool.logs.missingBodies.first(logKey));
   }
 
   /** For each log the earliest range that has not been asked for, so that it grows in order. */
@@ -247,7 +247,7 @@ export class RecordFetcher {
 
   /** A device that was added while this one was away is most likely the uploader's. */
   async #readAuthors(parts: readonly LogPart[]): Promise<void> {
-    const { members, deps, ref } = this.#room;
+    const { members, deps, ref } = this.#openPool;
     const unknown = parts.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
     const uploaders = unknown.flatMap(
       ({ stream }) => members.all().get(toHex(stream.account)) ?? [],
@@ -292,7 +292,7 @@ export class RecordFetcher {
   }
 
   async #receive({ stream, logKey, layer }: LogPart, all: readonly WireRecord[]): Promise<void> {
-    const { peers, logs, authors } = this.#room;
+    const { peers, logs, authors } = this.#openPool;
     const isFromAuthor = (key: string) => authors.userOf(deviceOf(key)) === toHex(stream.account);
     for (let at = 0; at < all.length; at += RECORDS_STORED_AT_ONCE) {
       const result = await peers.sync.receive(

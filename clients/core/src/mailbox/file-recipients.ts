@@ -1,6 +1,6 @@
 // [BOX-17] Who lacks an offered file. An instance serves one pass over the files, so that the devices are listed once for all of them.
 
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { STATUS_FILES_MAX } from './limits.ts';
 import type { Needs } from './needs.ts';
 import { isRecent, type OfferedFile } from './offers.ts';
@@ -10,7 +10,7 @@ import type { Statuses } from './statuses.ts';
 type Recipients = readonly (readonly string[])[];
 
 interface Deps {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly statuses: Statuses;
   readonly needs: Needs;
 }
@@ -28,7 +28,7 @@ export class FileRecipients {
     this.#deps = deps;
     for (const [device, { has }] of deps.statuses.all) {
       if (has.size < STATUS_FILES_MAX) continue;
-      const named = offers.find((it) => isRecent(deps.room, it) && has.has(it.tagHex));
+      const named = offers.find((it) => isRecent(deps.openPool, it) && has.has(it.tagHex));
       if (named) this.#cutMs.set(device, named.entry.timeMs);
     }
   }
@@ -59,17 +59,18 @@ export class FileRecipients {
 
   /** Each device with a status is a recipient too, and in "My devices" each device. */
   #list(whisperTo: string | undefined): Recipients {
-    const { room, statuses, needs } = this.#deps;
+    const { openPool, statuses, needs } = this.#deps;
     const isRecipient = (user: string) =>
-      whisperTo ? user === whisperTo : room.isOwn || user !== room.userId;
+      whisperTo ? user === whisperTo : openPool.isOwn || user !== openPool.userId;
     const devices = [...needs.devices()];
     const recipients = Map.groupBy(
       devices.filter(([, user]) => isRecipient(user)),
-      ([device, user]) => (room.isOwn ? device : user),
+      ([device, user]) => (openPool.isOwn ? device : user),
     );
     // A person's phone and laptop may never be on together.
     const further = devices.filter(
-      ([device, user]) => statuses.all.has(device) && (isRecipient(user) || user === room.userId),
+      ([device, user]) =>
+        statuses.all.has(device) && (isRecipient(user) || user === openPool.userId),
     );
     return [...recipients.values(), ...further.map((it) => [it])].map((all) =>
       all.map(([device]) => device),

@@ -3,26 +3,26 @@
 import { equalBytes, findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../identity/chains/chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { CHAIN_FRESH_MS, CHAINS_AT_ONCE_MAX } from './limits.ts';
 import { NotNow } from './task.ts';
 
-export type ChainsRoom = Pick<Room, 'id' | 'members'> & {
-  readonly deps: Pick<Room['deps'], 'platform' | 'session' | 'chains'>;
+export type PoolForChains = Pick<OpenPool, 'id' | 'members'> & {
+  readonly deps: Pick<OpenPool['deps'], 'platform' | 'session' | 'chains'>;
 };
 
 export class FreshChains {
-  readonly #room: ChainsRoom;
+  readonly #openPool: PoolForChains;
   /** By user or pool (hex). */
   readonly #chainReadMs = new Map<string, number>();
 
-  constructor(room: ChainsRoom) {
-    this.#room = room;
+  constructor(openPool: PoolForChains) {
+    this.#openPool = openPool;
   }
 
   /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
   async read(refs: readonly Ref[]): Promise<void> {
-    const { deps, id: poolId, members } = this.#room;
+    const { deps, id: poolId, members } = this.#openPool;
     const nowMs = deps.platform.clock.nowMs();
     const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
       const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;

@@ -1,6 +1,6 @@
 // [BOX-26] Several devices may upload another device's file. They go one after another, or each would store a copy.
 
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Id } from '../view/entries.ts';
 import { HELPER_TURN_MS } from './limits.ts';
 import type { OfferedFile } from './offers.ts';
@@ -8,7 +8,7 @@ import type { OfferedFile } from './offers.ts';
 export class HelperTurns {
   /** The last call of `choose` has left files to other devices. */
   isWaiting = false;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   /** By entry: the blocks that were missing at the last call, and since when the file has been due. */
   #waiting = new Map<Id, { readonly blocks: number; readonly sinceMs: number }>();
   /** The entries whose turn has come. */
@@ -16,13 +16,13 @@ export class HelperTurns {
   /** When another device was last seen to upload one of the waiting files. */
   #progressMs = -Infinity;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
   }
 
   /** Returns the entries that this device uploads now. `due` has the number of blocks that the box lacks of each file. */
   choose(due: ReadonlyMap<OfferedFile, number>): ReadonlySet<Id> {
-    const nowMs = this.#room.scope.nowMs();
+    const nowMs = this.#openPool.scope.nowMs();
     const missing = new Map([...due].map(([{ entry }, blocks]) => [entry.id, blocks]));
     if ([...this.#waiting].some(([id, { blocks }]) => (missing.get(id) ?? 0) < blocks))
       this.#progressMs = nowMs;
@@ -40,7 +40,7 @@ export class HelperTurns {
 
   /** The number of online devices that are known to have the file, and go first: its author's, and those with lower ids. */
   #rank(entry: OfferedFile['entry']): number {
-    const { id, deviceId, deps, members, away } = this.#room;
+    const { id, deviceId, deps, members, away } = this.#openPool;
     const author = members.newestId(entry.deviceId);
     if (author === deviceId || !('transfer' in entry)) return 0;
     const isOnline = (device: string) =>

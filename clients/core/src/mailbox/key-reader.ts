@@ -16,7 +16,7 @@ import type { KeyPair } from '../base/ports.ts';
 import { masked } from '../identity/person/opener.ts';
 import { type PersonKeys, pointId } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Box, Stream } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
@@ -26,7 +26,7 @@ import {
   SHORT_ID_BYTES,
   statementShape,
 } from './forms.ts';
-import { type ChainsRoom, FreshChains } from './fresh-chains.ts';
+import { FreshChains, type PoolForChains } from './fresh-chains.ts';
 import { BACKUP_KEYS_PER_ACCOUNT_MAX, GRANTS_TRIED_MAX, KEYS_PER_ACCOUNT_MAX } from './limits.ts';
 
 export interface Key {
@@ -54,7 +54,7 @@ interface Holder {
   readonly keys: string | KeyPair;
 }
 /** All that this needs of a pool, which may be closed. */
-export type KeyRoom = ChainsRoom & Pick<Room, 'ref' | 'self' | 'personKeys'>;
+export type PoolForKeys = PoolForChains & Pick<OpenPool, 'ref' | 'self' | 'personKeys'>;
 
 export const SECRET_BYTES = 32;
 
@@ -67,13 +67,13 @@ export class KeyReader {
     { version: number; key: string; devices: Set<string> }
   >();
   protected readonly chains: FreshChains;
-  readonly #deps: { readonly room: KeyRoom; readonly box: Box };
+  readonly #deps: { readonly openPool: PoolForKeys; readonly box: Box };
   /** The person's keys for which the grants have been read. */
   #pairs: PersonKeys['pairs'] | undefined;
 
-  constructor(deps: { readonly room: KeyRoom; readonly box: Box }) {
+  constructor(deps: { readonly openPool: PoolForKeys; readonly box: Box }) {
     this.#deps = deps;
-    this.chains = new FreshChains(deps.room);
+    this.chains = new FreshChains(deps.openPool);
   }
 
   /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
@@ -84,9 +84,9 @@ export class KeyReader {
 
   /** Reads the grants that are new in the box. Resolves with whether there were any. */
   async read(): Promise<boolean> {
-    const { box, room } = this.#deps;
-    await room.personKeys.fetched;
-    const { pairs } = room.personKeys;
+    const { box, openPool } = this.#deps;
+    await openPool.personKeys.fetched;
+    const { pairs } = openPool.personKeys;
     const isTriedAgain = ({ name }: Stream) => {
       const key = this.byId.get(shortHex(name));
       const isHidden = key?.sig && this.isHidden(key.statement);
@@ -97,10 +97,10 @@ export class KeyReader {
       .filter((it) => this.grants.get(it.id)?.version !== it.version || isTriedAgain(it));
     const gone = [...this.grants.keys()].filter((id) => !box.streams.has(id));
     for (const id of gone) this.grants.delete(id);
-    const retired = changed.length > 0 && (await loadRetiredKeys(room.deps.platform.store));
+    const retired = changed.length > 0 && (await loadRetiredKeys(openPool.deps.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
     const holders = new Map<string, Holder>(
-      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
+      [openPool.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
         shortHex(it.device),
         it,
       ]),
@@ -157,7 +157,7 @@ export class KeyReader {
 
   async #verify(key: Key): Promise<void> {
     if (key.sig !== undefined || key.untried.size === 0) return;
-    const { members, deps, ref } = this.#deps.room;
+    const { members, deps, ref } = this.#deps.openPool;
     const { user, device, pool } = key.statement;
     if (members.device(toHex(device)) === undefined) await this.chains.read([user]);
     const maker = members.device(toHex(device));
@@ -178,7 +178,7 @@ export class KeyReader {
   }
 
   async #open(key: Key): Promise<void> {
-    const { platform } = this.#deps.room.deps;
+    const { platform } = this.#deps.openPool.deps;
     const grants = [...key.untried.values()].flatMap((it) => it.grants);
     key.untried.clear();
     const [linked] = isOpen(key) ? [] : this.linksOf(key);
@@ -212,7 +212,7 @@ export class KeyReader {
 
   /** The signed keys whose items may still exist, the newest first. */
   protected valid(): readonly Key[] {
-    const nowMs = this.#deps.room.deps.session.nowMs();
+    const nowMs = this.#deps.openPool.deps.session.nowMs();
     const { isBackup } = this.#deps.box;
     const isAlive = ({ ms }: KeyStatement) =>
       ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);

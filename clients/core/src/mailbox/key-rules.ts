@@ -4,7 +4,7 @@
 import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
 import { deviceEndings, outlastsEndings } from '../identity/chains/ended-devices.ts';
 import type { Member, PoolDevice } from '../pool/members/members.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Written } from '../pool/rules/rules.ts';
 import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 
@@ -20,7 +20,7 @@ export function isForPeople({ endings: [first] }: KeyStatement): boolean {
 }
 
 /** [CHAT-10] The partner of a chat, while mail waits for their join. */
-export function invitedTo({ members, rules, deps }: Room): Member | undefined {
+export function invitedTo({ members, rules, deps }: OpenPool): Member | undefined {
   const { invitee } = members;
   const isInvited = invitee && members.openInvites(deps.session.nowMs()).length > 0;
   return isInvited && rules.current.history === 'all' ? invitee : undefined;
@@ -30,16 +30,16 @@ export class KeyRules {
   readonly endings: KeyStatement['endings'];
   /** A removal may have happened that the chains here do not show, so no key can cover it. */
   readonly mayMissRemoval: boolean;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #encodedEndings: Bytes;
   /** The late members (hex), with the seq and time of their last join. */
   readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
   readonly #excluding = new WeakMap<KeyStatement, boolean>();
 
-  constructor(room: Room) {
-    const { members, rules, authors, deps } = room;
+  constructor(openPool: OpenPool) {
+    const { members, rules, authors, deps } = openPool;
     const all = [...members.all()];
-    this.#room = room;
+    this.#openPool = openPool;
     // An invitee keeps the keys that they were granted, so their endings count also while no invite is open.
     const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
     this.endings = [FOR_PEOPLE, ...holders.flatMap((member) => this.#endingOf(member))].slice(
@@ -52,7 +52,7 @@ export class KeyRules {
       members.doubtsInvitee ||
       (authors.chatPeople?.length === 1 && members.invitee === undefined) ||
       members.isNewer ||
-      deps.chains.isNewer('pool', room.ref) ||
+      deps.chains.isNewer('pool', openPool.ref) ||
       all.some(([, { devices }]) => [...devices].some(isSuspended));
     const opened = authors.openedChat;
     for (const [user, { entry }] of all) {
@@ -67,11 +67,11 @@ export class KeyRules {
   }
 
   get #states() {
-    return this.#room.deps.chains.pool(this.#room.ref)?.states ?? [];
+    return this.#openPool.deps.chains.pool(this.#openPool.ref)?.states ?? [];
   }
 
   #endingOf({ entry: { user } }: Member): KeyStatement['endings'] {
-    const chain = this.#room.deps.chains.user(user);
+    const chain = this.#openPool.deps.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
     const hash = chain?.states[seq]?.head;
     return hash === undefined ? [] : [[user[1], seq, hash.slice(0, SHORT_ID_BYTES)]];
@@ -88,7 +88,7 @@ export class KeyRules {
 
   /** The highest `before` of a key that may seal what was written then. */
   beforeFor(written: Written): number {
-    const { authors, keeping } = this.#room;
+    const { authors, keeping } = this.#openPool;
     if (authors.openedChat && keeping.isPrivate(written)) return authors.openedChat.seq;
     const { poolSeq, ms } = written;
     const later = [...this.#late.values()].filter((join) => poolSeq < join.seq && ms < join.ms);
@@ -113,13 +113,13 @@ export class KeyRules {
   }
 
   #excludesAllEnded(key: KeyStatement): boolean {
-    const { members } = this.#room;
+    const { members } = this.#openPool;
     const maker = members.device(toHex(key.device));
     const endedThen = this.#states[key.head[0]]?.former?.length ?? 0;
     return (
       maker !== undefined &&
       maker.ending === undefined &&
-      outlastsEndings(this.#room.deps.chains.user(maker.user), maker.entry.expiry) &&
+      outlastsEndings(this.#openPool.deps.chains.user(maker.user), maker.entry.expiry) &&
       members.has(maker.user) &&
       // Its maker has the key, whatever `before` says.
       this.admits(toHex(maker.user[1]), key.before) &&
@@ -136,7 +136,7 @@ export class KeyRules {
 
   /** The members for whom the key names an ending that their chain here does not have. */
   unknownEndings(key: KeyStatement): readonly Member[] {
-    const { members, deps } = this.#room;
+    const { members, deps } = this.#openPool;
     return key.endings.flatMap(([user, seq, hash]) => {
       const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], user);
       const member = isInvitee ? members.invitee : members.all().get(toHex(user));
@@ -150,9 +150,9 @@ export class KeyRules {
   peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];
     const unknown = new Set(this.unknownEndings(key));
-    const invited = invitedTo(this.#room);
+    const invited = invitedTo(this.#openPool);
     return [
-      ...this.#room.members.all(),
+      ...this.#openPool.members.all(),
       ...(invited ? [[toHex(invited.entry.user[1]), invited] as const] : []),
     ]
       .filter(([user, member]) => !unknown.has(member) && this.admits(user, key.before))
@@ -161,7 +161,7 @@ export class KeyRules {
 
   /** The devices of those people that may get it. */
   recipientsOf(key: KeyStatement): readonly PoolDevice[] {
-    const { members, deps } = this.#room;
+    const { members, deps } = this.#openPool;
     return this.peopleOf(key).flatMap((member) => {
       const awaited =
         member === members.invitee
@@ -170,7 +170,7 @@ export class KeyRules {
       return [...member.devices]
         .filter(
           ([id, { entry }]) =>
-            entry.capability === 'full' && (this.#room.device(id) || awaited.includes(id)),
+            entry.capability === 'full' && (this.#openPool.device(id) || awaited.includes(id)),
         )
         .map(([, device]) => device);
     });

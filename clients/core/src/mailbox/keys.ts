@@ -18,7 +18,7 @@ import { masked } from '../identity/person/opener.ts';
 import { type PersonKey, pointId, stillCounts } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { type Box, endOf, UNLISTED } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
@@ -46,7 +46,7 @@ import { NotNow } from './task.ts';
 type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
 
 export interface KeysDeps {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly box: Box;
   /** Whether this device is online, and has read the box and the chains since it connected. */
   maySeal(): boolean;
@@ -75,7 +75,7 @@ export class Keys extends KeyReader {
   }
 
   get rules(): KeyRules {
-    this.#rules ??= new KeyRules(this.#deps.room);
+    this.#rules ??= new KeyRules(this.#deps.openPool);
     return this.#rules;
   }
 
@@ -87,7 +87,7 @@ export class Keys extends KeyReader {
 
   /** The keys that this device should have, and cannot open. */
   lacking(): readonly Bytes[] {
-    const { userId } = this.#deps.room;
+    const { userId } = this.#deps.openPool;
     return this.#inUse()
       .filter((key) => !isOpen(key) && this.rules.admits(userId, key.statement.before))
       .map(({ id }) => id);
@@ -95,10 +95,10 @@ export class Keys extends KeyReader {
 
   /** A device's (hex) status says that it lacks these keys. It stays while that device is away, and is answered only once. */
   onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
-    const { box, room } = this.#deps;
+    const { box, openPool } = this.#deps;
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
     const isAnswered = (id: Bytes) => {
-      const own = box.own('key', concatBytes(id, room.self.device));
+      const own = box.own('key', concatBytes(id, openPool.self.device));
       return wasSeen && own && this.grants.get(own.id)?.devices.has(short);
     };
     for (const id of ids.filter((it) => !isAnswered(it)).map(toHex)) {
@@ -110,7 +110,7 @@ export class Keys extends KeyReader {
 
   /** Whether a lacking key has a grant for this device, so that nobody will grant it again unasked. */
   get hasJunkGrant(): boolean {
-    return this.lacking().some((id) => !this.#lacks({ id })(this.#deps.room.self));
+    return this.lacking().some((id) => !this.#lacks({ id })(this.#deps.openPool.self));
   }
 
   get hasOpenKey(): boolean {
@@ -122,7 +122,7 @@ export class Keys extends KeyReader {
    * what is written after somebody has copied its store.
    */
   async stored(): Promise<Bytes> {
-    const { deps, members, deviceId } = this.#deps.room;
+    const { deps, members, deviceId } = this.#deps.openPool;
     const point = members.device(deviceId)?.ecdh;
     const read = [...this.grants].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
@@ -143,11 +143,11 @@ export class Keys extends KeyReader {
   /** Takes back those that the box still lists. To be called before `read` has seen them. */
   async restore(sealed: Bytes | undefined): Promise<void> {
     if (!sealed?.length) return;
-    const { box, room } = this.#deps;
-    const { keys, store } = room.deps.platform;
+    const { box, openPool } = this.#deps;
+    const { keys, store } = openPool.deps.platform;
     const open = async (holder?: { keys: string }) =>
       holder && keys.open(holder.keys, sealed, STORED_INFO);
-    const bytes = (await open(room.self)) ?? (await open(await loadRetiredKeys(store)));
+    const bytes = (await open(openPool.self)) ?? (await open(await loadRetiredKeys(store)));
     const all = bytes && decodeCbor(bytes, storedKeysShape, bytes.length);
     for (const { statement: encoded, sig, links, secret, streams } of all?.ok ? all.value : []) {
       const [id, statement] = [idOf(encoded), decoded(encoded, statementShape)];
@@ -155,7 +155,7 @@ export class Keys extends KeyReader {
       if (statement === undefined || listed.length === 0) continue;
       this.byId.set(toHex(id), {
         ...{ id, statement, encoded, sig, untried: new Map(), links: new Set(links.map(toHex)) },
-        ...(secret && { secret, cipher: new Cipher(room.deps.platform, id, secret) }),
+        ...(secret && { secret, cipher: new Cipher(openPool.deps.platform, id, secret) }),
       });
       for (const [stream, version, devices] of listed)
         this.grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
@@ -169,7 +169,7 @@ export class Keys extends KeyReader {
   }
 
   protected override isHidden({ before }: KeyStatement): boolean {
-    return !this.rules.admits(this.#deps.room.userId, before);
+    return !this.rules.admits(this.#deps.openPool.userId, before);
   }
 
   protected override onGrantsChanged(): void {
@@ -222,9 +222,9 @@ export class Keys extends KeyReader {
   forSealing(before: number): Promise<OpenKey> {
     return this.#turns.run(async () => {
       this.#checkAllowed();
-      if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.room.ref]);
+      if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.openPool.ref]);
       // [CHAT-10] Nodes report no links of somebody who is not in the pool.
-      const { invitee } = this.#deps.room.members;
+      const { invitee } = this.#deps.openPool.members;
       if (invitee) await this.chains.read([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
       if (!this.#hasReadEndings)
@@ -233,7 +233,7 @@ export class Keys extends KeyReader {
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       // Somebody may have got a new key of their own since the last grants.
       if (!this.#isLookUpDue.has(key))
-        this.#isLookUpDue.set(key, this.#deps.room.recipients.all().size > 0);
+        this.#isLookUpDue.set(key, this.#deps.openPool.recipients.all().size > 0);
       await this.#grant(key);
       return key;
     });
@@ -247,14 +247,15 @@ export class Keys extends KeyReader {
   }
 
   #checkAllowed(): void {
-    const { room, maySeal } = this.#deps;
-    if (!maySeal() || room.isSendingPaused || this.rules.mayMissRemoval) throw new NotNow('later');
+    const { openPool, maySeal } = this.#deps;
+    if (!maySeal() || openPool.isSendingPaused || this.rules.mayMissRemoval)
+      throw new NotNow('later');
   }
 
   /** All devices come to use the same one: the oldest, or in a backup the newest, to which the others are linked. */
   #find(before: number): OpenKey | undefined {
     const { isBackup } = this.#deps.box;
-    const nowMs = this.#deps.room.deps.session.nowMs();
+    const nowMs = this.#deps.openPool.deps.session.nowMs();
     const fits = ({ statement }: Key) =>
       (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
       this.rules.excludesAllEnded(statement) &&
@@ -264,11 +265,11 @@ export class Keys extends KeyReader {
   }
 
   async #findOrMake(before: number): Promise<OpenKey> {
-    const { room } = this.#deps;
-    await this.chains.read([room.ref]);
+    const { openPool } = this.#deps;
+    await this.chains.read([openPool.ref]);
     const found = this.#find(before);
     if (found !== undefined) return found;
-    await this.chains.read([...room.members.all().values()].map(({ entry }) => entry.user));
+    await this.chains.read([...openPool.members.all().values()].map(({ entry }) => entry.user));
     return this.#find(before) ?? this.#make(before);
   }
 
@@ -277,7 +278,7 @@ export class Keys extends KeyReader {
   }
 
   async #make(before: number): Promise<OpenKey> {
-    const { deps, ref, self, head } = this.#deps.room;
+    const { deps, ref, self, head } = this.#deps.openPool;
     const secret = deps.platform.random.bytes(SECRET_BYTES);
     const statement: KeyStatement = {
       ...{ v: 1, pool: ref[1], secret: hashOf(secret), user: self.user, device: self.device, head },
@@ -306,9 +307,9 @@ export class Keys extends KeyReader {
 
   async #grant(key: OpenKey, looksUpAll = false): Promise<void> {
     if (this.#granted.has(key) && !looksUpAll) return;
-    const { room } = this.#deps;
+    const { openPool } = this.#deps;
     const isBehind = !this.rules.hasHead(key.statement);
-    await this.chains.read([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
+    await this.chains.read([...(isBehind ? [openPool.ref] : []), ...this.#unknownChains(key)]);
     await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));
     const granted = this.#granted;
     const devices = [
@@ -327,7 +328,7 @@ export class Keys extends KeyReader {
   }
 
   #lacks({ id }: Pick<Key, 'id'>): (recipient: Pick<Recipient, 'device'>) => boolean {
-    const [{ box, room }, hex] = [this.#deps, toHex(id)];
+    const [{ box, openPool }, hex] = [this.#deps, toHex(id)];
     const grants = [...this.grants].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);
     return ({ device }) => {
@@ -335,14 +336,14 @@ export class Keys extends KeyReader {
       const given = grants.filter(([, { devices }]) => devices.has(short));
       if (!asking?.has(short)) return given.length === 0;
       const accounts = given.map(([stream]) => toHex(box.streams.get(stream)?.account ?? id));
-      return room.isOwner || new Set(accounts).size < GRANTING_ACCOUNTS;
+      return openPool.isOwner || new Set(accounts).size < GRANTING_ACCOUNTS;
     };
   }
 
   /** [PER-7] */
   async #peopleWithoutGrant(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
     if (!isForPeople(key.statement)) return [];
-    const { personKeys, userId } = this.#deps.room;
+    const { personKeys, userId } = this.#deps.openPool;
     const asked = looksUpAll
       ? this.rules.peopleOf(key.statement).map(({ entry }) => entry)
       : this.#withoutGrant(key);
@@ -359,14 +360,14 @@ export class Keys extends KeyReader {
   }
 
   #mayGet({ statement }: Key): (person: PersonKey) => boolean {
-    const { chains } = this.#deps.room.deps;
+    const { chains } = this.#deps.openPool.deps;
     const users = new Set(this.rules.peopleOf(statement).map(({ entry }) => toHex(entry.user[1])));
     return (person) =>
       users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
   }
 
   async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
-    const { platform } = this.#deps.room.deps;
+    const { platform } = this.#deps.openPool.deps;
     const grants = await Promise.all(
       devices.map(async ({ device, ecdh }) => {
         const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
@@ -388,9 +389,9 @@ export class Keys extends KeyReader {
   }
 
   async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
-    const { box, room } = this.#deps;
-    const { session } = room.deps;
-    const name = concatBytes(key.id, room.self.device);
+    const { box, openPool } = this.#deps;
+    const { session } = openPool.deps;
+    const name = concatBytes(key.id, openPool.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
     const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants });

@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf } from '../records/logs/device-log.ts';
 import { invitedTo } from './key-rules.ts';
 import type { Statuses } from './statuses.ts';
@@ -14,7 +14,7 @@ export interface Need {
 }
 
 export class Needs {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #statuses: Statuses;
   /** By device (hex): when it was last connected to this one. It is infinite during a connection. */
   readonly #metMs = new Map<string, number>();
@@ -26,15 +26,15 @@ export class Needs {
   /** By log: the seq from which this device is to upload it again, having dropped its items. */
   readonly #refills = new Map<string, number>();
 
-  constructor(room: Room, statuses: Statuses) {
-    this.#room = room;
+  constructor(openPool: OpenPool, statuses: Statuses) {
+    this.#openPool = openPool;
     this.#statuses = statuses;
   }
 
   onConnected(device: string, isConnected: boolean): void {
     this.#metMs.set(
       device,
-      isConnected ? Number.POSITIVE_INFINITY : this.#room.deps.session.nowMs(),
+      isConnected ? Number.POSITIVE_INFINITY : this.#openPool.deps.session.nowMs(),
     );
   }
 
@@ -49,7 +49,7 @@ export class Needs {
 
   /** The other devices in use or awaited, each as [device, member] in hex. */
   *devices(): Iterable<readonly [device: string, user: string]> {
-    const { members, deps, deviceId } = this.#room;
+    const { members, deps, deviceId } = this.#openPool;
     const nowMs = deps.session.nowMs();
     for (const [user, { devices }] of members.all()) {
       for (const id of devices.keys()) {
@@ -58,25 +58,25 @@ export class Needs {
       for (const id of members.awaitedDevices({ devices }, nowMs))
         if (id !== deviceId) yield [id, user];
     }
-    const invited = invitedTo(this.#room)?.entry.user;
+    const invited = invitedTo(this.#openPool)?.entry.user;
     if (invited) for (const id of members.inviteeDevices(nowMs)) yield [id, toHex(invited[1])];
   }
 
   isAway(device: string): boolean {
-    const { path } = this.#room.deps.mesh.path(this.#room.id, device);
-    return path === 'offline' || path === 'unreachable' || this.#room.away.has(device);
+    const { path } = this.#openPool.deps.mesh.path(this.#openPool.id, device);
+    return path === 'offline' || path === 'unreachable' || this.#openPool.away.has(device);
   }
 
   /** This device counts too. */
   get isAnybodyAway(): boolean {
-    if (this.#room.isHidden) return true;
+    if (this.#openPool.isHidden) return true;
     for (const [device] of this.devices()) if (this.isAway(device)) return true;
     return false;
   }
 
   /** Whether this device has written the log, maybe with former keys. */
   isOwn(logKey: string): boolean {
-    return this.#room.members.newestId(deviceOf(logKey)) === this.#room.deviceId;
+    return this.#openPool.members.newestId(deviceOf(logKey)) === this.#openPool.deviceId;
   }
 
   /**
@@ -84,7 +84,7 @@ export class Needs {
    * only recent records, from their authors. Devices that have the log up to `reach` may be left out.
    */
   async of(logKey: string, reach: number): Promise<readonly Need[]> {
-    const { entries, members, authors, deps, userId } = this.#room;
+    const { entries, members, authors, deps, userId } = this.#openPool;
     const isOwn = this.isOwn(logKey);
     const refill = isOwn ? undefined : this.#refills.get(logKey);
     const needs: Need[] = refill === undefined ? [] : [{ user: userId, from: refill }];
@@ -105,8 +105,8 @@ export class Needs {
     if (!this.#statuses.isSmallPool)
       return [...needs, { user: userId, from: await this.#recent(logKey) }];
     for (const [device, user] of this.devices()) {
-      if (this.#statuses.all.has(device) && this.#room.device(device)) continue;
-      const ids = this.#room.logs.idsOf(device);
+      if (this.#statuses.all.has(device) && this.#openPool.device(device)) continue;
+      const ids = this.#openPool.logs.idsOf(device);
       const held = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
       needs.push({ user, from: Math.max(held, await this.#recent(logKey)) });
     }
@@ -114,7 +114,7 @@ export class Needs {
   }
 
   async #recent(logKey: string): Promise<number> {
-    const { logs, deps } = this.#room;
+    const { logs, deps } = this.#openPool;
     const sinceMs = deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const known = this.#firstRecent.get(logKey);
     if (known?.ms !== undefined && known.ms >= sinceMs) return known.seq;

@@ -5,7 +5,7 @@ import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Clock } from '../base/ports.ts';
 import type { SharedFile } from '../blocks/files/shared-file.ts';
 import type { UnshownEntry } from '../pool/entries/pool-files.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
 import type { FileEntry } from '../view/entries.ts';
 import type { Cipher, Place } from './cipher.ts';
@@ -29,19 +29,19 @@ type Tags = Map<string, Tag>;
 const HASH_BYTES = 32;
 
 export class Offers {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #isForBackup: boolean;
   readonly #tags: Tags = new Map();
 
   /** Files without an entry are only on their way, so a backup has none. */
-  constructor(room: Room, { isForBackup = false } = {}) {
-    this.#room = room;
+  constructor(openPool: OpenPool, { isForBackup = false } = {}) {
+    this.#openPool = openPool;
     this.#isForBackup = isForBackup;
   }
 
   /** Oldest first, and those without an entry last. */
   all(): readonly OfferedFile[] {
-    const { entries, files, deps, privateMessages } = this.#room;
+    const { entries, files, deps, privateMessages } = this.#openPool;
     const unshown = this.#isForBackup ? [] : files.unshown();
     const all: OfferedFile['entry'][] = [...entries.fileEntries(), ...unshown];
     const offers: OfferedFile[] = [];
@@ -89,13 +89,13 @@ class Offer implements OfferedFile {
 }
 
 /** Whether mail about the offer can still exist. */
-export function isRecent({ deps }: Room, { entry }: OfferedFile): boolean {
+export function isRecent({ deps }: OpenPool, { entry }: OfferedFile): boolean {
   return deps.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
 }
 
 /** [BKP-12] Older files come from the backup only on request. Otherwise a new phone would download the photos of years. */
-export function comesFromBackup(room: Room, offer: OfferedFile): boolean {
-  return isRecent(room, offer) || room.files.isRequested(offer.entry.id);
+export function comesFromBackup(openPool: OpenPool, offer: OfferedFile): boolean {
+  return isRecent(openPool, offer) || openPool.files.isRequested(offer.entry.id);
 }
 
 export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cipher {

@@ -2,7 +2,7 @@
 // logs in one entry, and a reader that holds the same fills in their lengths itself.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { type DeviceLog, deviceOf } from '../records/logs/device-log.ts';
 import { OLD_LOG_MS, OLD_LOGS_STEP_MS } from './limits.ts';
 
@@ -21,7 +21,7 @@ export function oldBeforeMs(statusMs: number): number {
 
 /** The old logs that are held here, by their person (hex). */
 export function oldLogsOf(
-  { logs, members, authors }: Room,
+  { logs, members, authors }: OpenPool,
   beforeMs: number,
   digestOf: (text: string) => Bytes,
 ): ReadonlyMap<string, OldLogs> {

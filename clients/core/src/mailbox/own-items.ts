@@ -4,7 +4,7 @@ import { array, encodeCbor, map, oneOf, text, toHex, tuple, uint } from '@rockpo
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { mergeRanges } from '@rockpool/protocol/mailbox';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import type { PoolMailbox } from '../view/mailbox.ts';
 import { decoded } from './forms.ts';
@@ -27,19 +27,19 @@ export class OwnItems {
   files: PoolMailbox['files'] = {};
   /** The entries whose files were left, and had to make room for others. */
   readonly evicted = new Set<string>();
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #rowKey: string;
   /** What was left before the box last changed. */
   #before: PoolMailbox['left'] = {};
   #isCurrent = false;
 
-  constructor(room: Room) {
-    this.#room = room;
-    this.#rowKey = `mailboxLeft/${room.id}`;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
+    this.#rowKey = `mailboxLeft/${openPool.id}`;
   }
 
   async load(): Promise<void> {
-    const { platform } = this.#room.deps;
+    const { platform } = this.#openPool.deps;
     const row = decoded(await platform.store.get(this.#rowKey), rowShape);
     if (
       row === undefined ||
@@ -51,12 +51,12 @@ export class OwnItems {
     this.files = Object.fromEntries(row.files.map((id) => [id, { state: 'left' } as const]));
     for (const id of row.evicted) this.evicted.add(id);
     this.#before = this.logs;
-    this.#room.changed();
+    this.#openPool.changed();
   }
 
   /** Takes over what the box lists. */
   updateLogs(index: StreamIndex): void {
-    const logs = ownRanges(this.#room, index);
+    const logs = ownRanges(this.#openPool, index);
     for (const [logKey, ranges] of logs) {
       this.#before = {
         ...this.#before,
@@ -73,8 +73,8 @@ export class OwnItems {
   /** Whether this record was left before, and is too young for its item to have ended. */
   shouldBeThere({ logKey, header: { seq, ms }, wire }: HeldRecord): boolean {
     const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
-    const ageMs = this.#room.deps.session.nowMs() - ms;
-    const lifeMs = lifeOf(this.#room, this.#room.deps.session.nowMs());
+    const ageMs = this.#openPool.deps.session.nowMs() - ms;
+    const lifeMs = lifeOf(this.#openPool, this.#openPool.deps.session.nowMs());
     return wasLeft && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
   }
 
@@ -89,7 +89,7 @@ export class OwnItems {
     this.logs = reuseIfEqual(logsBefore, logs);
     this.files = reuseIfEqual(filesBefore, files);
     if (this.logs === logsBefore && this.files === filesBefore) return;
-    const { writer, platform } = this.#room.deps;
+    const { writer, platform } = this.#openPool.deps;
     const row = {
       v: 1,
       ms: Math.floor(platform.clock.nowMs()),
@@ -103,13 +103,13 @@ export class OwnItems {
       this.#rowKey,
       row.logs.length + row.files.length > 0 ? encodeCbor(row) : undefined,
     );
-    this.#room.changed();
+    this.#openPool.changed();
   }
 }
 
 /** By log: the records of this person that their account has uploaded with their bodies. */
 export function ownRanges(
-  { authors, userId }: Pick<Room, 'authors' | 'userId'>,
+  { authors, userId }: Pick<OpenPool, 'authors' | 'userId'>,
   index: StreamIndex,
 ) {
   const own = index.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);

@@ -1,6 +1,6 @@
 // Makes the parts that a pool's mailbox and its backup both have.
 
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { Box } from './box.ts';
 import { RecordFetcher } from './fetch-records.ts';
 import { Keys } from './keys.ts';
@@ -14,15 +14,20 @@ export interface PartEvents {
   onSwitched(): void;
 }
 
-export function partsOfBox(service: MailboxService, room: Room, box: Box, events: PartEvents) {
-  const isFollowed = () => service.engine.connectedPool(room.ref) !== undefined;
-  const keys = new Keys({ room, box, isFollowed, maySeal: events.maySeal });
+export function partsOfBox(
+  service: MailboxService,
+  openPool: OpenPool,
+  box: Box,
+  events: PartEvents,
+) {
+  const isFollowed = () => service.engine.connectedPool(openPool.ref) !== undefined;
+  const keys = new Keys({ openPool, box, isFollowed, maySeal: events.maySeal });
   const index = new StreamIndex(box, keys);
-  const recordFetcher = new RecordFetcher(room, box, index);
+  const recordFetcher = new RecordFetcher(openPool, box, index);
   return {
-    ...{ service, room, box, keys, index, recordFetcher },
-    counts: service.countsOf(`${room.id}/${box.isBackup}`),
-    switch: new Switch(room, box, events.onSwitched),
-    removals: new Removals(room, box, index, recordFetcher),
+    ...{ service, openPool, box, keys, index, recordFetcher },
+    counts: service.countsOf(`${openPool.id}/${box.isBackup}`),
+    switch: new Switch(openPool, box, events.onSwitched),
+    removals: new Removals(openPool, box, index, recordFetcher),
   };
 }

@@ -1,8 +1,8 @@
 // The mailbox and the backup of one open pool, as the engine and the features see them.
 
 import { logOf } from '../base/log.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import { deviceOf } from '../records/logs/device-log.ts';
 import { BackupInPool } from './backup/in-pool.ts';
@@ -11,39 +11,50 @@ import { MailboxInPool } from './mail/in-pool.ts';
 import type { SleepingBoxes } from './mail/sleeping-boxes.ts';
 import type { MailboxService } from './service.ts';
 
-const all = new WeakMap<Room, { readonly mail: MailboxInPool; readonly backup: BackupInPool }>();
+const all = new WeakMap<
+  OpenPool,
+  { readonly mail: MailboxInPool; readonly backup: BackupInPool }
+>();
 
 /** Must be called before the room gets the parts of features. */
 export function addBoxes(
-  room: PoolRoom,
+  openPool: PoolInstance,
   { mailbox: service, sleepingBoxes }: { mailbox: MailboxService; sleepingBoxes: SleepingBoxes },
   memos: Summary['memos'] | undefined,
 ): void {
-  const mail = new MailboxInPool(service, sleepingBoxes, room, memos?.mailbox, () => backup.route);
-  const backup: BackupInPool = new BackupInPool(service, room, memos?.backup, mail);
-  all.set(room, { mail, backup });
-  room.addPart('box of mail', mail);
-  room.addPart('box of the backup', backup);
+  const mail = new MailboxInPool(
+    service,
+    sleepingBoxes,
+    openPool,
+    memos?.mailbox,
+    () => backup.route,
+  );
+  const backup: BackupInPool = new BackupInPool(service, openPool, memos?.backup, mail);
+  all.set(openPool, { mail, backup });
+  openPool.addPart('box of mail', mail);
+  openPool.addPart('box of the backup', backup);
   // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
-  room.keeping.hasUnreadBox = () =>
-    room.isMember && !(room.isPassive && room.deps.rooms.has(room.id)) && hasUnreadBox(room);
+  openPool.keeping.hasUnreadBox = () =>
+    openPool.isMember &&
+    !(openPool.isPassive && openPool.deps.openPools.has(openPool.id)) &&
+    hasUnreadBox(openPool);
 }
 
-export function boxesOf(room: Room) {
-  const boxes = all.get(room);
+export function boxesOf(openPool: OpenPool) {
+  const boxes = all.get(openPool);
   if (boxes === undefined) throw new Error('this room has no boxes');
   return boxes;
 }
 
 /** Whether records may wait on the servers that this device has yet to read. */
-export function hasUnreadBox(room: Room): boolean {
-  const { mail, backup } = boxesOf(room);
+export function hasUnreadBox(openPool: OpenPool): boolean {
+  const { mail, backup } = boxesOf(openPool);
   return mail.isBehind() || backup.lacksOlder;
 }
 
 /** Fetches them, and sends a changed switch of the backup. */
-export function readBoxes(room: Room): Promise<unknown> {
-  const { mail, backup } = boxesOf(room);
+export function readBoxes(openPool: OpenPool): Promise<unknown> {
+  const { mail, backup } = boxesOf(openPool);
   return Promise.all([mail.catchUp(), backup.catchUp()]);
 }
 
@@ -51,9 +62,9 @@ export function readBoxes(room: Room): Promise<unknown> {
  * [BOX-18] Whoever ends a log first fetches what its author has left. Otherwise those records would count for nobody. A removal
  * protects people, so this never takes long, and never fails.
  */
-export function catchUp(room: Room): Promise<unknown> {
-  const { platform } = room.deps;
-  const fetched = readBoxes(room).catch(
+export function catchUp(openPool: OpenPool): Promise<unknown> {
+  const { platform } = openPool.deps;
+  const fetched = readBoxes(openPool).catch(
     logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
   );
   return new Promise((resolve) => {
@@ -64,18 +75,18 @@ export function catchUp(room: Room): Promise<unknown> {
 }
 
 /** Whoever leaves can upload nothing afterwards. Like `catchUp`, this never takes long, and never fails. */
-export async function untilUploaded(room: Room): Promise<void> {
-  const { clock } = room.deps.platform;
+export async function untilUploaded(openPool: OpenPool): Promise<void> {
+  const { clock } = openPool.deps.platform;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += GATHER_MS) {
     await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
-    if (Object.values(boxesOf(room)).every((box) => box.hasUnsent() === false)) return;
+    if (Object.values(boxesOf(openPool)).every((box) => box.hasUnsent() === false)) return;
   }
 }
 
 /** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
-export function mayLackRecords(room: PoolRoom, device: string): boolean {
-  const { logs, entries, peers, members, deps } = room;
-  const { mail, backup } = boxesOf(room);
+export function mayLackRecords(openPool: PoolInstance, device: string): boolean {
+  const { logs, entries, peers, members, deps } = openPool;
+  const { mail, backup } = boxesOf(openPool);
   const isShort = entries.holders
     .lengthsElsewhere(device)
     .some(([key, length]) => length > (logs.log(key)?.length ?? 0));
@@ -83,6 +94,6 @@ export function mayLackRecords(room: PoolRoom, device: string): boolean {
   const [inMail, inBackup] = [mail.hasMoreOf(device), backup.hasMoreOf(device)];
   if (isShort || hasGap || inMail || inBackup) return true;
   const isAlone = members.devicesInUse(deps.session.nowMs()) <= 1;
-  const hasHeardAll = peers.met.size > 0 && room.view().unheard === undefined;
+  const hasHeardAll = peers.met.size > 0 && openPool.view().unheard === undefined;
   return !(isAlone || hasHeardAll || inMail === false);
 }

@@ -11,9 +11,9 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { UNCONFIRMED_RECORDS_MAX } from '../pool/removal/limits.ts';
 import { takeWitnessedRules } from '../pool/removal/witnessed-rules.ts';
-import type { Room } from '../pool/room.ts';
 import { deviceOf, type LogLength } from '../records/logs/device-log.ts';
 import { type Box, endOf, type Stream } from './box.ts';
 import type { RecordFetcher } from './fetch-records.ts';
@@ -24,7 +24,7 @@ import type { Source, StreamIndex } from './stream-index.ts';
 const rowShape = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
 
 export class Removals {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
@@ -33,8 +33,8 @@ export class Removals {
   /** By log: up to where it was searched for rules. */
   readonly #searched = new Map<string, number>();
 
-  constructor(room: Room, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#index = index;
     this.#fetcher = fetcher;
@@ -44,12 +44,12 @@ export class Removals {
   saveListing(user: string): void {
     const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
     if (streams.length === 0) return;
-    this.#room.deps.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
+    this.#openPool.deps.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
   }
 
   /** Deletes the listings whose items have all expired. */
   async forgetOldListings(): Promise<void> {
-    const { deps, ref, members } = this.#room;
+    const { deps, ref, members } = this.#openPool;
     const prefix = this.#rowKey('');
     for (const [key] of await deps.platform.store.list(prefix)) {
       const user = key.slice(prefix.length);
@@ -62,12 +62,12 @@ export class Removals {
   }
 
   #rowKey(user: string): string {
-    return `mailboxListed/${this.#room.id}/${user}`;
+    return `mailboxListed/${this.#openPool.id}/${user}`;
   }
 
   /** Keeps what was listed before the removal, and has the person asked about the rest. */
   async review(): Promise<void> {
-    const { review } = this.#room;
+    const { review } = this.#openPool;
     for (const logKey of this.#index.logKeys()) await this.#takeRules(logKey);
     const endOfLog = (logKey: string) => review.openEndOf(logKey)?.count ?? Infinity;
     const all = (logKey: string) => this.#index.ofLog(logKey);
@@ -97,12 +97,14 @@ export class Removals {
       return (await this.#read(logKey, this.#index.ofLog(logKey), from)).slice(0, next - from);
     };
     const claims = [...listed].map(([key, sources]): LogLength => [key, lengthIn(sources)]);
-    return this.#room.review.keepProven({ user: undefined, read }, claims, (it) => proofs.has(it));
+    return this.#openPool.review.keepProven({ user: undefined, read }, claims, (it) =>
+      proofs.has(it),
+    );
   }
 
   /** [REC-18] */
   async #takeRules(logKey: string): Promise<void> {
-    const { logs } = this.#room;
+    const { logs } = this.#openPool;
     const end = logs.ends.removalEndOf(logKey)?.count;
     if (end === undefined || logs.ends.isDisowned(logKey)) return;
     const sources = this.#index.ofLog(logKey);
@@ -118,7 +120,7 @@ export class Removals {
 
   /** The streams of a log that have not changed since this device removed its author. */
   async #listedBefore(logKey: string): Promise<readonly Source[]> {
-    const { deps, authors } = this.#room;
+    const { deps, authors } = this.#openPool;
     const row = await deps.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
     const listed = new Set(decoded(row, rowShape)?.streams.map(toHex));
     return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));

@@ -3,7 +3,7 @@
 // of any, and before the device's own bookkeeping.
 
 import type { Scope } from '../base/scope.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { MANY_POOLS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
 import type { Task } from './task.ts';
 
@@ -22,16 +22,16 @@ export interface Visitor {
 export class Scheduler {
   readonly visitors = new Set<Visitor>();
   /** The rooms that are reading their backup, and do not have its newest records yet. */
-  readonly lackingNewest = new WeakSet<Room>();
+  readonly lackingNewest = new WeakSet<OpenPool>();
   /** The pools (hex) on the screen wait for no other. */
   shown: readonly string[] = [];
   /** Whether further pools of an empty device are about to read their mail. */
   isFilling = () => false;
-  readonly #rooms: ReadonlyMap<string, Room>;
+  readonly #openPools: ReadonlyMap<string, OpenPool>;
   readonly #pools: { readonly size: number };
 
-  constructor(rooms: ReadonlyMap<string, Room>, pools: { readonly size: number }) {
-    this.#rooms = rooms;
+  constructor(openPools: ReadonlyMap<string, OpenPool>, pools: { readonly size: number }) {
+    this.#openPools = openPools;
     this.#pools = pools;
   }
 
@@ -45,27 +45,27 @@ export class Scheduler {
   }
 
   /** Resolves once all open pools have read their mailbox, which has the newest messages and little else. */
-  afterMail(room: Room): Promise<void> {
-    return this.#wait(room, () => this.#isAnyBehind);
+  afterMail(openPool: OpenPool): Promise<void> {
+    return this.#wait(openPool, () => this.#isAnyBehind);
   }
 
   /** Bookkeeping also waits for the pools that have not opened yet. */
-  beforeWriting(room: Room, isUrgent: () => boolean): Promise<void> {
-    return this.#wait(room, () => !isUrgent() && (this.#isAnyBehind || this.isFilling()));
+  beforeWriting(openPool: OpenPool, isUrgent: () => boolean): Promise<void> {
+    return this.#wait(openPool, () => !isUrgent() && (this.#isAnyBehind || this.isFilling()));
   }
 
   get #isAnyBehind(): boolean {
     return [...this.visitors].some((it) => it.isBehind?.());
   }
 
-  afterNewestOfOthers(room: Room): Promise<void> {
-    this.lackingNewest.delete(room);
-    return this.#wait(room, () =>
-      [...this.#rooms.values()].some((it) => this.lackingNewest.has(it)),
+  afterNewestOfOthers(openPool: OpenPool): Promise<void> {
+    this.lackingNewest.delete(openPool);
+    return this.#wait(openPool, () =>
+      [...this.#openPools.values()].some((it) => this.lackingNewest.has(it)),
     );
   }
 
-  async #wait({ id, deps, scope, personKeys }: Room, isBusy: () => boolean): Promise<void> {
+  async #wait({ id, deps, scope, personKeys }: OpenPool, isBusy: () => boolean): Promise<void> {
     const isHeld = () => !this.shown.includes(id) && isBusy();
     const { clock } = deps.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;

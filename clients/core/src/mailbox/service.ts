@@ -36,7 +36,7 @@ import { reuseIfSameFields } from '../base/reuse-if-equal.ts';
 import type { Scope } from '../base/scope.ts';
 import type { AccountContext } from '../identity/context.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import type { MailboxOffer } from '../view/mailbox.ts';
 import { BoxList, NO_CURSOR } from './box-list.ts';
 import {
@@ -53,7 +53,7 @@ import { NotNow, Task } from './task.ts';
 import { type PoolCounts, UploadCounts } from './upload-counts.ts';
 
 interface Deps extends Pick<AccountContext, 'platform' | 'session' | 'account' | 'chains'> {
-  readonly rooms: ReadonlyMap<string, Room>;
+  readonly openPools: ReadonlyMap<string, OpenPool>;
   readonly pools: { readonly size: number };
   readonly sleep: { outdate(pool: string): void };
   connectedPool(pool: Ref): object | undefined;
@@ -123,7 +123,7 @@ export class MailboxService {
   #hasReadPools = false;
 
   constructor(engine: Deps, scope: Scope) {
-    this.scheduler = new Scheduler(engine.rooms, engine.pools);
+    this.scheduler = new Scheduler(engine.openPools, engine.pools);
     this.engine = engine;
     this.#scope = scope;
     this.#watching = new Task(scope, () => this.#watch());
@@ -234,7 +234,7 @@ export class MailboxService {
     request: BackupRequest<Name>,
   ): Promise<BackupAnswer<Name>> {
     // All open pools look at their backups at once, and each would ask for its ticket alone.
-    const open = this.#tickets.has(toHex(pool[1])) ? [] : [...this.engine.rooms.values()];
+    const open = this.#tickets.has(toHex(pool[1])) ? [] : [...this.engine.openPools.values()];
     const others = open.filter((it) => it.isMember && !it.isPassive && it.id !== toHex(pool[1]));
     const [ticket] = await this.#ticketsFor([pool, ...others.map(({ ref }) => ref)]);
     if (!ticket?.length) throw new NotNow('later');
@@ -285,7 +285,7 @@ export class MailboxService {
     const hasList = all.size > FEW_POOLS_MAX;
     // "My devices" is about to look at its backup, and its ticket comes with the same request.
     const isOwn = ({ ref }: Watched) =>
-      this.hasBackup && this.engine.rooms.get(toHex(ref[1]))?.isOwn;
+      this.hasBackup && this.engine.openPools.get(toHex(ref[1]))?.isOwn;
     const boxes = await this.#withTickets(
       [...all.values()].filter((it) => !hasList || it.needsLook || isOwn(it)),
     );
@@ -298,10 +298,10 @@ export class MailboxService {
 
   /** The first looks after a connection should not wait for the mailbox's description, and then for their tickets. */
   #askForTicketsEarly(): void {
-    const { rooms } = this.engine;
+    const { openPools } = this.engine;
     if (this.#infoMs > -Infinity || !this.mayExist) return;
     const all = [...this.#members()];
-    const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || rooms.has(id));
+    const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || openPools.has(id));
     // Whoever needs a ticket asks again. Servers without a mailbox refuse.
     this.#ticketsFor(due.map(([, { ref }]) => ref)).catch(() => {});
   }
@@ -405,8 +405,9 @@ export class MailboxService {
       nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS;
     const lacking = pools.filter(isLacking);
     for (const { ref, isUnopened } of lacking.length > 0 ? this.#pools : []) {
-      const hasRoom = isUnopened && lacking.length < MAILBOX_TICKETS_MAX;
-      if (hasRoom && isLacking(ref) && !lacking.some((it) => equalRefs(it, ref))) lacking.push(ref);
+      const hasSpace = isUnopened && lacking.length < MAILBOX_TICKETS_MAX;
+      if (hasSpace && isLacking(ref) && !lacking.some((it) => equalRefs(it, ref)))
+        lacking.push(ref);
     }
     for (const due of groupsOf(lacking, MAILBOX_TICKETS_MAX)) {
       const answered = session.request({ type: 'tickets', pools: due }).then((answer) => {

@@ -3,7 +3,7 @@
 import { type Bytes, encodeCbor, equalBytes, signInput, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { taggedMac } from '@rockpool/protocol/mailbox';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -72,7 +72,7 @@ export class Statuses {
   readonly all = new Map<string, DeviceStatus>();
   /** The held records that contradict their author's status, by log. */
   readonly #contradicting = new Map<string, HeldRecord>();
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #keys: Keys;
   /** By stream: the version that was read, and the key that it waits for, if any. */
@@ -86,20 +86,20 @@ export class Statuses {
   /** This device's status in the box, without its time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
-  constructor(room: Room, box: Box, keys: Keys) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, keys: Keys) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#keys = keys;
   }
 
   /** In a larger pool, every device would have to read hundreds of statuses for each message. */
   get isSmallPool(): boolean {
-    return this.#room.recipients.all().size > 0;
+    return this.#openPool.recipients.all().size > 0;
   }
 
   /** Whether the status of a device (hex) was read and verified. */
   hasOpened(device: string): boolean {
-    return device === this.#room.deviceId ? this.#own !== undefined : this.all.has(device);
+    return device === this.#openPool.deviceId ? this.#own !== undefined : this.all.has(device);
   }
 
   logTag(logKey: string): string {
@@ -114,7 +114,7 @@ export class Statuses {
     const listed = new Set(streams.map(({ name }) => toHex(name)));
     for (const device of this.all.keys()) if (!listed.has(device)) this.all.delete(device);
     for (const id of this.#read.keys()) if (!this.#box.streams.has(id)) this.#read.delete(id);
-    if (!listed.has(this.#room.deviceId)) this.#own = undefined;
+    if (!listed.has(this.#openPool.deviceId)) this.#own = undefined;
     const changed = streams.filter(({ id, version }) => {
       const read = this.#read.get(id);
       return read?.version !== version || (read.key !== undefined && this.#keys.of(read.key));
@@ -129,7 +129,7 @@ export class Statuses {
   }
 
   async #add(stream: Stream, item: Item, wasSeen: boolean): Promise<DeviceStatus | undefined> {
-    const { members, deps, ref, deviceId } = this.#room;
+    const { members, deps, ref, deviceId } = this.#openPool;
     const device = toHex(stream.name);
     const user = members.all().get(toHex(stream.account))?.entry.user;
     // In a large pool, this is how the others learn of a member's new device.
@@ -168,19 +168,19 @@ export class Statuses {
     this.#fillInOldLogs(read);
     this.all.set(device, read);
     if (isSigned && status.contradicting.length > 0)
-      await this.#room.peers.sync.receive(status.contradicting.map((record) => ({ record })));
+      await this.#openPool.peers.sync.receive(status.contradicting.map((record) => ({ record })));
     return read;
   }
 
   /** [BOX-22] A sum has the tag of its person. It is replaced by its logs once this device holds the same. */
   #fillInOldLogs({ ms, logs, ahead }: DeviceStatus): void {
-    const { state } = this.#room.members;
+    const { state } = this.#openPool.members;
     const beforeMs = oldBeforeMs(ms);
     ahead.clear();
     for (const user of [...state.members, ...(state.former ?? [])].map((it) => toHex(it.user[1]))) {
       const said = logs.get(this.logTag(user));
       if (said === undefined) continue;
-      const all = this.#old.get(beforeMs) ?? oldLogsOf(this.#room, beforeMs, tagOf);
+      const all = this.#old.get(beforeMs) ?? oldLogsOf(this.#openPool, beforeMs, tagOf);
       this.#old.set(beforeMs, all);
       const held = all.get(user);
       if (said.length > (held?.total ?? 0)) ahead.add(user);
@@ -195,7 +195,7 @@ export class Statuses {
 
   /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
   async count(): Promise<void> {
-    const { logs, members, entries, peers, programs } = this.#room;
+    const { logs, members, entries, peers, programs } = this.#openPool;
     const held = [...logs.logs()];
     this.#old.clear();
     for (const status of this.all.values()) this.#fillInOldLogs(status);
@@ -227,7 +227,7 @@ export class Statuses {
     logKey: string,
     said: { length: number; head: Bytes },
   ): Promise<boolean> {
-    const { logs, deviceId } = this.#room;
+    const { logs, deviceId } = this.#openPool;
     const isWrittenBy = (author: string) => logs.idsOf(author).includes(deviceOf(logKey));
     if (!isWrittenBy(deviceId) && !isWrittenBy(device)) return true;
     const [held] = await logs.reader.readAt([[logKey, said.length - 1]]);
@@ -239,13 +239,13 @@ export class Statuses {
 
   /** Whether a status names more of a log of this device (hex) than is here. A log that is not here at all could be anybody's. */
   nameMoreOf(device: string): boolean {
-    const held = new Map([...this.#room.logs.logs()].map((log) => [this.logTag(log.key), log]));
+    const held = new Map([...this.#openPool.logs.logs()].map((log) => [this.logTag(log.key), log]));
     const isLonger = ([tag, { readable }]: [string, { readonly readable: number }]) => {
       const log = held.get(tag);
       return readable > (log?.length ?? 0) && (log === undefined || deviceOf(log.key) === device);
     };
-    const isInUse = (id: string) => this.#room.device(id) !== undefined;
-    const user = this.#room.authors.userOf(device) ?? '';
+    const isInUse = (id: string) => this.#openPool.device(id) !== undefined;
+    const user = this.#openPool.authors.userOf(device) ?? '';
     return [...this.all].some(
       ([id, { logs, ahead }]) => isInUse(id) && (ahead.has(user) || [...logs].some(isLonger)),
     );
@@ -253,7 +253,7 @@ export class Statuses {
 
   /** Whether no status shows that all of the person's records are here, which a restored backup lacks too. Items end after 30 days. */
   mayLackOwn(): boolean {
-    const { members, logs, userId } = this.#room;
+    const { members, logs, userId } = this.#openPool;
     const devices = members.all().get(userId)?.devices ?? new Map();
     const statuses = [...this.all.values()];
     const isShort = ({ key, length }: { key: string; length: number }) =>
@@ -265,14 +265,14 @@ export class Statuses {
 
   /** How much of a log a status says is there. A device that has other records than this one has none that count. */
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
-    const { members, authors } = this.#room;
+    const { members, authors } = this.#openPool;
     const said = status.logs.get(this.logTag(logKey));
     // A device that has more of these old logs uploads them for this one, which can then tell what that device lacks.
     const isAhead =
       status.ahead.has(authors.userOf(deviceOf(logKey)) ?? '') &&
       (members.device(deviceOf(logKey))?.entry.expiry ?? Infinity) < oldBeforeMs(status.ms);
     const readable = said?.readable ?? (isAhead ? Infinity : 0);
-    const isOwn = this.#room.logs.idsOf(this.#room.deviceId).includes(deviceOf(logKey));
+    const isOwn = this.#openPool.logs.idsOf(this.#openPool.deviceId).includes(deviceOf(logKey));
     return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
   }
 
@@ -281,7 +281,7 @@ export class Statuses {
     news: OwnNews,
     { isOn: maySeal, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
   ): Promise<void> {
-    const { deps, self } = this.#room;
+    const { deps, self } = this.#openPool;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
     const status = this.#compose(news);
     const needs =
@@ -311,7 +311,7 @@ export class Statuses {
   }
 
   #compose({ failed, has, wants, contradicting, lacksBackup }: OwnNews): Status {
-    const { ref, deps } = this.#room;
+    const { ref, deps } = this.#openPool;
     const ms = Math.max(Math.floor(deps.session.nowMs()), (this.#own?.ms ?? 0) + 1);
     return {
       v: 1,
@@ -330,9 +330,9 @@ export class Statuses {
 
   /** [BOX-22] Old logs are named by one sum for each person. */
   #entriesAt(ms: number): Status['logs'] {
-    const { logs } = this.#room;
+    const { logs } = this.#openPool;
     const awaited = logs.missingBodies.firstAwaited();
-    const old = [...oldLogsOf(this.#room, oldBeforeMs(ms), tagOf)];
+    const old = [...oldLogsOf(this.#openPool, oldBeforeMs(ms), tagOf)];
     const oldKeys = new Set(old.flatMap(([, it]) => it.logs.map(({ key }) => key)));
     const isSummed = ({ key }: DeviceLog) => oldKeys.has(key) && !awaited.has(key);
     const held = [...logs.logs()]

@@ -15,7 +15,7 @@ import {
   uint,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
 import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
 
@@ -47,7 +47,7 @@ interface Contents {
 }
 
 export class StoredBox {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #rowKey: string;
   /** By id. */
@@ -56,15 +56,15 @@ export class StoredBox {
   #cursor: Bytes | undefined;
   #isSaved = false;
 
-  constructor(room: Room, box: Box, name: 'mail' | 'records') {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, name: 'mail' | 'records') {
+    this.#openPool = openPool;
     this.#box = box;
-    this.#rowKey = `mailboxLeft/${room.id}/stored/${name}`;
+    this.#rowKey = `mailboxLeft/${openPool.id}/stored/${name}`;
     box.loadStored = () => this.#load();
   }
 
   async #load() {
-    const { deps, self } = this.#room;
+    const { deps, self } = this.#openPool;
     const bytes = await deps.platform.store.get(this.#rowKey);
     const row = bytes && decodeCbor(bytes, listingShape, MAX);
     // Another person may sign in here after a sign-in has expired, and may be a late member.
@@ -121,7 +121,7 @@ export class StoredBox {
           ...(items && { items }),
         };
       });
-      const { deps, self, scope } = this.#room;
+      const { deps, self, scope } = this.#openPool;
       // The pool may have been left and erased meanwhile.
       if (scope.isClosed) return;
       this.#isSaved = true;

@@ -2,7 +2,7 @@
 
 import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordShape } from '@rockpool/protocol';
 import { membershipChange } from '../pool/members/membership-change.ts';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../pool/rules/rules.ts';
 import { deviceOf, type Position, positionOf } from '../records/logs/device-log.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
@@ -19,7 +19,7 @@ interface Setting {
 }
 
 export class Switch {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #key: string;
   readonly #settings: NewestRecords<Setting>;
@@ -27,11 +27,11 @@ export class Switch {
   #received: Bytes | undefined;
   #sent: { readonly setting: Setting; readonly ms: number } | undefined;
 
-  constructor(room: Room, box: Box, changed: () => void) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, changed: () => void) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#key = box.isBackup ? BACKUP_SETTING : MAILBOX_SETTING;
-    this.#settings = room.newestRecords<Setting>({
+    this.#settings = openPool.newestRecords<Setting>({
       ordersByLink: true,
       changed,
       read: (record) => {
@@ -39,7 +39,7 @@ export class Switch {
         if (
           body?.kind !== 'setting' ||
           body.key !== this.#key ||
-          !room.authors.citesOwnership(record)
+          !openPool.authors.citesOwnership(record)
         )
           return undefined;
         const on = body.value === 'on' ? 1 : 0;
@@ -60,7 +60,7 @@ export class Switch {
   /** [REC-15] An unconfirmed setting neither switches the box nor empties it. */
   get #confirmed(): Setting | undefined {
     const newest = this.#settings.of(this.#key);
-    return newest && this.#room.authors.isUnconfirmed(newest.position) ? undefined : newest;
+    return newest && this.#openPool.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
   /**
@@ -68,7 +68,7 @@ export class Switch {
    * counting it gives them no right that they did not have.
    */
   get #ofLeaver(): Setting | undefined {
-    const { chainEnds, members, deps, ref } = this.#room;
+    const { chainEnds, members, deps, ref } = this.#openPool;
     const [newest, chain] = [this.#settings.of(this.#key), deps.chains.pool(ref)];
     const subject = newest && chainEnds.subjectOf(newest.position[0]);
     if (!newest || !subject || !chain) return undefined;
@@ -87,7 +87,9 @@ export class Switch {
   get lacksProof(): boolean {
     const newest = this.#settings.of(this.#key);
     if (newest === undefined) return this.#box.streams.size > 0;
-    return newest.on === 1 && !this.isOn && this.#room.logs.looseAt(newest.position) !== undefined;
+    return (
+      newest.on === 1 && !this.isOn && this.#openPool.logs.looseAt(newest.position) !== undefined
+    );
   }
 
   /** Whether an owner has ever chosen, so that the box may have something of this device. */
@@ -97,7 +99,11 @@ export class Switch {
 
   async set(isOn: boolean): Promise<void> {
     if (isOn !== this.isOn || this.#confirmed !== this.#settings.of(this.#key))
-      await this.#room.writeSecond('setting', { v: 1, key: this.#key, value: isOn ? 'on' : 'off' });
+      await this.#openPool.writeSecond('setting', {
+        v: 1,
+        key: this.#key,
+        value: isOn ? 'on' : 'off',
+      });
   }
 
   /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
@@ -106,7 +112,7 @@ export class Switch {
     if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
       return true;
     const wire = decoded(setting, wireRecordShape);
-    if (wire !== undefined && (await this.#room.peers.sync.receive([wire])).needsChains)
+    if (wire !== undefined && (await this.#openPool.peers.sync.receive([wire])).needsChains)
       return false;
     this.#received = setting;
     return true;
@@ -115,9 +121,9 @@ export class Switch {
   /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
   async write(): Promise<void> {
     const [setting, there] = [this.#confirmed, this.#box.switch];
-    if (setting === undefined || !this.#room.isOwner) return;
+    if (setting === undefined || !this.#openPool.isOwner) return;
     if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
-    const nowMs = this.#room.deps.platform.clock.nowMs();
+    const nowMs = this.#openPool.deps.platform.clock.nowMs();
     if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
     await this.#box.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
     this.#sent = { setting, ms: nowMs };

@@ -18,7 +18,7 @@ interface DueFile {
 
 /** Makes one request with the first of the missing blocks of each file, or with its pointer. */
 export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pace): Promise<void> {
-  const { room, box, keys, index, counts } = deps;
+  const { openPool, box, keys, index, counts } = deps;
   const parts = [];
   // In turn, because the first may make the key for all.
   for (const { offer, missing } of due) {
@@ -34,26 +34,27 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
   for (const { offer, range } of parts) counts.files.add(offer.entry.id, range);
   for (const { offer, name } of parts) {
     // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
-    const stream = room.files.ofEntry(offer.entry.id) === undefined && box.own('file', name);
+    const stream = openPool.files.ofEntry(offer.entry.id) === undefined && box.own('file', name);
     if (stream) await box.drop([{ stream, range: [0, offer.file.blocks + 1] }]);
   }
 }
 
 /** Undefined if this device may not upload the file. */
-async function sealed({ room, keys, counts }: Deps, offer: OfferedFile, range: Range) {
+async function sealed({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
   const [{ entry, file }, [from, to]] = [offer, range];
-  const record = await room.record(entry.id);
+  const record = await openPool.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);
   // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
-  if (before === undefined || !keys.rules.admits(room.userId, before))
+  if (before === undefined || !keys.rules.admits(openPool.userId, before))
     return void counts.files.add(entry.id, [0, file.blocks + 1]);
   const isPointer = from === file.blocks;
-  if (!isPointer) await room.deps.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+  if (!isPointer)
+    await openPool.deps.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
   const key = await keys.forSealing(before);
   const [logKey, seq] = recordPlace(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
-  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
-  const writtenMs = await writtenMsOf(room, record ? [record] : []);
+  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(openPool, entry.timeMs))];
+  const writtenMs = await writtenMsOf(openPool, record ? [record] : []);
   const reader =
     entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
   const itemOf = async (block: number): Promise<NewItem> => {
@@ -61,7 +62,7 @@ async function sealed({ room, keys, counts }: Deps, offer: OfferedFile, range: R
       ? [new Uint8Array(0), []]
       : await Promise.all([file.readBlock(block), file.proof(block)]);
     if (data === undefined || proof === undefined) {
-      await room.deps.swarm.checkOriginal(file.id);
+      await openPool.deps.swarm.checkOriginal(file.id);
       throw new NotNow('later');
     }
     const place = { kind: 'file', name, from: block, to: block + 1 } as const;

@@ -54,10 +54,10 @@ export class FileUploader {
   #waitingSinceMs: number | undefined;
 
   constructor(deps: FileUploadDeps) {
-    const { clock } = deps.room.deps.platform;
+    const { clock } = deps.openPool.deps.platform;
     this.#deps = deps;
     this.#counts = deps.counts.files;
-    this.#turns = new HelperTurns(deps.room);
+    this.#turns = new HelperTurns(deps.openPool);
     this.#pace = new Pace(clock, PUT_BLOCKS_MAX);
   }
 
@@ -69,7 +69,7 @@ export class FileUploader {
 
   /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
   async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
-    const { left, room, backup } = this.#deps;
+    const { left, openPool, backup } = this.#deps;
     const offers = this.#deps.offers.all();
     this.#countReceipts(offers);
     this.#noteEvictions(offers);
@@ -79,7 +79,7 @@ export class FileUploader {
       (it) => it.demand !== 'none' && this.#fits(it.offer) && this.#missing(it).length > 0,
     );
     const undecided = open.filter(({ demand }) => demand === 'online');
-    this.hasUndecided = undecided.some(({ offer }) => offer.entry.deviceId === room.deviceId);
+    this.hasUndecided = undecided.some(({ offer }) => offer.entry.deviceId === openPool.deviceId);
     const due = open.filter((it) => it.demand === 'away' && !this.#staysEvicted(it.offer));
     const forMail = due.filter(
       ({ offer, route }) => route !== 'backup' && !this.#wasRefused(offer),
@@ -103,7 +103,7 @@ export class FileUploader {
     if (next.length === 0) return due.length + undecided.length > 0 ? 'waiting' : 'done';
     await this.#upload(next).catch((cause: unknown) => {
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
-      const nowMs = room.deps.platform.clock.nowMs();
+      const nowMs = openPool.deps.platform.clock.nowMs();
       for (const { offer } of next) this.#refusedMs.set(offer.entry.id, nowMs);
     });
     // Another pass would find one more pointer, and so go over all offers for each file that the backup gets.
@@ -114,7 +114,7 @@ export class FileUploader {
   /** Leaves out the files of others that nobody lacks. */
   #plan(offers: readonly OfferedFile[]): readonly Plan[] {
     const backup = this.#deps.backup();
-    const nowMs = this.#deps.room.deps.platform.clock.nowMs();
+    const nowMs = this.#deps.openPool.deps.platform.clock.nowMs();
     const sinceMs = this.#waitingSinceMs ?? nowMs;
     this.#waitingSinceMs = undefined;
     const routeOf = (offer: OfferedFile, demand: Demand): Plan['route'] => {
@@ -139,20 +139,21 @@ export class FileUploader {
 
   /** [BOX-25] */
   #isAskedOfMail({ tagHex }: OfferedFile): boolean {
-    const { room, statuses } = this.#deps;
+    const { openPool, statuses } = this.#deps;
     return [...statuses.all].some(
-      ([device, { lacksBackup, wants }]) => lacksBackup && wants.has(tagHex) && room.device(device),
+      ([device, { lacksBackup, wants }]) =>
+        lacksBackup && wants.has(tagHex) && openPool.device(device),
     );
   }
 
   /** A status that has one of this person's files is its receipt. */
   #countReceipts(offers: readonly OfferedFile[]): void {
-    const { room, statuses } = this.#deps;
+    const { openPool, statuses } = this.#deps;
     for (const [device, { has }] of statuses.all) {
-      if (has.size === 0 || room.device(device) === undefined) continue;
+      if (has.size === 0 || openPool.device(device) === undefined) continue;
       for (const it of offers) {
         if (it.entry.mine && has.has(it.tagHex))
-          room.deps.swarm.exchange.addHolder(it.file.id, device);
+          openPool.deps.swarm.exchange.addHolder(it.file.id, device);
       }
     }
   }
@@ -178,25 +179,25 @@ export class FileUploader {
   }
 
   #demandFor(offer: OfferedFile, recipients: FileRecipients): Demand {
-    const { room, statuses } = this.#deps;
+    const { openPool, statuses } = this.#deps;
     const { entry, file } = offer;
-    if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
+    if (!file.complete || lifeOf(openPool, entry.timeMs) <= 0) return 'none';
     // Any member can ask for any file, which must not cost this person money.
-    const helps = !room.deps.platform.network.isMetered?.();
+    const helps = !openPool.deps.platform.network.isMetered?.();
     const wanting = (helps ? [...statuses.all] : []).filter(
-      ([device, { wants }]) => wants.size > 0 && wants.has(offer.tagHex) && room.device(device),
+      ([device, { wants }]) => wants.size > 0 && wants.has(offer.tagHex) && openPool.device(device),
     );
     const isOffered =
-      isRecent(room, offer) &&
-      (room.members.newestId(entry.deviceId) === room.deviceId ||
+      isRecent(openPool, offer) &&
+      (openPool.members.newestId(entry.deviceId) === openPool.deviceId ||
         (helps && this.#isStranded(offer)));
     const lacking = [
       ...wanting.map(([device]) => [device]),
       ...(isOffered ? recipients.without(offer) : []),
     ];
     // [FILE-5] The offer of a known root must not fetch a file out of another pool.
-    if (lacking.length === 0 || !room.files.hasCome(entry.id)) return 'none';
-    if (isOffered && room.isHidden) return 'away';
+    if (lacking.length === 0 || !openPool.files.hasCome(entry.id)) return 'none';
+    if (isOffered && openPool.isHidden) return 'away';
     return lacking.some((devices) => devices.every(recipients.isAway)) ? 'away' : 'online';
   }
 
@@ -222,16 +223,16 @@ export class FileUploader {
   }
 
   #wasRefused({ entry }: OfferedFile): boolean {
-    const nowMs = this.#deps.room.deps.platform.clock.nowMs();
+    const nowMs = this.#deps.openPool.deps.platform.clock.nowMs();
     return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + TROUBLE_SHOWN_MS;
   }
 
   /** The blocks that the box lists. For this person's files, only the streams of their own account count. */
   #listed({ entry }: OfferedFile): readonly Range[] {
-    const { index, room } = this.#deps;
+    const { index, openPool } = this.#deps;
     const sources = index
       .ofFile(entry.id)
-      .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId);
+      .filter(({ stream }) => !entry.mine || toHex(stream.account) === openPool.userId);
     return sources.flatMap(({ stream }) => stream.ranges);
   }
 

@@ -7,7 +7,7 @@ import {
   MAILBOX_ITEMS_PER_PUT_MAX,
 } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import type { Room } from '../pool/room.ts';
+import type { OpenPool } from '../pool/open-pool.ts';
 import { hasContent } from '../pool/rules/keeping.ts';
 import { DAY_MS } from '../pool/rules/rules.ts';
 import { type HeldRecord, logIdOf, positionsIn, shownTime } from '../records/logs/device-log.ts';
@@ -23,7 +23,7 @@ import type { Source, StreamIndex } from './stream-index.ts';
 import type { PoolCounts, UploadCounts } from './upload-counts.ts';
 
 export interface UploadDeps {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly box: Box;
   readonly keys: Keys;
   readonly index: StreamIndex;
@@ -47,7 +47,7 @@ const HOUR_MS = 3_600_000;
 
 /** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
 export function lifeOf(
-  { rules, deps }: Room,
+  { rules, deps }: OpenPool,
   writtenMs: number,
   maxMs = MAILBOX_ITEM_LIFE_MAX_MS,
 ): number {
@@ -57,9 +57,12 @@ export function lifeOf(
 }
 
 /** [BKP-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
-export async function writtenMsOf(room: Room, records: readonly HeldRecord[]): Promise<number> {
+export async function writtenMsOf(
+  openPool: OpenPool,
+  records: readonly HeldRecord[],
+): Promise<number> {
   const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
-  const messages = await Promise.all(expiring.map((it) => editedBy(room, it)));
+  const messages = await Promise.all(expiring.map((it) => editedBy(openPool, it)));
   const oldestMs = Math.min(...messages.map((it) => shownTime(it).ms));
   return messages.length > 0 ? Math.ceil(oldestMs / HOUR_MS) * HOUR_MS : 0;
 }
@@ -94,9 +97,9 @@ export class RecordUploader {
   async uploadSome(
     isAmong: (logKey: string) => boolean,
   ): Promise<readonly HeldRecord[] | undefined> {
-    const { room, box, keys, index } = this.#deps;
-    const held = [...room.logs.logs()].map(({ key }) => key);
-    const logKeys = [...new Set([...held, ...room.logs.logsWithLoose()])].filter(isAmong);
+    const { openPool, box, keys, index } = this.#deps;
+    const held = [...openPool.logs.logs()].map(({ key }) => key);
+    const logKeys = [...new Set([...held, ...openPool.logs.logsWithLoose()])].filter(isAmong);
     const runs: Run[] = [];
     let bytes = 0;
     for (const logKey of logKeys) {
@@ -116,8 +119,8 @@ export class RecordUploader {
 
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
-    const { room, box, needs } = this.#deps;
-    const { logs } = room;
+    const { openPool, box, needs } = this.#deps;
+    const { logs } = openPool;
     // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
     const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
@@ -141,7 +144,7 @@ export class RecordUploader {
         return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
       const [from, to] = rangeOf({ records: same });
       // Otherwise each visit to a backup would read all that has ever expired.
-      const isPast = box.isBackup && same.some((it) => room.keeping.isExpired(it));
+      const isPast = box.isBackup && same.some((it) => openPool.keeping.isExpired(it));
       const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
       this.#skipped.set(logKey, mergeRanges(skipped));
     }
@@ -154,19 +157,19 @@ export class RecordUploader {
 
   /** [BKP-9] Each late member needs all headers under a new key. In a backup, those who join within a day share one copy. */
   #awaitsMoreJoins(logKey: string): boolean {
-    const { room, box, keys, needs } = this.#deps;
-    if (!box.isBackup || needs.isOwn(logKey) || room.members.all().size <= FEW_MEMBERS)
+    const { openPool, box, keys, needs } = this.#deps;
+    if (!box.isBackup || needs.isOwn(logKey) || openPool.members.all().size <= FEW_MEMBERS)
       return false;
     // The limit that an owner writes hides the items that have the headers.
-    if (room.isOwner && this.#hasTimeLimit) return false;
-    return room.deps.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
+    if (openPool.isOwner && this.#hasTimeLimit) return false;
+    return openPool.deps.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
   }
 
   #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {
-    const { room, index, keys, needs } = this.#deps;
+    const { openPool, index, keys, needs } = this.#deps;
     // Another member's stream may be junk, and the author must be able to say that a message is there.
     const isTrusted = ({ stream }: Source) =>
-      !needs.isOwn(logKey) || toHex(stream.account) === room.userId;
+      !needs.isOwn(logKey) || toHex(stream.account) === openPool.userId;
     const hasHeaders = (source: Source) =>
       keys.rules.hasSameAudience(source.key.statement, FOR_ALL) &&
       (source.layer === 'headers' || !this.#hasTimeLimit);
@@ -179,14 +182,14 @@ export class RecordUploader {
   }
 
   get #hasTimeLimit(): boolean {
-    return this.#deps.room.rules.current.keptDays > 0;
+    return this.#deps.openPool.rules.current.keptDays > 0;
   }
 
   /** As many records from the end of these ranges as fit into an item. */
   async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly HeldRecord[]> {
     const [from, to] = ranges.at(-1) ?? [0, 0];
     if (from === to) return [];
-    const { logs } = this.#deps.room;
+    const { logs } = this.#deps.openPool;
     const start = Math.max(from, to - MAILBOX_ITEM_SPAN_MAX);
     const records = logs.looseAt([logKey, start])
       ? await logs.reader.readAt(positionsIn(logKey, start, to))
@@ -215,35 +218,35 @@ export class RecordUploader {
   /** Undefined if the record has no body that a time limit deletes. */
   async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
-    const { room, box } = this.#deps;
-    const { ms } = (await editedBy(room, record)).header;
-    return Math.max(1, lifeOf(room, ms, box.isBackup ? Infinity : undefined));
+    const { openPool, box } = this.#deps;
+    const { ms } = (await editedBy(openPool, record)).header;
+    return Math.max(1, lifeOf(openPool, ms, box.isBackup ? Infinity : undefined));
   }
 
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
   async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
-    const { room, box, keys, needs } = this.#deps;
+    const { openPool, box, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
     // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
     const isGone =
       needs.isOwn(logKey) && !box.isBackup
-        ? room.logs.isDeleted(record)
-        : room.logs.showsRetraction(record);
+        ? openPool.logs.isDeleted(record)
+        : openPool.logs.showsRetraction(record);
     if (wire.body === undefined && !isGone) return undefined;
-    if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
+    if (wire.body !== undefined && expires(record) && lifeOf(openPool, header.ms) <= 0)
       return undefined;
     if (!keys.rules.hasLateMembers) return FOR_ALL;
-    const edited = await editedBy(room, record);
+    const edited = await editedBy(openPool, record);
     const before = Math.min(keys.rules.beforeFor(header), keys.rules.beforeFor(edited.header));
     const isNeeded = lacking.some(
       ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
     );
-    return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
+    return isNeeded && keys.rules.admits(openPool.userId, before) ? before : undefined;
   }
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
     const { logKey, layer, before, records } = run;
-    const { room, box, keys } = this.#deps;
+    const { openPool, box, keys } = this.#deps;
     const key = await keys.forSealing(before);
     const [from, to] = rangeOf(run);
     const place = {
@@ -259,7 +262,7 @@ export class RecordUploader {
     );
     const withBodies = records.filter((it) => !isLeftOut(it));
     const lives = await Promise.all(withBodies.map((it) => this.#lifeOfBody(it)));
-    const writtenMs = box.isBackup ? await writtenMsOf(room, withBodies) : 0;
+    const writtenMs = box.isBackup ? await writtenMsOf(openPool, withBodies) : 0;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, ...lives.filter((it) => it !== undefined));
     return {
       key,
@@ -274,7 +277,7 @@ export class RecordUploader {
 }
 
 /** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
-async function editedBy({ logs }: Room, record: HeldRecord): Promise<HeldRecord> {
+async function editedBy({ logs }: OpenPool, record: HeldRecord): Promise<HeldRecord> {
   const whole = wholeOf(record);
   return (whole && (await logs.reader.find(whole))) || record;
 }

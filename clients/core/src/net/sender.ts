@@ -25,7 +25,7 @@ export class Sender {
   }
 
   /** If false, the caller sends no more until the connection has drained. */
-  get hasRoom(): boolean {
+  get hasSpace(): boolean {
     return this.#outlet.bufferedBytes() <= BULK_BUFFER_HIGH_BYTES;
   }
 

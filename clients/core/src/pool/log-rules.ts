@@ -6,12 +6,12 @@ import { headOf, type PoolChain } from '../identity/chains/held-chain.ts';
 import type { PoolLogsDeps } from '../records/logs/pool-logs.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
-import type { PoolRoomDeps } from './pool-room-deps.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import type { ChainEnds } from './removal/chain-ends.ts';
 import { mayRule } from './removal/rulers.ts';
 
-export interface RoomWithChains {
-  readonly deps: Pick<PoolRoomDeps, 'chains' | 'session'>;
+export interface PoolWithChains {
+  readonly deps: Pick<PoolInstanceDeps, 'chains' | 'session'>;
   readonly ref: Ref;
   readonly userId: string;
   readonly deviceId: string;
@@ -20,9 +20,9 @@ export interface RoomWithChains {
   readonly chainEnds: ChainEnds;
 }
 
-export function logRules(room: RoomWithChains) {
-  const { ref: pool, members, authors, chainEnds } = room;
-  const { chains, session } = room.deps;
+export function logRules(openPool: PoolWithChains) {
+  const { ref: pool, members, authors, chainEnds } = openPool;
+  const { chains, session } = openPool.deps;
   return {
     citedHead: (which) => {
       const isByJoin = which === 'first' && !members.isOwn;
@@ -40,12 +40,12 @@ export function logRules(room: RoomWithChains) {
     readChainEnds: () => chainEnds.read(chains.pool(pool)?.links ?? []),
     chainEndOf: (logKey) => chainEnds.endOf(logKey),
     removalOf: (logKey) => chainEnds.removalOf(logKey),
-    mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
+    mayRule: (ruling, logKey) => mayRule(openPool, ruling, logKey),
     chainLeavesTo: (ruling, logKey) => chainEnds.leavesTo(ruling, logKey),
     formerOf: (device) => members.formerOf(device),
     isRenewedTwice: (device) => members.isRenewedTwice(device),
     isFormerSelf: (device) => {
-      const id = members.formerOf(room.deviceId);
+      const id = members.formerOf(openPool.deviceId);
       return id === toHex(device) && members.activeDevice(id, session.nowMs()) !== undefined;
     },
     signingPoint: (device) => members.device(toHex(device))?.sign,

@@ -11,25 +11,25 @@ import {
 import { secondBodyOf } from '../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../records/timeline.ts';
 import { LINKING_HEADERS_MAX } from './limits.ts';
-import type { Room } from './room.ts';
+import type { OpenPool } from './open-pool.ts';
 
 export function isStanding({ header }: HeldRecord): boolean {
   return meaningOf(header).standingRank !== undefined;
 }
 
 /** The most important come first. Any beginning of the list takes effect when it is handed to `PoolSync.receive`. */
-export async function standingRecords(room: Room): Promise<readonly WireRecord[]> {
-  return (await heldStandingRecords(room)).map(({ wire }) => wire);
+export async function standingRecords(openPool: OpenPool): Promise<readonly WireRecord[]> {
+  return (await heldStandingRecords(openPool)).map(({ wire }) => wire);
 }
 
-export async function heldStandingRecords(room: Room): Promise<readonly HeldRecord[]> {
-  const { logs, authors } = room;
+export async function heldStandingRecords(openPool: OpenPool): Promise<readonly HeldRecord[]> {
+  const { logs, authors } = openPool;
   const loose = logs.logsWithLoose().flatMap((logKey) => logs.looseOf(logKey));
   const all = [...(await logs.reader.readState()), ...loose]
     .filter((it) => isStanding(it) && it.wire.body && !logs.isUnconfirmed(positionOf(it)))
     .sort((a, b) => citedBySetting(b) - citedBySetting(a) || compareKeys(keyOf(b), keyOf(a)));
-  const newest = [...Map.groupBy(all, (it) => subjectOf(room, it))].flatMap(([subject, records]) =>
-    subject === undefined ? [] : records.slice(0, 1),
+  const newest = [...Map.groupBy(all, (it) => subjectOf(openPool, it))].flatMap(
+    ([subject, records]) => (subject === undefined ? [] : records.slice(0, 1)),
   );
   const rankOf = ({ header }: HeldRecord) => meaningOf(header).standingRank ?? 0;
   const isCurrent = (record: HeldRecord) => {
@@ -39,9 +39,9 @@ export async function heldStandingRecords(room: Room): Promise<readonly HeldReco
     );
   };
   newest.sort((a, b) => Number(isCurrent(b)) - Number(isCurrent(a)) || rankOf(a) - rankOf(b));
-  const chosen = await Promise.all(newest.map((it) => recordToPassOn(room, positionOf(it))));
+  const chosen = await Promise.all(newest.map((it) => recordToPassOn(openPool, positionOf(it))));
   const linked = await withLinkingHeaders(
-    room,
+    openPool,
     chosen.filter((it) => it !== undefined),
   );
   return withoutOverruled(linked, newest);
@@ -53,7 +53,7 @@ function citedBySetting({ header }: HeldRecord): number {
 }
 
 /** Of the records with the same subject, only the newest counts. Undefined for one that has no effect. */
-function subjectOf({ authors, members }: Room, record: HeldRecord): string | undefined {
+function subjectOf({ authors, members }: OpenPool, record: HeldRecord): string | undefined {
   const { kind } = record.header;
   const [body, user] = [secondBodyOf(record), authors.authorOf(record)];
   // Earlier settings say what has expired, and from whom the history is hidden.
@@ -83,7 +83,7 @@ function withoutOverruled(kept: readonly HeldRecord[], all: readonly HeldRecord[
 
 /** [CLI-40] The record at this position with a verified signature, unless it is unconfirmed. */
 export async function recordToPassOn(
-  { logs }: Room,
+  { logs }: OpenPool,
   [logKey, seq]: Position,
 ): Promise<HeldRecord | undefined> {
   if (logs.isUnconfirmed([logKey, seq])) return undefined;
@@ -95,7 +95,7 @@ export async function recordToPassOn(
  * comes after the headers that follow it in its log, or is left out if those are too many or not here.
  */
 export async function withLinkingHeaders(
-  room: Room,
+  openPool: OpenPool,
   records: readonly HeldRecord[],
 ): Promise<readonly HeldRecord[]> {
   const byId = new Map(records.map((it) => [toHex(it.id), it]));
@@ -105,12 +105,12 @@ export async function withLinkingHeaders(
   let left = LINKING_HEADERS_MAX;
   for (const record of records) {
     const [logKey, seq] = positionOf(record);
-    const start = starts.get(logKey) ?? room.chainEnds.endOf(logKey)?.count;
+    const start = starts.get(logKey) ?? openPool.chainEnds.endOf(logKey)?.count;
     if (start === undefined) linked.push(record);
     if (start === undefined || seq >= start || start - seq - 1 > left) continue;
-    const loose = room.logs.confirmedLooseOf(logKey);
+    const loose = openPool.logs.confirmedLooseOf(logKey);
     const between = [
-      ...(await room.logs.reader.read(logKey, seq, start)),
+      ...(await openPool.logs.reader.read(logKey, seq, start)),
       ...loose.filter(({ header }) => seq <= header.seq && header.seq < start),
     ];
     if (between.length !== start - seq) continue;

@@ -14,11 +14,11 @@ import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
 import type { Message } from './notes/marked-entry.ts';
 import { isTextOrFile } from './notes/marked-entry.ts';
-import type { Room } from './room.ts';
+import type { OpenPool } from './open-pool.ts';
 
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
-export type SendingRoom = Pick<
-  Room,
+export type PoolForSending = Pick<
+  OpenPool,
   Writing | 'deps' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
 >;
 
@@ -51,75 +51,79 @@ export type WriteMessage = (
  * parts are not told of it. With `isUnpushed` they are, but no push is sent.
  */
 export async function prepareMessage(
-  room: SendingRoom,
+  openPool: PoolForSending,
   { replyTo, mentions, whisperTo, sendId, notifiesMe = false }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   // This comes first, because the rules may have changed since the message was stored.
-  const earlier = await room.deps.sent.find(sendId);
+  const earlier = await openPool.deps.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
-  const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
-  if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
+  const recipient =
+    whisperTo === undefined ? undefined : openPool.members.all().get(whisperTo)?.entry;
+  if (whisperTo !== undefined && (recipient === undefined || whisperTo === openPool.userId)) {
     return failedFinally('WHISPER_NO_RECIPIENT');
   }
-  const refusal = recipient?.role === 'owner' ? undefined : refusalToWrite(room);
+  const refusal = recipient?.role === 'owner' ? undefined : refusalToWrite(openPool);
   if (refusal !== undefined) return refusal;
-  const answered = replyTo === undefined ? undefined : await findAnswered(room, replyTo, whisperTo);
+  const answered =
+    replyTo === undefined ? undefined : await findAnswered(openPool, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
-  const hasNoPush = isUnpushed || (room.isOwn && !notifiesMe);
+  const hasNoPush = isUnpushed || (openPool.isOwn && !notifiesMe);
   const write = async (content: Content, { notesOf, rowsOf }: RecordBatch) => {
     if (recipient !== undefined)
-      return room.privateMessages?.write(
+      return openPool.privateMessages?.write(
         recipient.user,
         { ...content, ...(to && { replyTo: to }) },
         rowsOf,
       );
-    const users = taggedUsers(room, 'text' in content ? content.text : '', mentions);
+    const users = taggedUsers(openPool, 'text' in content ? content.text : '', mentions);
     const preview = 'file' in content ? content.preview : undefined;
     const allNotesOf = (of: Bytes) => [
       ...(to ? [note('reply', { v: 1, of, to })] : []),
       ...(users ? [note('mention', { v: 1, of, users })] : []),
       ...(preview ? [note('preview', { ...preview, of })] : []),
-      ...(room.isOwn && notifiesMe ? [note('notify', { v: 1, of })] : []),
+      ...(openPool.isOwn && notifiesMe ? [note('notify', { v: 1, of })] : []),
       ...(notesOf?.(of) ?? []),
     ];
     const batch = { notesOf: allNotesOf, rowsOf };
     return 'text' in content
-      ? room.write('text', { v: 1, text: content.text }, batch)
-      : room.write('file', content.file, batch);
+      ? openPool.write('text', { v: 1, text: content.text }, batch)
+      : openPool.write('file', content.file, batch);
   };
   const send: WriteMessage = async (content, notesOf) => {
     const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
       const entryId = await write(content, { notesOf, rowsOf });
       if (entryId !== undefined && !isQuiet)
-        for (const part of room.parts.values()) part.onSent?.(entryId, hasNoPush);
+        for (const part of openPool.parts.values()) part.onSent?.(entryId, hasNoPush);
       return entryId;
     };
-    const entryId = await room.deps.sent.once(sendId, writeAndTell);
+    const entryId = await openPool.deps.sent.once(sendId, writeAndTell);
     return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
   };
   return succeeded<WriteMessage>((content, notesOf) => {
     const written = send(content, notesOf);
-    if (!isQuiet && !hasNoPush) for (const part of room.parts.values()) part.onSending?.(written);
+    if (!isQuiet && !hasNoPush)
+      for (const part of openPool.parts.values()) part.onSending?.(written);
     return written;
   });
 }
 
 /** [CON-7] Undefined if this person may write to everybody. */
 export function refusalToWrite(
-  room: Pick<Room, 'rules' | 'userId' | 'isOwner'>,
+  openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
 ): Failure | undefined {
-  const rules = room.rules.current;
-  if (room.isOwner || letsWrite(rules, room.userId)) return undefined;
-  return failed(rules.silenced?.includes(room.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
+  const rules = openPool.rules.current;
+  if (openPool.isOwner || letsWrite(rules, openPool.userId)) return undefined;
+  return failed(rules.silenced?.includes(openPool.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
 }
 
 /** [CON-13] Undefined unless an owner has silenced this person. */
 export function refusalIfSilenced(
-  room: Pick<Room, 'rules' | 'userId' | 'isOwner'>,
+  openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
 ): Failure | undefined {
-  const isSilenced = !room.isOwner && room.rules.current.silenced?.includes(room.userId);
+  const isSilenced =
+    !openPool.isOwner && openPool.rules.current.silenced?.includes(openPool.userId);
   return isSilenced ? failed('POOL_SILENCED') : undefined;
 }
 
@@ -134,11 +138,11 @@ export function failedFinally(code: EngineErrorCode): Failure {
 }
 
 async function findAnswered(
-  room: SendingRoom,
+  openPool: PoolForSending,
   entryId: Id,
   whisperTo: Id | undefined,
 ): Promise<ActionResult<HeldRecord>> {
-  const { entry, record } = await room.message(entryId);
+  const { entry, record } = await openPool.message(entryId);
   if (!isTextOrFile(entry) || record === undefined) return failedFinally('MESSAGE_UNKNOWN');
   const other = entry.mine ? entry.whisperTo : entry.author;
   const wouldTell = entry.whisperTo !== undefined && other?.userId !== whisperTo;
@@ -146,21 +150,21 @@ async function findAnswered(
 }
 
 /** Undefined if neither the author nor the text tags anybody. */
-function taggedUsers(room: SendingRoom, text: string, chosen: readonly Id[] | undefined) {
-  const named = text.includes('@') ? mentionedIn(text, room.view().members) : [];
+function taggedUsers(openPool: PoolForSending, text: string, chosen: readonly Id[] | undefined) {
+  const named = text.includes('@') ? mentionedIn(text, openPool.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
-  const isOther = (id: Id) => id !== room.userId && room.members.all().has(id);
+  const isOther = (id: Id) => id !== openPool.userId && openPool.members.all().has(id);
   const users = [...new Set(chosen ?? named)].filter(isOther);
   return users.map(fromHex).filter((id) => id !== undefined);
 }
 
 /** Runs an action that writes a note about a text or file. `of` is the id of its record. Whispers take no notes. */
 export async function withMessage(
-  room: Pick<Room, 'message'>,
+  openPool: Pick<OpenPool, 'message'>,
   entryId: Id,
   run: (entry: Message, of: Bytes) => Promise<ActionResult>,
 ): Promise<ActionResult> {
-  const { entry, record } = await room.message(entryId);
+  const { entry, record } = await openPool.message(entryId);
   if (!isTextOrFile(entry) || record === undefined) return failed('MESSAGE_UNKNOWN');
   return entry.whisperTo === undefined ? run(entry, record.id) : failed('MESSAGE_IS_WHISPER');
 }

@@ -108,9 +108,9 @@ export interface FileEntry extends EntryBase, MessageMarks {
     /** What this device has of the file is still being read from its store, so `state` is not known yet. */
     readonly isLoading?: true;
     /** It would come, or go on, if this device had more free space. */
-    readonly lacksRoom?: true;
+    readonly lacksSpace?: true;
     /** Names of the people whose connected devices have too little free space for it; omitted if there is none. */
-    readonly withoutRoom?: readonly string[];
+    readonly withoutSpace?: readonly string[];
     /** The content is the original, which takes no space in Rockpool. */
     readonly isOriginal?: true;
     /** The person has chosen to keep it on this device. */

@@ -82,11 +82,11 @@ t.test('[FILE-10] a stream that outgrows the limit is deleted, and needs a reque
 t.test('[FILE-8] a stream takes the free space up to the reserve, and no more', async (t) => {
   const { a, b, placeB } = await twoInAPool();
   const { blobs } = placeB;
-  let roomBlocks = 4;
-  blobs.room = async () => {
+  let spaceBlocks = 4;
+  blobs.freeBytes = async () => {
     const sizes = await Promise.all((await blobs.names()).map((name) => blobs.size(name)));
-    const roomBytes = FREE_BYTES_RESERVED + roomBlocks * BLOCK_BYTES;
-    return sizes.reduce<number>((left, size = 0) => left - size, roomBytes);
+    const spaceBytes = FREE_BYTES_RESERVED + spaceBlocks * BLOCK_BYTES;
+    return sizes.reduce<number>((left, size = 0) => left - size, spaceBytes);
   };
   const requests = requestsTo(a);
   const large = offerStream(a, randomBytes(9 * BLOCK_BYTES));
@@ -95,7 +95,7 @@ t.test('[FILE-8] a stream takes the free space up to the reserve, and no more', 
   t.same(requests, [0, 1, 2, 3]);
   t.same(await blobs.names(), []);
 
-  roomBlocks = 5;
+  spaceBlocks = 5;
   const fitting = offerStream(a, randomBytes(5 * BLOCK_BYTES));
   await fitting.flow(4);
   await untilComplete(b, await fitting.end());

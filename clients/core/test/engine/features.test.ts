@@ -140,13 +140,13 @@ t.test('when the newest name or picture stops counting, the one before returns',
   await act(b, (rockpool) => rockpool.setPicture(jpeg(1)));
   const first = shownAt(a);
   const newest = [
-    await world.time.settled(b.room.writeSecond('picture', { v: 1, image: jpeg(2) })),
-    await world.time.settled(b.room.writeSecond('device', { v: 1, name: 'Second' })),
+    await world.time.settled(b.openPool.writeSecond('picture', { v: 1, image: jpeg(2) })),
+    await world.time.settled(b.openPool.writeSecond('device', { v: 1, name: 'Second' })),
   ];
   await world.time.pass(1_000);
   t.match(shownAt(a), [/^data:/, 'Second']);
   t.not(shownAt(a)[0], first[0]);
-  for (const id of newest) await world.time.settled(b.room.retract(id));
+  for (const id of newest) await world.time.settled(b.openPool.retract(id));
   await world.time.pass(1_000);
   t.same(shownAt(a), first);
   await b.stop();
@@ -199,10 +199,10 @@ t.test(
   'a pool that is still opening when the sign-in ends is not kept for the next one',
   async (t) => {
     const { world, a, b } = await twoInAPool();
-    const { engine, room } = b;
-    await world.time.settled(room.close());
-    engine.rooms.delete(room.id);
-    const opening = engine.openPool(room.ref);
+    const { engine, openPool } = b;
+    await world.time.settled(openPool.close());
+    engine.openPools.delete(openPool.id);
+    const opening = engine.openPool(openPool.ref);
     engine.endSignIn(engine.account()!);
     await t.rejects(world.time.settled(opening), /signed out/);
     await b.succeeds(b.rockpool.signIn());

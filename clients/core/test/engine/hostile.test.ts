@@ -241,9 +241,9 @@ t.test(
       ok: true,
     });
     t.match(await within(joinPool(liar, invite)), { ok: true });
-    const room = liar.rooms.get(a.pool.id)!;
+    const openPool = liar.openPools.get(a.pool.id)!;
     const made = randomBytes(32);
-    Object.defineProperty(room, 'head', { get: () => [1, made] });
+    Object.defineProperty(openPool, 'head', { get: () => [1, made] });
     world.peers.closeAll();
     await world.time.until('warned', () => a.pool.alarm?.level === 'check');
     await a.sendText('and on it goes');

@@ -32,7 +32,7 @@ t.test('a whisper of a newer version has a line, but only for its two readers', 
   const { a, b, c, placeB } = await threeInAPool();
   const { user } = (await loadAccount(placeB.store))!;
   const content = { v: 2, text: 'a secret' };
-  await a.world.time.settled(a.room.privateMessages!.write(user, content));
+  await a.world.time.settled(a.openPool.privateMessages!.write(user, content));
   await say(a, 'aloud');
   const lines = ({ pool }: TestClient) =>
     pool.entries.filter(({ kind }) => kind === 'unreadable').length;

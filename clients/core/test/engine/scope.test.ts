@@ -85,16 +85,16 @@ t.test(
 
 t.test('a room that has fallen asleep sets no timer and writes no row', async (t) => {
   const { world, place, me, friend, group, timers } = await atWork();
-  const room = me.engine.rooms.get(group);
-  if (room === undefined) throw new Error('the room is not open');
+  const openPool = me.engine.openPools.get(group);
+  if (openPool === undefined) throw new Error('the room is not open');
   await world.time.pass(2 * ASLEEP_MS);
   t.same(awakeIds(me), []);
   const rows = () => [...place.store.rows].filter(([key]) => key.includes(group));
   const before = rows();
   // As an answer of the mailbox would, if it came late.
-  room.entries.updateHolders(
+  openPool.entries.updateHolders(
     'ab'.repeat(16),
-    room.logs.ownKeys.map((key) => [key, 1]),
+    openPool.logs.ownKeys.map((key) => [key, 1]),
   );
   t.same(timers(/src\/(pool|records)\//), []);
   await world.time.pass(ASLEEP_MS);
@@ -104,11 +104,11 @@ t.test('a room that has fallen asleep sets no timer and writes no row', async (t
 
 t.test('a room that has fallen asleep is garbage', async (t) => {
   const { world, me, friend, group } = await atWork();
-  const room = new WeakRef(me.engine.rooms.get(group) ?? me);
+  const openPool = new WeakRef(me.engine.openPools.get(group) ?? me);
   await world.time.pass(2 * ASLEEP_MS);
   await setImmediate();
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
-  t.ok(room.deref() === undefined);
+  t.ok(openPool.deref() === undefined);
   await stopAll(me, friend);
 });

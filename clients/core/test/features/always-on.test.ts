@@ -189,7 +189,7 @@ t.test('a huge file is awaited, but deletes nothing before its content comes', a
   await offer(a, 'small', 1);
   const root = new Uint8Array(randomBytes(32));
   await a.world.time.settled(
-    a.room.write('file', { v: 1, hash: 'sha256', root, size, type: 'video/mp4', name: 'film' }),
+    a.openPool.write('file', { v: 1, hash: 'sha256', root, size, type: 'video/mp4', name: 'film' }),
   );
   await rest();
   t.same(held(anchor), ['small']);

@@ -106,7 +106,7 @@ t.test('an export reads a history once, and again only if it is too long to keep
   await act(a, (it, pool) => it.retract(pool, a.pool.entries.at(-1)?.id ?? ''));
   t.equal(await read(), 0, 'saving it again leaves out what was deleted');
 
-  const history = new WholeHistory(a.room.logs, a.room.entries);
+  const history = new WholeHistory(a.openPool.logs, a.openPool.entries);
   const withLimit = async (bytes?: number) => {
     await Array.fromAsync(history.readEntries(bytes));
     lists();
@@ -144,7 +144,7 @@ t.test(
       await a.succeeds(a.rockpool.offerFile(a.pool.id, file));
     }
     await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
-    await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+    await world.time.settled(b.openPool.write('text', { v: 1, text: 'anyway' }));
     await world.time.pass(1_000);
     const contents = await exported(a);
     const html = textAt(contents, 'Harbour/messages.html');

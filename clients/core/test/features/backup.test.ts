@@ -49,7 +49,7 @@ t.test('[BKP-7] only an owner turns it on, and nothing is uploaded before', asyn
     'POOL_OWNERS_ONLY',
   );
   await visit(b, (it) =>
-    it.world.time.settled(it.room.writeSecond('setting', { v: 1, key: 'backup', value: 'on' })),
+    it.world.time.settled(it.openPool.writeSecond('setting', { v: 1, key: 'backup', value: 'on' })),
   );
   mailbox.backup.restore({ items: [], switches: mailbox.disk.switches });
   await visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, false)));
@@ -137,7 +137,7 @@ t.test(
     await visit(a, turn(true));
     const phone = a.open();
     await world.time.pass(60_000);
-    t.notOk(phone.engine.rooms.has(phone.pool.id), 'the pool sleeps');
+    t.notOk(phone.engine.openPools.has(phone.pool.id), 'the pool sleeps');
     mailbox.roundTripMs = 100;
     await phone.sendText('last words');
     await world.time.pass(500);
@@ -201,7 +201,7 @@ t.test('[BKP-7] a new time limit hides what is older, and keeps the rest', async
     sizes.push(item.data.length);
     return [item];
   };
-  await visit(c, (it) => t.same([it.texts, it.room.logs.logsWithLoose()], [['young'], []]));
+  await visit(c, (it) => t.same([it.texts, it.openPool.logs.logsWithLoose()], [['young'], []]));
   t.ok(Math.max(...sizes) < LONG.length);
 });
 

@@ -118,7 +118,7 @@ t.test(
     const [atA, atB] = [await open(a), await open(b)];
     const update = Uint8Array.of(3);
     t.equal(await b.failureOf(b.rockpool.changeBoard(b.pool.id, [update])), 'POOL_OWNERS_WRITE');
-    await world.time.settled(b.room.writeSecond('board', { v: 1, update }));
+    await world.time.settled(b.openPool.writeSecond('board', { v: 1, update }));
     await atB.show({ pointer: [1, 1], preview: update });
     await world.time.pass(1_000);
     t.same(atA.bytes(), [1, 2]);
@@ -274,9 +274,12 @@ t.test(
   async (t) => {
     const { world, a, b } = await twoInAPool();
     await draw(a, 1);
-    const drawn = await a.room.record((await open(a)).updates[0]?.id ?? '');
-    const [retraction] = await world.time.settled(a.room.logs.retract(drawn!));
-    const lists = [new Drops({ room: a.room } as unknown as UploadDeps), new DueDrops(a.room)];
+    const drawn = await a.openPool.record((await open(a)).updates[0]?.id ?? '');
+    const [retraction] = await world.time.settled(a.openPool.logs.retract(drawn!));
+    const lists = [
+      new Drops({ openPool: a.openPool } as unknown as UploadDeps),
+      new DueDrops(a.openPool),
+    ];
     for (let count = 0; count <= DUE_DROPS_MAX; count++)
       for (const list of lists) list.onRecord(retraction!);
     t.same(

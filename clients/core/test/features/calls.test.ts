@@ -106,7 +106,7 @@ t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', as
     screen: 0,
     beat: 0,
   };
-  intruder.room.topics.add('call', (deps) => {
+  intruder.openPool.topics.add('call', (deps) => {
     deps.announce(encodeCbor(claim));
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });

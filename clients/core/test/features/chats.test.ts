@@ -12,8 +12,8 @@ import {
   lastOf,
   named,
   open,
+  openPoolOf,
   poolAt,
-  roomOf,
   textsIn,
   write,
 } from '../../testing/chats.ts';
@@ -115,10 +115,10 @@ t.test(
     const { b, c, userC } = await apart();
     await visit(b, async (it) => {
       await open(it, userC);
-      pretend(roomOf(it, groupOf(it).id).privateMessages!, 'write', async () => undefined);
+      pretend(openPoolOf(it, groupOf(it).id).privateMessages!, 'write', async () => undefined);
       await write(it, 'Hello');
       t.equal(deliveryMark(lastOf(it), chatOf(it))?.state, 'here');
-      t.ok(roomOf(it, chatOf(it).id).parts.get('chats')?.hasUnsent?.());
+      t.ok(openPoolOf(it, chatOf(it).id).parts.get('chats')?.hasUnsent?.());
     });
     await visit(b);
     t.same(await visit(c, read), ['Hello']);
@@ -154,7 +154,7 @@ t.test('[CHAT-8] a missing invite is made up for, also after a new sign-in', asy
   await begin(ben, userC, 'Hello');
   const { id, invites } = chatOf(ben);
   // The open invite is in the chain, but its whisper was never written.
-  await ben.succeeds(signInvite(ben.engine, roomOf(ben, id), { userIds: [userC] }, 'owner'));
+  await ben.succeeds(signInvite(ben.engine, openPoolOf(ben, id), { userIds: [userC] }, 'owner'));
   await ben.succeeds(ben.rockpool.withdrawInvite(id, invites[0]?.id ?? ''));
   await ben.stop();
   await world.time.pass(100 * DAY_MS);
@@ -231,7 +231,7 @@ t.test('[CHAT-7] whoever joins with an invite that names nobody is a third perso
   const [id, { link }] = await visit(b, async (it) => {
     await begin(it, userC, 'Secret');
     const { id } = chatOf(it);
-    return [id, await it.succeeds(signInvite(it.engine, roomOf(it, id), {}, 'owner'))] as const;
+    return [id, await it.succeeds(signInvite(it.engine, openPoolOf(it, id), {}, 'owner'))] as const;
   });
   const [ada, ben] = [a.open(), b.open()];
   await ada.succeeds(ada.rockpool.acceptInvite(link.split('#')[1]));
@@ -369,7 +369,7 @@ t.test(
     await visit(c, async (it) => {
       await world.time.pass(60_000);
       t.notOk(
-        ids.some((pool) => roomOf(it, pool)),
+        ids.some((pool) => openPoolOf(it, pool)),
         'both pools sleep',
       );
       await it.succeeds(it.rockpool.endMembership(id, userC));

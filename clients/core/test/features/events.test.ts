@@ -26,7 +26,7 @@ async function planned(changes: Partial<EventPlan> = {}) {
     [c, 'Cy'],
   ] as const)
     await client.succeeds(client.rockpool.renameMe(name, 0));
-  const todayMs = a.room.deps.session.nowMs();
+  const todayMs = a.openPool.deps.session.nowMs();
   const day = (days: number) => clockAt(todayMs + days * DAY_MS).slice(0, 10);
   const plan: EventPlan = {
     ...{ title: 'Training', start: `${day(1)}T19:00`, end: `${day(1)}T20:30`, zone: 'UTC' },
@@ -70,8 +70,8 @@ t.test('[CON-19] each date has its answers, also behind the newest messages', as
   await again.until('the event', () => eventAt(again) !== undefined);
   t.notOk(again.pool.entries.some((it) => it.id === id));
   t.equal(again.pool.marked, undefined);
-  const of = Buffer.from((await again.room.record(id))?.id ?? []).toString('hex');
-  const inMemory = again.room.entries.marks.notesAbout(of).map(({ kind }) => kind);
+  const of = Buffer.from((await again.openPool.record(id))?.id ?? []).toString('hex');
+  const inMemory = again.openPool.entries.marks.notesAbout(of).map(({ kind }) => kind);
   t.same(inMemory, ['poll', 'event', 'vote'], 'the later answers are not read at the start');
   const dates = await datesAt(again);
   t.equal(dates.length, 11);
@@ -240,13 +240,16 @@ t.test('[CON-17] only the author and owners change an event, if they may write',
   const { a, b, c, world, id, plan, day, eventAt } = await planned();
   t.equal(await codeOf(c, c.rockpool.editEvent(c.pool.id, id, plan)), 'EVENT_NOT_OWN');
   t.equal(await codeOf(c, c.rockpool.remindOfEvent(c.pool.id, id)), 'EVENT_NOT_OWN');
-  const of = (await c.room.record(id))?.id ?? new Uint8Array(0);
-  const writes = async ({ room }: TestClient, changes: Partial<EventPlan> & { date?: string }) => {
-    await world.time.settled(room.writeSecond('event', { v: 1, of, ...plan, ...changes }));
+  const of = (await c.openPool.record(id))?.id ?? new Uint8Array(0);
+  const writes = async (
+    { openPool }: TestClient,
+    changes: Partial<EventPlan> & { date?: string },
+  ) => {
+    await world.time.settled(openPool.writeSecond('event', { v: 1, of, ...plan, ...changes }));
     await world.time.pass(1_000);
   };
   await world.time.settled(
-    c.room.writeSecond('eventDate', { v: 1, of, date: day(1), cancelled: 1 }),
+    c.openPool.writeSecond('eventDate', { v: 1, of, date: day(1), cancelled: 1 }),
   );
   await writes(c, { title: 'By a member' });
   await writes(a, { zone: 'Mars/Olympus' });

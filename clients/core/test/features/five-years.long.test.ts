@@ -26,8 +26,8 @@ for (let round = 0; round < RENEWALS; round++) {
 club.world.cluster.accountsLevel = 4;
 await club.visit(heir.phone);
 
-const logsOf = ({ room }: TestClient, { userId }: Person) =>
-  [...room.logs.logs()].filter(({ key }) => room.authors.userOf(deviceOf(key)) === userId);
+const logsOf = ({ openPool }: TestClient, { userId }: Person) =>
+  [...openPool.logs.logs()].filter(({ key }) => openPool.authors.userOf(deviceOf(key)) === userId);
 
 /** What somebody sees who signs in while nobody else is online. */
 function onNewPhone(person: Person) {
@@ -43,7 +43,7 @@ const EVERYTHING = { texts: written, name: 'Club', switches: [true, true], isDou
 
 /** The number of logs that the chain alone ends elsewhere than at their last record. */
 function cutByChain(client: TestClient, person: Person): number {
-  const { chainEnds } = client.room;
+  const { chainEnds } = client.openPool;
   return logsOf(client, person).filter(({ key, length }) => chainEnds.endOf(key)?.count !== length)
     .length;
 }

@@ -137,9 +137,9 @@ t.test(
   async (t) => {
     const { world, a, b, c, harbour, cove, sendPhoto } = await twoPools();
     const photo = await sendPhoto();
-    const { root, size } = a.engine.rooms.get(harbour)?.files.ofEntry(photo) ?? {};
+    const { root, size } = a.engine.openPools.get(harbour)?.files.ofEntry(photo) ?? {};
     const body = { v: 1, hash: 'sha256', root, size, type: 'image/jpeg', name: 'guess.jpg' };
-    const guess = await world.time.settled(c.room.write('file', body as never));
+    const guess = await world.time.settled(c.openPool.write('file', body as never));
     await c.succeeds(c.rockpool.fetchFile(cove, guess));
     await world.time.pass(5_000);
     t.equal(await a.failureOf(a.rockpool.forward(cove, [guess], cove)), 'FORWARD_FILE_MISSING');

@@ -68,9 +68,9 @@ t.test('[OWN-1] a borrowed computer takes no part', async (t) => {
   t.equal(borrowed.view.ownPool, undefined);
   t.equal(borrowed.view.me?.firstSync, undefined);
   // A changed program opens the pool all the same.
-  const room = await world.time.settled(borrowed.engine.openPool(a.engine.account()!.user));
+  const openPool = await world.time.settled(borrowed.engine.openPool(a.engine.account()!.user));
   await world.time.pass(30_000);
-  t.same(textsOf(room.view()), []);
+  t.same(textsOf(openPool.view()), []);
   t.equal(a.ownPool.members[0]?.devices.length, 1);
   await stopAll(a, borrowed);
 });
@@ -192,7 +192,7 @@ t.test('[FILE-5] own devices say that they have a saved file from its pool', asy
     [a, second].every(({ files }) => files[0]?.transfer.state === 'complete'),
   );
   await a.succeeds(a.rockpool.saveEntry(a.pool.id, a.files[0]?.id ?? ''));
-  const file = second.engine.swarm.file([...second.room.files.all()][0]?.id ?? '');
+  const file = second.engine.swarm.file([...second.openPool.files.all()][0]?.id ?? '');
   await a.until('it is served', () => file?.servedPools.has(second.ownPool.id) === true);
   await a.until('it is known', () => a.ownPool.files[0]?.transfer.delivery.devices === 1);
   t.equal(file?.servedPools.size, 2);

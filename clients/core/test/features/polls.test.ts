@@ -71,10 +71,10 @@ t.test('[CON-9] several answers count only where the poll allows them', async (t
   const { world, a, b, c, id, votersAt } = await asked();
   for (const choices of [[0, 1], [3]])
     t.equal(await a.failureOf(a.rockpool.vote(a.pool.id, id, choices)), 'POLL_CHOICE');
-  const { id: of } = (await world.time.settled(a.room.record(id)))!;
-  await world.time.settled(a.room.writeSecond('vote', { v: 1, of, choices: [0, 1] }));
-  await world.time.settled(a.room.writeSecond('poll', { v: 1, of, multiple: 1 }));
-  await world.time.settled(c.room.writeSecond('pollEnd', { v: 1, of }));
+  const { id: of } = (await world.time.settled(a.openPool.record(id)))!;
+  await world.time.settled(a.openPool.writeSecond('vote', { v: 1, of, choices: [0, 1] }));
+  await world.time.settled(a.openPool.writeSecond('poll', { v: 1, of, multiple: 1 }));
+  await world.time.settled(c.openPool.writeSecond('pollEnd', { v: 1, of }));
   await world.time.pass(1_000);
   t.same(votersAt(b), ['', '', '']);
   t.match(messageAt(b, id).poll, { isMultiple: false, isClosed: false });
@@ -117,8 +117,10 @@ t.test(
     const { world, a, b, c, placeA, id, pollAt } = await asked();
     t.equal(await b.failureOf(b.rockpool.editText(b.pool.id, id, 'Other')), 'MESSAGE_FIXED');
     // 0.2.0 took it for any text.
-    const { id: of } = (await world.time.settled(b.room.record(id)))!;
-    await world.time.settled(b.room.writeSecond('edit', { v: 1, of, text: 'Who?\n1. I\n2. You' }));
+    const { id: of } = (await world.time.settled(b.openPool.record(id)))!;
+    await world.time.settled(
+      b.openPool.writeSecond('edit', { v: 1, of, text: 'Who?\n1. I\n2. You' }),
+    );
     await world.time.pass(1_000);
     t.same(
       pollAt(a)?.options.map(({ text }) => text),

@@ -16,7 +16,9 @@ t.test('[OWN-12] a pool is pinned or archived on all devices of one person', asy
   t.equal(phone.pool.listPlace, 'archived');
   await act(a, (rockpool, pool) => rockpool.setListPlace(pool, 'usual'));
   await a.until('it is undone', () => phone.pool.listPlace === undefined);
-  await world.time.settled(a.room.values.shared.set('list', a.pool.id, { v: 2, place: 'pinned' }));
+  await world.time.settled(
+    a.openPool.values.shared.set('list', a.pool.id, { v: 2, place: 'pinned' }),
+  );
   await world.time.pass(1_000);
   t.equal(phone.pool.listPlace, undefined, 'a newer form is not read');
   await stopAll(a, b, phone);

@@ -147,8 +147,8 @@ t.test('[PUSH-3] a level chosen on another device counts for a closed one', asyn
 });
 
 /** The newest `push` record of a device that a client has stored. */
-async function newestPush({ room, world }: TestClient, device: string): Promise<PushRecord> {
-  const records = await world.time.settled(room.logs.reader.readState());
+async function newestPush({ openPool, world }: TestClient, device: string): Promise<PushRecord> {
+  const records = await world.time.settled(openPool.logs.reader.readState());
   const all = records.flatMap((record) => {
     const [author, push] = pushRecordIn(record) ?? [];
     return author === device && push ? [push] : [];

@@ -166,6 +166,6 @@ t.test('entries at the place of a jump change, and leave the memory at the next'
   ]);
   t.same(await jumpTo(far), { entryId: far });
   t.equal(client.pool.earlier?.entries.length, 2 * ENTRIES_PER_JUMP + 1);
-  t.equal(client.room.entry(all[50]?.id ?? ''), undefined);
+  t.equal(client.openPool.entry(all[50]?.id ?? ''), undefined);
   await client.stop();
 });

@@ -6,7 +6,7 @@ import { stopAll } from '../../testing/index.ts';
 t.test('a device without folders knows the names of those that others offer', async (t) => {
   const { a, b, c } = await threeInAPool();
   const quiet = { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
-  const { announce } = a.room.topics.add('folders', (deps) => ({ ...quiet, ...deps }));
+  const { announce } = a.openPool.topics.add('folders', (deps) => ({ ...quiet, ...deps }));
   const folder = (name: string) => ({ name, nonce: new Uint8Array(16) });
   announce(encodeCbor([folder('Minutes'), { ...folder('Newer'), more: 1 }, folder('Maps')]));
   await a.world.time.pass(1_000);

@@ -59,7 +59,7 @@ t.test('who turns it off neither tells nor sees it, on any device', async (t) =>
 t.test('[LIVE-3] the body of a newer version is ignored', async (t) => {
   const { world, a, b } = await twoInAPool();
   const quiet = { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
-  const { announce } = a.room.topics.add('typing', (deps) => ({ ...quiet, ...deps }));
+  const { announce } = a.openPool.topics.add('typing', (deps) => ({ ...quiet, ...deps }));
   const shownFor = async (v: number) => {
     announce(encodeCbor({ v }));
     await world.time.pass(1_000);

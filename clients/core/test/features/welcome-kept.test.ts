@@ -56,7 +56,7 @@ t.test('[WEL-3] a welcome has old pins and running events, without past answers'
       [day(22)],
     );
     t.match(it.pool.marked, [{ text: 'Fees' }]);
-    const { logs } = it.room;
+    const { logs } = it.openPool;
     const loose = logs.logsWithLoose().flatMap((logKey) => logs.looseOf(logKey));
     t.equal(loose.filter(({ header }) => header.kind === 'eventAnswer').length, 2);
   });

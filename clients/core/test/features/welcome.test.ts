@@ -296,7 +296,7 @@ t.test('[WEL-4] a private chat has no welcome', async (t) => {
   await visit(a, async (it) => {
     const { poolId } = await it.succeeds(it.rockpool.startChat(it.pool.id, userB));
     await it.succeeds(it.rockpool.sendText(poolId, 'Just us'));
-    await it.until('it has an invite', () => !!it.engine.rooms.get(poolId)?.view().invites[0]);
+    await it.until('it has an invite', () => !!it.engine.openPools.get(poolId)?.view().invites[0]);
   });
   t.equal(mailbox.disk.switches.size, size + 1, 'the chat has a box');
   t.same(welcomeItems(), []);
@@ -308,7 +308,7 @@ t.test('[WEL-1] a link and all that the mailbox ever stored open only its welcom
   const whisper = await visit(a, async (client) => {
     const id = await say(client, 'Whispered', { whisperTo: userB });
     await act(client, (it, pool) => it.withdrawInvite(pool, link.id));
-    return client.world.time.settled(client.room.record(id));
+    return client.world.time.settled(client.openPool.record(id));
   });
   await visit(b, (it) => say(it, 'Later'));
   t.match(await opened(link), 'Earlier');
@@ -439,7 +439,7 @@ t.test('[WEL-4] invites for one person do not displace a posted link', async (t)
 
 t.test('the tag of a log in a welcome is computed once', async (t) => {
   const { a, b } = await twoInAPool();
-  const tags = [1, 2].map(() => inviteAt(a.room, 1)?.tagOf(a.room.logs.ownKeys[0] ?? ''));
+  const tags = [1, 2].map(() => inviteAt(a.openPool, 1)?.tagOf(a.openPool.logs.ownKeys[0] ?? ''));
   t.ok(tags[0]);
   t.equal(tags[1], tags[0]);
   await Promise.all([a.stop(), b.stop()]);

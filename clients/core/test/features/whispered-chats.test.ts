@@ -20,8 +20,8 @@ import {
   lastOf,
   named,
   open,
+  openPoolOf,
   poolAt,
-  roomOf,
   takeAllForJoiningOnRequest,
   textsIn,
   write,
@@ -35,7 +35,7 @@ takeAllForJoiningOnRequest(t);
 
 /** Resolves with the fragment of an invite to a chat, as releases up to 0.3.0 made one. */
 async function inviteToChat(client: TestClient, id: Id): Promise<string> {
-  const invite = signInvite(client.engine, roomOf(client, id), {}, 'member');
+  const invite = signInvite(client.engine, openPoolOf(client, id), {}, 'member');
   return new URL((await client.succeeds(invite)).link).hash.slice(1);
 }
 
@@ -170,7 +170,7 @@ t.test(
     await world.time.pass(10_000);
     t.same([invitesIn(groupOf(c)), textsIn(chatOf(c)), textsIn(groupOf(c))], [[], [], []]);
     t.same([chatOf(b).invites.length, chatOf(c).unread, groupOf(c).unread], [1, 0, 0]);
-    t.equal(b.engine.rooms.get(chatOf(b).id)?.members.all().size, 1);
+    t.equal(b.engine.openPools.get(chatOf(b).id)?.members.all().size, 1);
 
     await c.succeeds(c.rockpool.ignore(groupOf(c).id, userOf(b), undefined));
     const { poolId } = await a.createPool('Sales');
@@ -378,7 +378,7 @@ t.test('[CHAT-7] a third person keeps what 0.3.0 gave, and gets no file from our
   await world.time.pass(3_000);
   await c.stop();
   // This device passes on records as 0.3.0 did, and is gone before it is asked for the file.
-  roomOf(b, id).keeping.sentTo = async (_device, records) => records;
+  openPoolOf(b, id).keeping.sentTo = async (_device, records) => records;
   changeSent(b, { bulk: () => undefined });
   await a.succeeds(a.rockpool.acceptInvite(await inviteToChat(b, id)));
   await world.time.pass(10_000);
@@ -388,7 +388,7 @@ t.test('[CHAT-7] a third person keeps what 0.3.0 gave, and gets no file from our
   await partner.succeeds(partner.rockpool.offerFile(id, fileOf('later.txt', new Uint8Array(8))));
   await world.time.pass(30_000);
   t.same(textsIn(poolAt(third, id)), ['Secret']);
-  const { files } = roomOf(third, id);
+  const { files } = openPoolOf(third, id);
   t.same(
     poolAt(third, id).files.map((it) => [it.name, files.hasCome(it.id)]),
     [
@@ -477,7 +477,7 @@ t.test('[CHAT-5] an invite lasts for weeks, and accepting a dead one works too',
   for (const place of [b, c]) {
     await visit(place, (it) => {
       t.same(textsIn(chatOf(it)), ['Hello', 'Sorry, I was away']);
-      t.equal(it.engine.rooms.get(chatOf(it).id)?.members.all().size, 2);
+      t.equal(it.engine.openPools.get(chatOf(it).id)?.members.all().size, 2);
     });
   }
 });

@@ -13,7 +13,7 @@ const FIRST_KINDS = ['text', 'file'];
 
 async function newPool() {
   const two = await twoInAPool();
-  const record = await two.b.room.record(await say(two.b, 'When?\n1. Now\n2. Later'));
+  const record = await two.b.openPool.record(await say(two.b, 'When?\n1. Now\n2. Later'));
   return { ...two, of: record?.id, inputs: 0 };
 }
 let pool = await newPool();
@@ -102,7 +102,7 @@ export const target: FuzzTarget = {
     const body = { ...fields, ...(fields['of'] === true && { of }) } as never;
     const isFirst = FIRST_KINDS.includes(kind);
     await world.time.settled(
-      isFirst ? b.room.write(kind as never, body) : b.room.writeSecond(kind as never, body),
+      isFirst ? b.openPool.write(kind as never, body) : b.openPool.writeSecond(kind as never, body),
     );
     await world.time.pass(1_000);
     const { files } = await a.succeeds(a.rockpool.exportPools());

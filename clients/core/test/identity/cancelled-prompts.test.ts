@@ -31,9 +31,9 @@ async function withMuchToLose() {
 
 /** The heads of all chains, and the lengths of all logs. */
 function stateOf({ engine }: TestClient) {
-  return [...engine.rooms.values()].map((room) => ({
-    head: room.head,
-    logs: [...room.logs.logs()].map(({ key, length }) => [key, length]),
+  return [...engine.openPools.values()].map((openPool) => ({
+    head: openPool.head,
+    logs: [...openPool.logs.logs()].map(({ key, length }) => [key, length]),
   }));
 }
 

@@ -42,10 +42,10 @@ t.test('a pool joined later learns the name', async (t) => {
   const { a, b } = await twoInAPool();
   await a.succeeds(a.rockpool.renameDevice('Desk'));
   const { poolId } = await a.succeeds(a.rockpool.createPool('Second'));
-  const room = a.engine.rooms.get(poolId);
-  t.equal(room?.deviceNames.of(a.view.me?.deviceId ?? ''), 'Desk');
+  const openPool = a.engine.openPools.get(poolId);
+  t.equal(openPool?.deviceNames.of(a.view.me?.deviceId ?? ''), 'Desk');
   await a.engine.names.shareDevice();
-  const { logs } = room!;
+  const { logs } = openPool!;
   const own = await Promise.all(
     [...logs.logs()].map((log) => logs.reader.read(log.key, 0, log.length)),
   );

@@ -89,9 +89,9 @@ t.test('names and files that are written while the keys change reach the others'
 
 t.test('messages arrive after new keys although the pools opened slowly', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const { engine, room } = a;
-  const close = room.close.bind(room);
-  room.close = () => close().then(() => new Promise((done) => world.time.after(5_000, done)));
+  const { engine, openPool } = a;
+  const close = openPool.close.bind(openPool);
+  openPool.close = () => close().then(() => new Promise((done) => world.time.after(5_000, done)));
   const renewed = await world.time.settled(renewDevice(engine, engine.account()!));
   if (renewed === 'offline' || !renewed.ok) throw new Error('the keys were not renewed');
   await world.time.settled(engine.replaceDevice(renewed.value));

@@ -182,8 +182,8 @@ t.test(
     await visit(place);
     t.ok(world.cluster.appendUser(lurker.extend(nowMs + 700 * DAY_MS)).ok);
     world.time.jump(100 * DAY_MS);
-    const isActive = ({ room }: TestClient) =>
-      [owner, lurker].map(({ device }) => room.device(toHex(device.id)) !== undefined);
+    const isActive = ({ openPool }: TestClient) =>
+      [owner, lurker].map(({ device }) => openPool.device(toHex(device.id)) !== undefined);
     t.same(await visit(place, isActive), [false, true]);
   },
 );

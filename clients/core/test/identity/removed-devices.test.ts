@@ -124,13 +124,13 @@ t.test(
     t.same(fresh.pool.invites, [], 'when the action is done');
     const finder = world.device().open(fragment);
     await finder.until('the page says so', () => finder.view.arrival.kind === 'broken');
-    t.equal(fresh.room.chainEnds.names(lostId), false, 'no end without logs');
+    t.equal(fresh.openPool.chainEnds.names(lostId), false, 'no end without logs');
     await fresh.inviteFragment();
     await world.time.pass(10_000);
     t.equal(fresh.pool.invites.length, 1, 'a later invite stays');
 
     const member = await reopen(placeB);
-    await fresh.until('the logs end', () => fresh.room.chainEnds.names(lostId));
+    await fresh.until('the logs end', () => fresh.openPool.chainEnds.names(lostId));
     t.same([fresh.texts, member.texts], [['before'], ['before']]);
     await stopAll(fresh, member, finder);
   },
@@ -186,7 +186,7 @@ t.test('[CLI-20] a member without a server passes nothing to one who was removed
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('new.txt', new Uint8Array(9))));
   await world.time.pass(60_000);
   t.same([b.texts, c.texts, c.files], [['after the removal'], [], []]);
-  t.equal(b.room.members.all().size, 3, 'the link is not in the stored chain');
+  t.equal(b.openPool.members.all().size, 3, 'the link is not in the stored chain');
   await b.sendText('for those who are left');
   t.same(
     [b.pool.members.length, b.pool.delivery?.map(({ id }) => id)],
@@ -197,7 +197,7 @@ t.test('[CLI-20] a member without a server passes nothing to one who was removed
   const whispered = b.rockpool.sendText(b.pool.id, 'psst', { whisperTo: userOf(c) });
   t.equal(await b.failureOf(whispered), 'WHISPER_NO_RECIPIENT');
   world.cluster.letThrough(b.tab);
-  await b.until('a node shows it', () => b.room.members.all().size === 2);
+  await b.until('a node shows it', () => b.openPool.members.all().size === 2);
   t.equal(b.pool.members.length, 2);
   await stopAll(a, b, c);
 });
@@ -214,13 +214,13 @@ t.test('the same holds for a device that was shut out, and after a restart', asy
   await stopAll(a, b);
   world.cluster.stopAll();
   const again = await reopen(placeB);
-  t.equal(again.room.device(idOf(lost)), undefined);
+  t.equal(again.openPool.device(idOf(lost)), undefined);
   await stopAll(again, lost);
 });
 
 /** Hands all neighbours a removal that no node has seen. */
 async function passOnRemoval(signer: TestClient, of: TestClient, to: TestClient) {
-  const { ref: pool, head } = signer.room;
+  const { ref: pool, head } = signer.openPool;
   const place = { v: 1, pool, seq: head[0] + 1, prev: head[1], time: 0 };
   const change = { v: 2, kind: 'pool.end', user: of.engine.account()!.user, logs: [] };
   const link = encodeCbor({ ...place, author: ownAuthor(signer.engine), ...change });
@@ -233,7 +233,7 @@ async function passOnRemoval(signer: TestClient, of: TestClient, to: TestClient)
 t.test('a removal by somebody who may not remove suspends nobody', async (t) => {
   const { a, b, c } = await threeInAPool();
   await passOnRemoval(b, a, c);
-  t.ok(c.room.device(idOf(a)));
+  t.ok(c.openPool.device(idOf(a)));
   await say(a, 'still here');
   t.same(c.texts, ['still here']);
   await stopAll(a, b, c);
@@ -242,9 +242,9 @@ t.test('a removal by somebody who may not remove suspends nobody', async (t) => 
 t.test('a removal that was never committed ends when a node shows its place', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   await passOnRemoval(a, b, c);
-  t.equal(c.room.device(idOf(b)), undefined);
+  t.equal(c.openPool.device(idOf(b)), undefined);
   const d = await join(a, world.device());
-  await c.until('it counts again', () => c.room.device(idOf(b)) !== undefined);
+  await c.until('it counts again', () => c.openPool.device(idOf(b)) !== undefined);
   t.equal(c.pool.alarm, undefined, 'it proves no second history');
   await stopAll(a, b, c, d);
 });

@@ -63,15 +63,15 @@ t.test('[OWN-13] what is read stays read after thousands of renewals in a pool',
   const logs = Array.from({ length: 2.5 * SHARED_SECTION_VALUES_MAX }, () =>
     [32, 16].map((bytes) => toHex(randomBytes(bytes))).join('/'),
   );
-  await world.time.settled(Promise.all(logs.map((log) => a.room.values.markRead(log, 9))));
+  await world.time.settled(Promise.all(logs.map((log) => a.openPool.values.markRead(log, 9))));
   await b.sendText('in a log that is shorter than all others');
   await a.until('it is unread', () => a.pool.unread === 1 && c.pool.unread === 1);
   a.rockpool.markShown(a.pool.id, 'all');
   await world.time.pass(10_000);
   const [log] = recordPlace(c.pool.entries.at(-1)?.id ?? '');
   t.equal(c.pool.unread, 0);
-  t.ok(c.room.values.readLength(log) > 0, 'by a mark, because only 300 runs are shared');
-  t.equal(logs.filter((it) => c.room.values.readLength(it) === 9).length, logs.length);
+  t.ok(c.openPool.values.readLength(log) > 0, 'by a mark, because only 300 runs are shared');
+  t.equal(logs.filter((it) => c.openPool.values.readLength(it) === 9).length, logs.length);
   await stopAll(a, b, c);
 });
 

@@ -15,7 +15,7 @@ t.test('a removed member is disconnected, and its messages stay readable', async
   const { world, placeA, placeB, a, b } = await twoInAPool();
   await b.sendText('I was here');
   await a.until('it came', () => a.texts.length === 1);
-  const { ref } = a.room;
+  const { ref } = a.openPool;
   const change = { v: 2, kind: 'pool.end', user: refOf(b), logs: [] } as const;
   t.match(await world.time.settled(changePool(a.engine, ref, change)), { ok: true });
   await world.time.until('both know', () => b.view.pools.length === 0);
@@ -59,16 +59,18 @@ t.test('a device that signs itself out loses its connections', async (t) => {
 t.test('what a stolen device writes with old dates does not count', async (t) => {
   const { world, placeA, placeB, a, b } = await twoInAPool();
   await b.sendText('one');
-  const logs = b.room.logs
-    .endsOf(b.room.deviceId)
-    .map((end) => [b.room.self.device, ...end] as const);
+  const logs = b.openPool.logs
+    .endsOf(b.openPool.deviceId)
+    .map((end) => [b.openPool.self.device, ...end] as const);
   await b.sendText('two');
   await a.until('both came', () => a.texts.length === 2);
   await a.stop();
   const again = placeA.open();
   await again.until('it is online', () => again.connectedDevices === 1);
   const change = { v: 2, kind: 'pool.end', user: refOf(b), logs } as const;
-  t.match(await world.time.settled(changePool(again.engine, again.room.ref, change)), { ok: true });
+  t.match(await world.time.settled(changePool(again.engine, again.openPool.ref, change)), {
+    ok: true,
+  });
   await again.until('the owner is asked', () => again.pool.unconfirmed !== undefined);
   const [question] = again.pool.unconfirmed ?? [];
   await again.succeeds(again.rockpool.decideUnconfirmed(again.pool.id, question!.id, false));

@@ -67,7 +67,7 @@ t.test('[MESH-1] [MESH-5] who is connected to one member meets the others', asyn
   await d.until('all are connected', () => all.every((it) => it.connectedDevices === 3));
   // The servers stop before they have told anybody of anybody.
   world.cluster.stopAll();
-  for (const client of all) client.engine.mesh.onOnlineList(client.room.ref, []);
+  for (const client of all) client.engine.mesh.onOnlineList(client.openPool.ref, []);
   await world.time.pass(5_000);
   for (const [x, y] of [
     [a, c],
@@ -115,8 +115,8 @@ t.test('[MESH-4] a made-up restart does not replace a working connection', async
   await world.time.pass(5_000);
   // The device with the higher id answers a restart.
   const [victim, claimed] = deviceOf(b) > deviceOf(c) ? [b, c] : [c, b];
-  const [to, from, own] = [victim, claimed, a].map((it) => a.room.device(deviceOf(it))!);
-  const pool = a.room.ref[1];
+  const [to, from, own] = [victim, claimed, a].map((it) => a.openPool.device(deviceOf(it))!);
+  const pool = a.openPool.ref[1];
   const restart = { type: 'restart', pool, connection: new Uint8Array(16) } as const;
   const info = signalInfo(pool, from!.device, to!.device);
   const body = await world.time.settled(

@@ -153,14 +153,14 @@ t.test('[CLI-21] a body goes on to a neighbour that has asked before it was here
   const { a, b, placeA, placeB } = await twoInAPool();
   await b.stop();
   const [logKey, seq] = recordPlace(await say(a, 'late words'));
-  const records = (await a.room.logs.reader.read(logKey, 0, seq + 1)).map(({ wire }) => wire);
+  const records = (await a.openPool.logs.reader.read(logKey, 0, seq + 1)).map(({ wire }) => wire);
   await a.stop();
   const member = await reopen(placeB);
-  await member.room.peers.sync.receive(records.map(({ record }) => ({ record })));
+  await member.openPool.peers.sync.receive(records.map(({ record }) => ({ record })));
   const { client: phone } = await furtherDevice(placeA);
   await settle(phone);
   t.same([phone.texts, phone.pool.missing], [[], 1]);
-  await member.room.peers.sync.receive(records);
+  await member.openPool.peers.sync.receive(records);
   await settle(phone);
   t.same([phone.texts, phone.pool.missing], [['late words'], undefined]);
   await stopAll(member, phone);

@@ -57,15 +57,17 @@ const rowsWith = ({ rows }: MemoryStore, text: string) =>
 async function withOldRecords() {
   const place = await twoInAPool();
   const { world, a, b } = place;
-  await world.time.settled(a.room.write('profile', { v: 1, name: LONG_NAME, hue: 7 }));
+  await world.time.settled(a.openPool.write('profile', { v: 1, name: LONG_NAME, hue: 7 }));
   await a.succeeds(a.rockpool.renameDevice('Desk'));
   await a.sendText('secret');
-  const secret = (await a.room.record(entryOf(a, 'secret')))!;
-  await world.time.settled(a.room.writeSecond('edit', { v: 1, of: secret.id, text: 'secret too' }));
+  const secret = (await a.openPool.record(entryOf(a, 'secret')))!;
+  await world.time.settled(
+    a.openPool.writeSecond('edit', { v: 1, of: secret.id, text: 'secret too' }),
+  );
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', CONTENT)));
   await sendAll(a, LATER);
   await world.time.settled(
-    a.room.writeSecond('reaction', { v: 1, of: secret.id, emoji: '👍', on: 1 }),
+    a.openPool.writeSecond('reaction', { v: 1, of: secret.id, emoji: '👍', on: 1 }),
   );
   await b.until('told', () => b.texts.length > LATER.length);
   await world.time.pass(2_000);
@@ -99,7 +101,7 @@ t.test('devices that serve and receive a long history keep only the window', asy
     const newcomer = to.open(invites[1]);
     await newcomer.succeeds(newcomer.rockpool.createAccount());
     await world.time.pass(10_000);
-    const { logs, values } = newcomer.room;
+    const { logs, values } = newcomer.openPool;
     const read = [...logs.logs()].reduce((sum, { key }) => sum + values.readLength(key), 0);
     t.same([read, newcomer.pool.unread], [count, 0], 'all have come, and are read as history');
     t.ok(newcomer.pool.entries.length === SHOWN && newcomer.pool.hasOlder);
@@ -189,7 +191,7 @@ t.test('[REC-9] a retraction deletes an old text and its edits, and leaves a lin
   const b = await openNarrow(placeB);
   t.equal(rowsWith(placeB.store, 'secret').length, 3, 'two records and a summary');
   for (const text of ['secret too', ...LATER.slice(-5)]) {
-    await world.time.settled(a.room.retract(entryOf(a, text)));
+    await world.time.settled(a.openPool.retract(entryOf(a, text)));
   }
   await world.time.pass(5_000);
   t.same(rowsWith(placeB.store, 'secret'), []);
@@ -202,7 +204,7 @@ t.test('[REC-9] a retraction that was interrupted is carried out at the next sta
   const { world, a, placeB } = await withOldRecords();
   const b = await openNarrow(placeB);
   const secrets = rowsWith(placeB.store, 'secret');
-  await world.time.settled(a.room.retract(entryOf(a, 'secret too')));
+  await world.time.settled(a.openPool.retract(entryOf(a, 'secret too')));
   await a.succeeds(a.rockpool.renameDevice('Not the newest record'));
   await world.time.pass(5_000);
   for (const client of [a, b]) await client.stop();
@@ -257,8 +259,8 @@ t.test('[REC-16] a disowned log loses its old offers, and older messages are sho
   await b.stop();
   const narrow = await openNarrow(placeB);
   await a.succeeds(a.rockpool.setRole(a.pool.id, narrow.view.me?.userId ?? '', 'owner'));
-  const end = { v: 2, kind: 'pool.end', user: a.room.self.user, logs: [] } as const;
-  await world.time.settled(changePool(a.engine, a.room.ref, end));
+  const end = { v: 2, kind: 'pool.end', user: a.openPool.self.user, logs: [] } as const;
+  await world.time.settled(changePool(a.engine, a.openPool.ref, end));
   await narrow.until('asked', () => narrow.pool.unconfirmed !== undefined);
   const question = narrow.pool.unconfirmed?.[0]?.id ?? '';
   await narrow.succeeds(narrow.rockpool.decideUnconfirmed(narrow.pool.id, question, false));

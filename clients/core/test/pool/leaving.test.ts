@@ -60,7 +60,7 @@ t.test('[CLI-32] leaving erases the pool on each device, also on one that was aw
   await world.time.pass(5_000);
   t.same(await remainsOf(placeB, poolId), NOTHING);
   t.same([b.view.me?.leftPoolIds, b.rockpool.transfers()], [[poolId], []]);
-  t.ok(b.room.ignored.isBlocked(userOf(a)), 'the block stays');
+  t.ok(b.openPool.ignored.isBlocked(userOf(a)), 'the block stays');
   await b.stop();
   await visit(placePhone);
   t.same(await remainsOf(placePhone, poolId), NOTHING);
@@ -193,7 +193,7 @@ t.test(
     };
     await isWhole(b);
     t.notMatch(await storedText(placeB.store), WORDS);
-    t.equal(b.engine.rooms.get(poolId)?.entries.privateTexts().length, 2, 'with the invite');
+    t.equal(b.engine.openPools.get(poolId)?.entries.privateTexts().length, 2, 'with the invite');
     const back = await reopen(placeA);
     await world.time.pass(2 * 3_600_000);
     await isWhole(b);

@@ -23,7 +23,7 @@ async function afterLeaving(v: 1 | 2, { keeps = 1, tries = 1, isNamed = true, en
   const { world, a, b, c } = await threeInAPool();
   await a.stop();
   await say(c, 'goodbye');
-  const { logs, ref, self, peers } = c.room;
+  const { logs, ref, self, peers } = c.openPool;
   const [first = '', second = ''] = logs.ownKeys;
   const endOf = (key: string) => ({
     count: logs.log(key)?.length ?? 0,
@@ -51,7 +51,7 @@ async function afterLeaving(v: 1 | 2, { keeps = 1, tries = 1, isNamed = true, en
     );
   }
   await world.time.pass(5_000);
-  const { ends } = b.room.logs;
+  const { ends } = b.openPool.logs;
   const result = { lacking: count - (ends.endOf(first)?.count ?? 0), count };
   const isDisowned = ends.isDisowned(first);
   await stopAll(b, c);

@@ -51,7 +51,7 @@ t.test('[CON-13] a silenced member only votes and whispers to owners', async (t)
   const report = await say(b, 'Look', { replyTo: await say(c, 'rude'), whisperTo: userOf(a) });
   t.has(messageAt(a, report), { replyTo: { text: 'rude' }, isUnpermitted: undefined });
   t.same(
-    [silencedFor(a.room), silencedFor(c.room)],
+    [silencedFor(a.openPool), silencedFor(c.openPool)],
     [[], [userOf(b)]],
     'whose pushes are unwanted',
   );
@@ -67,13 +67,16 @@ t.test('[CON-13] [CON-7] readers enforce a silence against a changed program', a
   const [edited, untouched] = [await say(b, 'kind'), await say(b, 'also kind')];
   await act(a, (it, pool) => it.setSilenced(pool, userOf(b), true));
   const { unread } = c.pool;
-  const idOf = async (entryId: string) => (await world.time.settled(b.room.record(entryId)))!.id;
-  const spam = await world.time.settled(b.room.write('text', { v: 1, text: 'spam' }));
+  const idOf = async (entryId: string) =>
+    (await world.time.settled(b.openPool.record(entryId)))!.id;
+  const spam = await world.time.settled(b.openPool.write('text', { v: 1, text: 'spam' }));
   const [one, other] = [await idOf(edited), await idOf(untouched)];
-  await world.time.settled(b.room.writeSecond('edit', { v: 1, of: one, text: 'spam' }));
-  await world.time.settled(b.room.writeSecond('reaction', { v: 1, of: other, emoji: '💩', on: 1 }));
+  await world.time.settled(b.openPool.writeSecond('edit', { v: 1, of: one, text: 'spam' }));
   await world.time.settled(
-    b.room.writeSecond('setting', { v: 1, key: 'silence', value: `${userOf(b)} off` }),
+    b.openPool.writeSecond('reaction', { v: 1, of: other, emoji: '💩', on: 1 }),
+  );
+  await world.time.settled(
+    b.openPool.writeSecond('setting', { v: 1, key: 'silence', value: `${userOf(b)} off` }),
   );
   await world.time.pass(1_000);
   t.same(c.pool.rules?.silenced, [userOf(b)]);
@@ -96,9 +99,9 @@ t.test('[CON-13] the names and folders of a silenced member make no lines', asyn
     });
   const writeNames = async (name: string) => {
     await act(b, (it) => it.renameMe(`Ben ${name}`, 0));
-    await world.time.settled(b.room.writeSecond('alias', { v: 1, name: `Ben alias ${name}` }));
+    await world.time.settled(b.openPool.writeSecond('alias', { v: 1, name: `Ben alias ${name}` }));
     const definition = { name, nonce: new Uint8Array(16) };
-    await world.time.settled(b.room.writeSecond('folderBackup', { v: 1, definition, on: 1 }));
+    await world.time.settled(b.openPool.writeSecond('folderBackup', { v: 1, definition, on: 1 }));
     await world.time.pass(1_000);
   };
   await writeNames('before');
@@ -136,7 +139,7 @@ t.test('[CON-14] a `pool` record names the pool only until an owner has', async 
   const { world, a, b, c, placeC } = await named();
   const { id } = a.pool;
   const renameAsBefore = async (name: string) => {
-    await world.time.settled(b.room.write('pool', { v: 1, name }));
+    await world.time.settled(b.openPool.write('pool', { v: 1, name }));
     await world.time.pass(1_000);
   };
   t.equal(await b.failureOf(b.rockpool.renamePool(id, 'Mine')), 'POOL_OWNERS_ONLY');
@@ -144,9 +147,9 @@ t.test('[CON-14] a `pool` record names the pool only until an owner has', async 
   t.same([c.pool.name, linesOf(c)], ['Quay', ['Ben renamed the pool to “Quay”']]);
   await act(a, (it) => it.renamePool(id, 'Reef'));
   await renameAsBefore('Training cancelled!');
-  await world.time.settled(b.room.writeSecond('setting', { v: 1, key: 'name', value: 'Mine' }));
+  await world.time.settled(b.openPool.writeSecond('setting', { v: 1, key: 'name', value: 'Mine' }));
   await world.time.settled(
-    a.room.writeSecond('setting', { v: 1, key: 'name', value: 'two\nlines' }),
+    a.openPool.writeSecond('setting', { v: 1, key: 'name', value: 'two\nlines' }),
   );
   await world.time.pass(1_000);
   const again = await restart(c, placeC);
@@ -192,7 +195,7 @@ t.test('[CON-16] a removal with messages deletes the texts and files of that mem
   await say(b, 'private', { whisperTo: userOf(c) });
   t.equal(await c.failureOf(c.rockpool.removeWithMessages(id, userOf(b))), 'POOL_OWNERS_ONLY');
   t.equal(await a.failureOf(a.rockpool.removeWithMessages(id, userOf(a))), 'ACTION_INPUT');
-  const written = () => [...a.room.logs.logs()].reduce((sum, { length }) => sum + length, 0);
+  const written = () => [...a.openPool.logs.logs()].reduce((sum, { length }) => sum + length, 0);
   await act(a, (it) => it.removeWithMessages(id, userOf(b)));
   t.same([c.pool.members.length, c.texts, c.files], [2, ['stays', 'private'], []]);
   const count = written();

@@ -26,7 +26,7 @@ t.test('[CON-7] where only owners write, the messages of others are flagged', as
   t.equal(await a.failureOf(a.rockpool.setRules(id, { keptDays: 1.5 })), 'RULE_REFUSED');
   await act(a, (it) => it.setRules(id, { writers: 'owners' }));
   await world.time.settled(
-    b.room.writeSecond('setting', { v: 1, key: 'writers', value: 'everybody' }),
+    b.openPool.writeSecond('setting', { v: 1, key: 'writers', value: 'everybody' }),
   );
   t.equal(await b.failureOf(b.rockpool.sendText(id, 'no')), 'POOL_OWNERS_WRITE');
   const toMember = b.rockpool.sendText(id, 'no', { whisperTo: userOf(c) });
@@ -34,7 +34,7 @@ t.test('[CON-7] where only owners write, the messages of others are flagged', as
   const whisper = await say(b, 'a question', { whisperTo: userOf(a) });
   const news = await say(a, 'an announcement');
   const { unread } = c.pool;
-  const forced = await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+  const forced = await world.time.settled(b.openPool.write('text', { v: 1, text: 'anyway' }));
   await world.time.pass(1_000);
   t.equal(c.pool.unread, unread);
   await act(a, (it) => it.setRules(id, { writers: 'everybody' }));
@@ -63,12 +63,12 @@ t.test('[CON-7] a newcomer who wrote before the rules came sees the message flag
 t.test('a new rule or invite marks no earlier message again, but a new owner does', async (t) => {
   const { world, a, b } = await twoInAPool();
   for (let at = 0; at < 30; at++) await say(b, `message ${at}`);
-  const asked = t.capture(a.room.rules, 'at', a.room.rules.at);
+  const asked = t.capture(a.openPool.rules, 'at', a.openPool.rules.at);
   await act(a, (it, pool) => it.setRules(pool, { writers: 'owners' }));
   await a.inviteFragment();
   await world.time.pass(1_000);
   t.ok(asked().length < 30);
-  const forced = await world.time.settled(b.room.write('text', { v: 1, text: 'anyway' }));
+  const forced = await world.time.settled(b.openPool.write('text', { v: 1, text: 'anyway' }));
   await world.time.pass(1_000);
   t.equal(messageAt(a, forced).isUnpermitted, true);
   await act(a, (it, pool) => it.setRole(pool, userOf(b), 'owner'));
@@ -80,7 +80,7 @@ t.test('[CON-7] a rule cannot be retracted', async (t) => {
   const { world, a, b } = await twoInAPool();
   const rule = { v: 1, key: 'writers', value: 'owners' } as const;
   await world.time.settled(
-    a.room.retract(await world.time.settled(a.room.writeSecond('setting', rule))),
+    a.openPool.retract(await world.time.settled(a.openPool.writeSecond('setting', rule))),
   );
   await world.time.pass(1_000);
   t.same(
@@ -212,7 +212,7 @@ t.test('[REC-12] a name or picture for one pool stays in that pool', async (t) =
   await act(a, (it, pool) => it.setAliasPicture(pool, jpeg(2)));
   await act(a, (it, pool) => it.setPoolPicture(pool, jpeg(3)));
   t.equal(await b.failureOf(b.rockpool.setPoolPicture(b.pool.id, jpeg(4))), 'POOL_OWNERS_ONLY');
-  await world.time.settled(b.room.writeSecond('picture', { v: 1, of: 'pool', image: jpeg(4) }));
+  await world.time.settled(b.openPool.writeSecond('picture', { v: 1, of: 'pool', image: jpeg(4) }));
   const again = await restart(b, placeB);
   const ada = ({ pool }: TestClient) => pool.members.find(({ userId }) => userId === userOf(a));
   t.has(ada(again), { name: 'Captain', hasAlias: true, picture: 'data:image/jpeg;base64,/9j/Ag' });
@@ -311,8 +311,12 @@ t.test('[CON-4] the invite tells the rule to those who have not heard of it', as
     await newcomerWithUnawareMember('after the rule');
   t.same([newcomer.texts, newcomer.files, member.pool.rules], [['welcome'], [], undefined]);
   t.notMatch(await storedText(place.store), 'earlier');
-  const records = await member.room.logs.reader.read(member.room.logs.ownKeys[0] ?? '', 0, 10);
-  const sent = await member.room.keeping.sentTo(newcomer.view.me?.deviceId ?? '', records);
+  const records = await member.openPool.logs.reader.read(
+    member.openPool.logs.ownKeys[0] ?? '',
+    0,
+    10,
+  );
+  const sent = await member.openPool.keeping.sentTo(newcomer.view.me?.deviceId ?? '', records);
   t.notMatch(
     sent.map(({ wire }) => Buffer.from(wire.body ?? [])).join(),
     'earlier',
@@ -357,7 +361,9 @@ t.test('[CON-5] a long history leaves the view at once, and the store in few wri
   placeB.store.write = (rows) => {
     const isDeletion = rows.some(([key]) => key.startsWith('record/'));
     if (isDeletion)
-      shownAtWrites.push(member.room.view().entries.filter(({ kind }) => kind === 'text').length);
+      shownAtWrites.push(
+        member.openPool.view().entries.filter(({ kind }) => kind === 'text').length,
+      );
     return write(rows);
   };
   await member.succeeds(member.rockpool.setKeptDaysHere(member.pool.id, 1));

@@ -19,7 +19,7 @@ t.test('[REC-17] of the abilities that earlier releases stored, only chats count
     [c, [...stored, 'chats']],
   ] as const)
     await world.time.settled(
-      client.room.writeSecond('program', { v: 1, version: '0.5.0', abilities }),
+      client.openPool.writeSecond('program', { v: 1, version: '0.5.0', abilities }),
     );
   const users = [b, c].map(userOf);
   await world.time.pass(3_000);

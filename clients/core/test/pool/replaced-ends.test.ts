@@ -30,11 +30,11 @@ const shown = ({ pool }: TestClient) =>
     it.kind === 'text' ? it.text + (it.isUnconfirmed ? ' ?' : '') : [],
   );
 
-function unusedLog({ room }: TestClient): Place {
-  return { device: room.self.device, incarnation: UNUSED, length: 0, head: NO_RECORD };
+function unusedLog({ openPool }: TestClient): Place {
+  return { device: openPool.self.device, incarnation: UNUSED, length: 0, head: NO_RECORD };
 }
 
-function usedLog({ room: { logs } }: TestClient): Place {
+function usedLog({ openPool: { logs } }: TestClient): Place {
   const { device, incarnation, length, head } = logs.log(logs.ownKeys[0] ?? '')!;
   return { device, incarnation, length, head };
 }
@@ -43,9 +43,9 @@ const farEnd = ({ device, incarnation }: Place): DeviceLogEnd => [device, incarn
 
 /** The next record of a log, which the member `b` will be handed. */
 async function nextRecord(author: TestClient, log: Place, text = 'still here') {
-  const { room, engine, world } = author;
+  const { openPool, engine, world } = author;
   const deps = {
-    ...{ platform: room.deps.platform, pool: room.ref[1], citedHead: () => room.head },
+    ...{ platform: openPool.deps.platform, pool: openPool.ref[1], citedHead: () => openPool.head },
     clock: { tick: (ms: number) => ({ ms, counter: 0 }) },
     sign: engine.sign.bind(engine),
   } as unknown as Parameters<typeof composeRecords>[0];
@@ -63,7 +63,7 @@ async function afterRemoval(
   await settle(a);
   await remove(a, userOf(c));
   await settle(a);
-  await world.time.settled(b.room.peers.sync.receive(late));
+  await world.time.settled(b.openPool.peers.sync.receive(late));
   await settle(a);
   const newcomer = await join(a, world.device());
   await settle(a);
@@ -84,25 +84,25 @@ async function joinAgain({ a, c, placeC }: Pool): Promise<TestClient> {
 }
 
 const leave = (
-  { world, engine, room }: TestClient,
+  { world, engine, openPool }: TestClient,
   more: { logs: DeviceLogEnd[]; rulings?: Uint8Array[] },
 ) =>
   world.time.settled(
-    changePool(engine, room.ref, { v: 2, kind: 'pool.end', user: room.self.user, ...more }),
+    changePool(engine, openPool.ref, { v: 2, kind: 'pool.end', user: openPool.self.user, ...more }),
   );
 
 const NOTHING_LATE = [['in time'], ['in time'], ['in time']];
 
 const WAYS_TO_LEAVE: Record<string, (c: TestClient, log: Place) => Promise<unknown>> = {
-  'in version 1': (c, log) => endInVersion1(c, c.room.self.user, [[log.incarnation, ...FAR]]),
+  'in version 1': (c, log) => endInVersion1(c, c.openPool.self.user, [[log.incarnation, ...FAR]]),
   'in version 2': (c, log) => leave(c, { logs: [farEnd(log)] }),
   'in a ruling that the owner repeats': async (c, log) => {
-    const { room, world } = c;
-    const written = room.writeSecond('ruling', { v: 1, keeps: 1, logs: [farEnd(log)] });
+    const { openPool, world } = c;
+    const written = openPool.writeSecond('ruling', { v: 1, keeps: 1, logs: [farEnd(log)] });
     await world.time.settled(written);
-    const [, logKey = ''] = room.logs.ownKeys;
+    const [, logKey = ''] = openPool.logs.ownKeys;
     await settle(c);
-    const { length, head } = room.logs.log(logKey)!;
+    const { length, head } = openPool.logs.log(logKey)!;
     return leave(c, { logs: [[...logIdOf(logKey), length, head]], rulings: [head] });
   },
 };
@@ -131,7 +131,7 @@ async function withLostPhone() {
   const [log, unused] = [usedLog(phone), unusedLog(phone)];
   const late = [...(await nextRecord(phone, log)), ...(await nextRecord(phone, unused))];
   await phone.stop();
-  await act(pool.c, (it) => it.shutOutDevice(phone.room.deviceId));
+  await act(pool.c, (it) => it.shutOutDevice(phone.openPool.deviceId));
   await settle(pool.c);
   return { ...pool, log, unused, late };
 }
@@ -142,10 +142,11 @@ t.test(
     for (const isRuled of [false, true]) {
       const pool = await withLostPhone();
       const { world, c, log, unused, late } = pool;
-      const [logs, { user }] = [[log, unused].map(farEnd), c.room.self];
+      const [logs, { user }] = [[log, unused].map(farEnd), c.openPool.self];
       const change = { v: 2, kind: 'pool.end', user, device: log.device, logs } as const;
-      if (isRuled) await world.time.settled(c.room.writeSecond('ruling', { v: 1, keeps: 1, logs }));
-      else await world.time.settled(changePool(c.engine, c.room.ref, change));
+      if (isRuled)
+        await world.time.settled(c.openPool.writeSecond('ruling', { v: 1, keeps: 1, logs }));
+      else await world.time.settled(changePool(c.engine, c.openPool.ref, change));
       t.same(await afterRemoval(pool, c, late), NOTHING_LATE);
     }
   },
@@ -157,15 +158,15 @@ t.test('[POOL-20] a removal does not repeat a false end from a `closed` record',
   await say(c, 'in time');
   const log = usedLog(c);
   await world.time.settled(
-    c.room.writeSecond('closed', { v: 1, logs: [[log.incarnation, ...FAR]] }),
+    c.openPool.writeSecond('closed', { v: 1, logs: [[log.incarnation, ...FAR]] }),
   );
   t.same(await afterRemoval(pool, c, await nextRecord(c, log)), NOTHING_LATE);
 });
 
 /** As if the records had come before the device learned of any end. */
-async function addBeyondEnd({ world, room }: TestClient, records: readonly WireRecord[]) {
-  const undo = pretend(room.chainEnds, 'endOf', () => ({ count: FAR[0], id: FAR[1] }));
-  await world.time.settled(room.logs.addFromPeer(records));
+async function addBeyondEnd({ world, openPool }: TestClient, records: readonly WireRecord[]) {
+  const undo = pretend(openPool.chainEnds, 'endOf', () => ({ count: FAR[0], id: FAR[1] }));
+  await world.time.settled(openPool.logs.addFromPeer(records));
   undo();
 }
 
@@ -174,10 +175,10 @@ async function withDisownedRecord() {
   const pool = await withLostPhone();
   const { world, b, c, log, late } = pool;
   await addBeyondEnd(b, late.slice(0, 1));
-  const stolen = b.room.logs.log(logKeyOf(log.device, log.incarnation))!;
+  const stolen = b.openPool.logs.log(logKeyOf(log.device, log.incarnation))!;
   if (stolen.length === log.length) throw new Error('the record was refused');
   const logs = [[log.device, log.incarnation, stolen.length, stolen.head] as const];
-  await world.time.settled(c.room.writeSecond('ruling', { v: 1, keeps: 0, logs }));
+  await world.time.settled(c.openPool.writeSecond('ruling', { v: 1, keeps: 0, logs }));
   await settle(c);
   return pool;
 }
@@ -194,9 +195,9 @@ t.test('[POOL-20] what a person had disowned stays hidden after their removal', 
 
 /** The statement names only the logs of the device `c`, as if the remover had no others. */
 async function removeWithoutPhone({ a, c }: Pool): Promise<void> {
-  const endsOf = a.room.logs.endsOf.bind(a.room.logs);
-  const undo = pretend(a.room.logs, 'endsOf', (id: string) =>
-    id === c.room.deviceId ? endsOf(id) : [],
+  const endsOf = a.openPool.logs.endsOf.bind(a.openPool.logs);
+  const undo = pretend(a.openPool.logs, 'endsOf', (id: string) =>
+    id === c.openPool.deviceId ? endsOf(id) : [],
   );
   await remove(a, userOf(c));
   undo();
@@ -253,13 +254,13 @@ t.test(
   '[POOL-20] a lost device for which a removal has no room is kept without a question',
   async (t) => {
     const { world, a, b, c } = await withLostPhone();
-    const { device, user } = c.room.self;
+    const { device, user } = c.openPool.self;
     const logs = Array.from(
       { length: LOG_ENDS_MAX },
       (_, at) => [device, new Uint8Array(16).fill(at), ...FAR] as const,
     );
     await world.time.settled(
-      changePool(a.engine, a.room.ref, { v: 2, kind: 'pool.end', user, logs }),
+      changePool(a.engine, a.openPool.ref, { v: 2, kind: 'pool.end', user, logs }),
     );
     await settle(a);
     t.same([shown(a), shown(b), a.pool.unconfirmed], [['in time'], ['in time'], undefined]);
@@ -275,11 +276,11 @@ t.test(
     await say(c, 'one');
     const part = usedLog(c);
     await say(c, 'two');
-    const [logKey = ''] = c.room.logs.ownKeys;
+    const [logKey = ''] = c.openPool.logs.ownKeys;
     await remove(a, userOf(c));
     const back = await joinAgain(pool);
-    const log = a.room.logs.log.bind(a.room.logs);
-    const undo = pretend(a.room.logs, 'log', (key: string) =>
+    const log = a.openPool.logs.log.bind(a.openPool.logs);
+    const undo = pretend(a.openPool.logs, 'log', (key: string) =>
       key === logKey ? { ...part, key } : log(key),
     );
     await remove(a, userOf(back));
@@ -297,17 +298,17 @@ t.test(
     const { world, a, b, c, log, late } = pool;
     await remove(a, userOf(c));
     const back = await joinAgain(pool);
-    const { engine, room } = back;
+    const { engine, openPool } = back;
     const change = {
       v: 2,
       kind: 'pool.end',
-      user: room.self.user,
+      user: openPool.self.user,
       device: log.device,
       logs: [farEnd(log)],
     } as const;
-    t.match(await world.time.settled(changePool(engine, room.ref, change)), { ok: true });
+    t.match(await world.time.settled(changePool(engine, openPool.ref, change)), { ok: true });
     await settle(a);
-    await world.time.settled(b.room.peers.sync.receive(late));
+    await world.time.settled(b.openPool.peers.sync.receive(late));
     await settle(a);
     t.same(shown(b), ['in time']);
     await stopAll(a, b, back);
@@ -318,9 +319,14 @@ t.test('a removal that shortens several logs reads the state of the pool once', 
   const { world, a, b, c } = await withLostPhone();
   await say(c, 'one more');
   await settle(a);
-  const reads = t.capture(b.room.logs.reader, 'readState', b.room.logs.reader.readState);
+  const reads = t.capture(b.openPool.logs.reader, 'readState', b.openPool.logs.reader.readState);
   await world.time.settled(
-    changePool(a.engine, a.room.ref, { v: 2, kind: 'pool.end', user: c.room.self.user, logs: [] }),
+    changePool(a.engine, a.openPool.ref, {
+      v: 2,
+      kind: 'pool.end',
+      user: c.openPool.self.user,
+      logs: [],
+    }),
   );
   await settle(b);
   t.same([shown(b), reads().length], [['in time ?', 'one more ?'], 1]);

@@ -3,7 +3,7 @@
 import { type ChannelFrame, NO_RECORD, type WireRecord } from '@rockpool/protocol';
 import t from 'tap';
 import type { Peer } from '../../src/net/mesh/peer.ts';
-import type { PoolRoom } from '../../src/pool/pool-room.ts';
+import type { PoolInstance } from '../../src/pool/pool-instance.ts';
 import { readTail, type TailDeps } from '../../src/pool/removal/read-tail.ts';
 import { mayRule } from '../../src/pool/removal/rulers.ts';
 import { type HeldRecord, logIdOf } from '../../src/records/logs/device-log.ts';
@@ -12,10 +12,11 @@ import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../testing/
 import { pretend } from '../../testing/pretend.ts';
 import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
 
-const logsOf = ({ room }: TestClient) => room.logs.ownKeys as [first: string, second: string];
+const logsOf = ({ openPool }: TestClient) =>
+  openPool.logs.ownKeys as [first: string, second: string];
 
 const wiresOf = async (client: TestClient, logKey: string) =>
-  (await client.world.time.settled(client.room.logs.reader.read(logKey, 0, Infinity))).map(
+  (await client.world.time.settled(client.openPool.logs.reader.read(logKey, 0, Infinity))).map(
     ({ wire }) => wire,
   );
 
@@ -28,17 +29,17 @@ async function afterTwoRemovals() {
   const [[ofMember], [ofLost]] = [logsOf(c), logsOf(lost)];
   await lost.stop();
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  await act(b, (it) => it.shutOutDevice(lost.room.deviceId));
+  await act(b, (it) => it.shutOutDevice(lost.openPool.deviceId));
   await world.time.pass(60_000);
   return { a, b, c, lost, cafe, ofMember, ofLost };
 }
 
 t.test('[REC-16] owners rule on a former member, and a person on their lost device', async (t) => {
   const { a, b, c, lost, cafe, ofMember, ofLost } = await afterTwoRemovals();
-  const { room } = a;
+  const { openPool } = a;
   const rules = (by: TestClient, logKey: string, more: Partial<HeldRecord['header']> = {}) => {
-    const header = { device: by.room.self.device, seq: 0, poolSeq: room.head[0], ...more };
-    return mayRule(room, { header, logKey: logsOf(by)[0] } as HeldRecord, logKey);
+    const header = { device: by.openPool.self.device, seq: 0, poolSeq: openPool.head[0], ...more };
+    return mayRule(openPool, { header, logKey: logsOf(by)[0] } as HeldRecord, logKey);
   };
   const devices = [a, b, lost, cafe];
   const all = (may: (by: TestClient, logKey: string) => boolean, among = devices) =>
@@ -46,15 +47,15 @@ t.test('[REC-16] owners rule on a former member, and a person on their lost devi
       among.filter((by) => may(by, logKey)).map((it) => devices.indexOf(it)),
     );
   t.same(all(rules), [[0], [1]]);
-  const isAsked = ({ room }: TestClient, logKey: string) => !!room.review.openEndOf(logKey);
+  const isAsked = ({ openPool }: TestClient, logKey: string) => !!openPool.review.openEndOf(logKey);
   t.same(all(isAsked, [a, b, cafe]), [[0], [1]]);
   t.notOk(rules(a, ofMember, { poolSeq: 1 }), 'it cites a link before the removal');
-  const undoEnd = pretend(room.chainEnds, 'endOf', () => ({ count: 1, id: NO_RECORD }));
+  const undoEnd = pretend(openPool.chainEnds, 'endOf', () => ({ count: 1, id: NO_RECORD }));
   t.same([rules(a, ofMember), rules(a, ofMember, { seq: 1 })], [true, false], 'its own log ends');
   undoEnd();
-  pretend(room.members, 'mayWrite', () => false);
+  pretend(openPool.members, 'mayWrite', () => false);
   t.same([rules(a, ofMember), isAsked(a, ofMember)], [false, false], 'it is shut out');
-  pretend(room.members, 'wroteInTime', (_: string, ms: number) => ms <= 5);
+  pretend(openPool.members, 'wroteInTime', (_: string, ms: number) => ms <= 5);
   t.same([rules(a, ofMember, { ms: 5 }), rules(a, ofMember, { ms: 6 })], [true, false], 'in time');
   await stopAll(a, b, c, cafe);
 });
@@ -62,8 +63,10 @@ t.test('[REC-16] owners rule on a former member, and a person on their lost devi
 t.test('[REC-16] only the signed continuation of a log is shown to who rules', async (t) => {
   const { world, a, b } = await twoInAPool();
   for (const client of [a, a, b, b]) await say(client, 'text');
-  await world.time.settled(b.room.writeSecond('setting', { v: 1, key: 'keptDays', value: '1' }));
-  const [[first, second], { members, deps }] = [logsOf(b), a.room];
+  await world.time.settled(
+    b.openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: '1' }),
+  );
+  const [[first, second], { members, deps }] = [logsOf(b), a.openPool];
   const wires = await wiresOf(b, first);
   const tailOf = (
     given: readonly WireRecord[],
@@ -71,7 +74,7 @@ t.test('[REC-16] only the signed continuation of a log is shown to who rules', a
     key = first,
     also: Partial<TailDeps> = {},
   ) => {
-    const signingPoint = () => members.device(b.room.deviceId)?.sign;
+    const signingPoint = () => members.device(b.openPool.deviceId)?.sign;
     const rest = {
       citesOwnership: () => false,
       isGone: () => false,
@@ -94,7 +97,7 @@ t.test('[REC-16] only the signed continuation of a log is shown to who rules', a
   t.ok(await isRefused(wires, { count: 1 }), 'another seq');
   t.ok(await isRefused(wires, { id: new Uint8Array(32).fill(1) }), 'after another record');
   t.ok(await isRefused(wires, {}, second), 'another log');
-  const signingPoint = () => members.device(a.room.deviceId)?.sign;
+  const signingPoint = () => members.device(a.openPool.deviceId)?.sign;
   t.ok(await isRefused(wires, {}, first, { signingPoint }), 'another key');
   const settings = await wiresOf(b, second);
   const rulesIf = async (isOwner: boolean) =>
@@ -120,8 +123,8 @@ async function withWitness(step: (c: TestClient, entryId: string) => Promise<unk
   const claims = [...wires].map(([key, { length }]) => [key, length] as const);
   const witness = [{ user: undefined, read }, claims] as const;
   const keepsUnasked = async (isProof = (_: WireRecord) => true) => {
-    await world.time.settled(owner.room.review.keepProven(...witness, isProof));
-    return [...owner.room.logs.ends.ruledLogs()].length > 0;
+    await world.time.settled(owner.openPool.review.keepProven(...witness, isProof));
+    return [...owner.openPool.logs.ends.ruledLogs()].length > 0;
   };
   return { world, owner, placeA, placeB, logKeys, wires, witness, keepsUnasked };
 }
@@ -143,26 +146,32 @@ t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked
     await owner.stop();
   }
   const { owner, logKeys, keepsUnasked } = await withWitness(writeLate);
-  const device = owner.room.members.device(logKeys[0].split('/')[0] ?? '') ?? { ending: undefined };
+  const device = owner.openPool.members.device(logKeys[0].split('/')[0] ?? '') ?? {
+    ending: undefined,
+  };
   pretend(device, 'ending', { isShutOut: true });
   t.notOk(await keepsUnasked(), 'a lost device');
   pretend(device, 'ending', undefined);
   t.ok(await keepsUnasked(), 'a text');
-  t.equal(owner.room.review.keptEnds().size, 1);
-  pretend(owner.room.members, 'all', () => new Map());
-  t.equal(owner.room.review.keptEnds().size, 0, '[POOL-9] only who has the say corrects the chain');
+  t.equal(owner.openPool.review.keptEnds().size, 1);
+  pretend(owner.openPool.members, 'all', () => new Map());
+  t.equal(
+    owner.openPool.review.keptEnds().size,
+    0,
+    '[POOL-9] only who has the say corrects the chain',
+  );
   await owner.stop();
 });
 
 t.test('[BOX-20] a call or another name holds back no later reaction', async (t) => {
   const { owner, logKeys, wires, keepsUnasked } = await withWitness(async (c, id) => {
     const of = new Uint8Array(32);
-    await c.world.time.settled(c.room.writeSecond('ringTime', { v: 1, of, seconds: 30 }));
-    await c.world.time.settled(c.room.writeSecond('alias', { v: 1, name: 'Skipper' }));
+    await c.world.time.settled(c.openPool.writeSecond('ringTime', { v: 1, of, seconds: 30 }));
+    await c.world.time.settled(c.openPool.writeSecond('alias', { v: 1, name: 'Skipper' }));
     await act(c, (it, pool) => it.react(pool, id, '👍', true));
   });
   t.ok(await keepsUnasked());
-  t.equal(owner.room.logs.endOf(logKeys[1])?.count, wires.get(logKeys[1])?.length);
+  t.equal(owner.openPool.logs.endOf(logKeys[1])?.count, wires.get(logKeys[1])?.length);
   await owner.stop();
 });
 
@@ -177,7 +186,7 @@ t.test('[BOX-20] a proven record proves only those that lead to it', async (t) =
   t.notOk(await keepsUnasked(isProof), 'one is missing');
   wires.set(first, all);
   t.ok(await keepsUnasked(isProof));
-  t.equal(owner.room.logs.endOf(first)?.count, all.length - 1);
+  t.equal(owner.openPool.logs.endOf(first)?.count, all.length - 1);
   await owner.stop();
 });
 
@@ -189,8 +198,8 @@ t.test('[REC-16] nobody is asked about nothing', async (t) => {
         key,
         all.map(({ record }) => ({ record })),
       );
-    await world.time.settled(owner.room.review.readFrom(...witness));
-    const questions = owner.room.review.questions();
+    await world.time.settled(owner.openPool.review.readFrom(...witness));
+    const questions = owner.openPool.review.questions();
     await owner.stop();
     return questions.map(({ messages, more, poolName }) => [messages.length, more, poolName]);
   };
@@ -204,13 +213,13 @@ t.test('[REC-16] nobody is asked about nothing', async (t) => {
 
 t.test('[REC-16] what was disowned is not asked about again, nor kept', async (t) => {
   const { world, owner, witness, logKeys } = await withWitness(writeLate);
-  const { review } = owner.room;
+  const { review } = owner.openPool;
   await world.time.settled(review.readFrom(...witness));
   t.ok(await world.time.settled(review.decide(review.questions()[0]?.id ?? '', false)));
   await world.time.pass(5_000);
   await world.time.settled(review.readFrom(...witness));
   t.same(review.questions(), []);
-  const ends = () => logKeys.map((key) => owner.room.logs.ends.removalEndOf(key)?.count);
+  const ends = () => logKeys.map((key) => owner.openPool.logs.ends.removalEndOf(key)?.count);
   const before = ends();
   await world.time.settled(review.keepProven(...witness, () => true));
   await world.time.pass(5_000);
@@ -223,8 +232,8 @@ t.test('[REC-16] a witness shows its records only to a device that may rule', as
   await owner.stop();
   const witness = await reopen(placeB);
   await world.time.pass(10_000);
-  const { review, keeping, logs } = witness.room;
-  const shownTo = async ({ deviceId: device, userId: user }: PoolRoom) => {
+  const { review, keeping, logs } = witness.openPool;
+  const shownTo = async ({ deviceId: device, userId: user }: PoolInstance) => {
     const frames: ChannelFrame[] = [];
     const peer = {
       device,
@@ -238,9 +247,12 @@ t.test('[REC-16] a witness shows its records only to a device that may rule', as
     review.removePeer(peer);
     return frames.map((it) => (it.type === 'unconfirmedRecords' ? it.records.length : it.type));
   };
-  t.same([await shownTo(owner.room), await shownTo(witness.room)], [['unconfirmed', 1], [0]]);
+  t.same(
+    [await shownTo(owner.openPool), await shownTo(witness.openPool)],
+    [['unconfirmed', 1], [0]],
+  );
   pretend(keeping, 'sentTo', async () => []);
-  t.same(await shownTo(owner.room), ['unconfirmed', 0], 'and only as that device gets records');
+  t.same(await shownTo(owner.openPool), ['unconfirmed', 0], 'and only as that device gets records');
   await witness.stop();
 });
 
@@ -248,7 +260,7 @@ t.test("[POOL-15] only a member's log for which a statement had no room is kept"
   const { world, a, b, c } = await threeInAPool();
   await say(c, 'in time');
   const [logKey] = logsOf(c);
-  const { logs, chainEnds, review } = a.room;
+  const { logs, chainEnds, review } = a.openPool;
   pretend(logs, 'endsOf', () => []);
   await stopAll(b, c);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));

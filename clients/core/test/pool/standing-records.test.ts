@@ -16,7 +16,7 @@ t.test('[WEL-2] standing records show a pool, also those of an owner who has lef
   await act(a, (it, pool) => it.setRole(pool, userOf(b), 'owner'));
   await act(a, (it, pool) => it.endMembership(pool, userOf(a)));
   const link = await b.inviteFragment();
-  const wires = await world.time.settled(standingRecords(b.room));
+  const wires = await world.time.settled(standingRecords(b.openPool));
   const kinds = wires.flatMap(({ record, body }) => {
     const signed = decodeAnyRecord(record);
     return signed.ok && body ? [signed.value.header.kind] : [];
@@ -28,11 +28,11 @@ t.test('[WEL-2] standing records show a pool, also those of an owner who has lef
   const place = world.device();
   const empty = place.open(link);
   await empty.succeeds(empty.rockpool.createAccount());
-  t.same((await world.time.settled(empty.room.peers.sync.receive(wires))).refused, []);
+  t.same((await world.time.settled(empty.openPool.peers.sync.receive(wires))).refused, []);
   const c = await restart(empty, place);
   t.has(c.pool, { name: 'Reef', rules: { keptDays: 30 } });
   t.equal(c.pool.members.find(({ isMe }) => !isMe)?.name, 'Ben');
-  const passedOn = await world.time.settled(standingRecords(c.room));
+  const passedOn = await world.time.settled(standingRecords(c.openPool));
   t.same(passedOn.slice(0, 4), wires.slice(0, 4), 'loose records are passed on in the same order');
   await c.stop();
 });

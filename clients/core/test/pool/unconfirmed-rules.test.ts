@@ -166,7 +166,7 @@ t.test('[REC-16] the question says that the removed has switched the mailbox', a
   const { placeA, witness } = await afterRemoval({}, (c) => {
     c.world.cluster.mailbox.state = 'up';
     return c.world.time.settled(
-      c.room.writeSecond('setting', { v: 1, key: 'mailbox', value: 'on' }),
+      c.openPool.writeSecond('setting', { v: 1, key: 'mailbox', value: 'on' }),
     );
   });
   const owner = await reopen(placeA);
@@ -199,11 +199,11 @@ t.test('[CLI-22] rules and deletions beyond a gap count in the same way', async 
   await setRules(c, { keptDays: 0 });
   await setRules(c, { writers: 'owners' });
   await act(c, (it, pool) => it.retract(pool, regretted));
-  const [, log = ''] = c.room.logs.ownKeys;
-  const loose = (await world.time.settled(c.room.logs.reader.read(log, 0, Infinity))).slice(-3);
+  const [, log = ''] = c.openPool.logs.ownKeys;
+  const loose = (await world.time.settled(c.openPool.logs.reader.read(log, 0, Infinity))).slice(-3);
   await c.stop();
-  await visit(placeB, ({ room }) =>
-    world.time.settled(room.peers.sync.receive(loose.map(({ wire }) => wire))),
+  await visit(placeB, ({ openPool }) =>
+    world.time.settled(openPool.peers.sync.receive(loose.map(({ wire }) => wire))),
   );
   await visit(placeA, (owner) => act(owner, (it, pool) => it.endMembership(pool, userOf(c))));
   let witness = await reopen(placeB);
@@ -255,7 +255,7 @@ t.test('[REC-18] a witness cannot make others delete or reveal more', async (t) 
       it.retract(pool, c.pool.entries.findLast(({ kind }) => kind === 'text')?.id ?? ''),
     );
   });
-  const { logs } = witness.room;
+  const { logs } = witness.openPool;
   const tails = logs.unconfirmed
     .awaitingRuling()
     .map(([key, length]) => logs.reader.read(key, logs.unconfirmed.from(key), length));
@@ -266,21 +266,22 @@ t.test('[REC-18] a witness cannot make others delete or reveal more', async (t) 
     ...it,
     record: it.record.with(-1, ~(it.record.at(-1) ?? 0)),
   }));
-  const loose = () => owner.room.logs.logsWithLoose().flatMap((it) => owner.room.logs.looseOf(it));
-  await world.time.settled(takeWitnessedRules(owner.room.logs, forged));
+  const loose = () =>
+    owner.openPool.logs.logsWithLoose().flatMap((it) => owner.openPool.logs.looseOf(it));
+  await world.time.settled(takeWitnessedRules(owner.openPool.logs, forged));
   t.same([wires.length, loose().length], [3, 0]);
-  await world.time.settled(takeWitnessedRules(owner.room.logs, wires));
+  await world.time.settled(takeWitnessedRules(owner.openPool.logs, wires));
   world.time.jump(2 * DAY_MS);
   await settle(owner);
   t.equal(loose().length, 1, 'the time limit');
   t.match([owner.texts, owner.pool.rules], [['early'], rules]);
   const back = await reopen(placeB);
   await rule(owner, false);
-  const { ends } = owner.room.logs;
+  const { ends } = owner.openPool.logs;
   const taken: unknown[] = [];
   const addFromPeer = async (...args: unknown[]) => taken.push(args) as never;
   await takeWitnessedRules({ ends, addFromPeer }, wires);
-  const own = await world.time.settled(owner.room.logs.reader.readState());
+  const own = await world.time.settled(owner.openPool.logs.reader.readState());
   await takeWitnessedRules(
     { ends, addFromPeer },
     own.map(({ wire }) => wire),

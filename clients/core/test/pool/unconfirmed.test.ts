@@ -96,9 +96,9 @@ t.test('[REC-16] an owner is asked once, and then everybody has it', async (t) =
   t.same([shown(owner), shown(witness), owner.pool.unconfirmed], [ALL, ALL, undefined]);
   t.equal(owner.files[0]?.transfer.state, 'complete');
   t.equal(owner.pool.entries.filter(({ kind }) => kind === 'membership').length, 1);
-  const { chainEnds } = owner.room;
+  const { chainEnds } = owner.openPool;
   t.same(
-    [...owner.room.logs.logs()].filter(
+    [...owner.openPool.logs.logs()].filter(
       ({ key, length }) => length > (chainEnds.endOf(key)?.count ?? length),
     ),
     [],
@@ -198,11 +198,11 @@ t.test('a message whose deletion is disowned is said to be missing until it is b
   await settle(witness);
   await witness.stop();
   await answer(owner, false);
-  const [, log = ''] = owner.room.logs.ownKeys;
-  const rulings = await a.world.time.settled(owner.room.logs.reader.read(log, 0, Infinity));
+  const [, log = ''] = owner.openPool.logs.ownKeys;
+  const rulings = await a.world.time.settled(owner.openPool.logs.reader.read(log, 0, Infinity));
   await owner.stop();
   witness = await reopen(placeB);
-  await a.world.time.settled(witness.room.peers.sync.receive(rulings.map(({ wire }) => wire)));
+  await a.world.time.settled(witness.openPool.peers.sync.receive(rulings.map(({ wire }) => wire)));
   await settle(witness);
   t.same([shown(witness), witness.pool.missing], [[], 1]);
   owner = await reopen(placeA);
@@ -219,19 +219,25 @@ t.test('only its own person rules on a lost device', async (t) => {
   await laptop.stop();
   await say(c, 'two');
   await stopAll(b, c);
-  const [log] = [...a.room.logs.logs()].filter((it) => toHex(it.device) === c.view.me?.deviceId);
+  const [log] = [...a.openPool.logs.logs()].filter(
+    (it) => toHex(it.device) === c.view.me?.deviceId,
+  );
   a.world.cluster.keepOut(a.tab);
   const again = await reopen(place);
   await again.succeeds(again.rockpool.shutOutDevice(c.view.me?.deviceId ?? ''));
   a.world.time.jump(DAY_MS);
-  await again.until('the logs end', () => again.room.chainEnds.names(toHex(log!.device)), DAY_MS);
+  await again.until(
+    'the logs end',
+    () => again.openPool.chainEnds.names(toHex(log!.device)),
+    DAY_MS,
+  );
   await again.stop();
   a.world.cluster.letThrough(a.tab);
   const member = await reopen(placeB);
   await settle(member);
   t.same([shown(a), a.pool.unconfirmed], [['one', 'two ?'], undefined]);
   const logs = [[log!.device, log!.incarnation, log!.length, log!.head] as const];
-  await a.world.time.settled(a.room.writeSecond('ruling', { v: 1, keeps: 1, logs }));
+  await a.world.time.settled(a.openPool.writeSecond('ruling', { v: 1, keeps: 1, logs }));
   await settle(a);
   t.same(shown(member), ['one', 'two ?'], 'an owner’s ruling does not count');
   const person = await reopen(place);
@@ -267,7 +273,7 @@ t.test('[POOL-15] logs for which a statement has no room reach newcomers too', a
   const logs = Array.from({ length: EARLY_LOG_ENDS_MAX }, (_, at) => {
     return [new Uint8Array(16).fill(at), 1, new Uint8Array(32)] as const;
   });
-  await endInVersion1(a, c.room.self.user, logs);
+  await endInVersion1(a, c.openPool.self.user, logs);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
   for (const client of [a, b, newcomer]) t.same(shown(client), ['in the 65th log']);
@@ -278,10 +284,10 @@ t.test('[POOL-15] logs for which a statement has no room reach newcomers too', a
 t.test('a log that ends with another record than the chain names is not confirmed', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   await say(c, 'one of two versions');
-  const logs = a.room.logs
+  const logs = a.openPool.logs
     .endsOf(c.view.me?.deviceId ?? '')
     .map(([incarnation, count]) => [incarnation, count, new Uint8Array(32).fill(1)] as const);
-  await endInVersion1(a, c.room.self.user, logs);
+  await endInVersion1(a, c.openPool.self.user, logs);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
   t.same([shown(b), shown(newcomer)], [['one of two versions ?'], []]);
@@ -322,9 +328,9 @@ t.test('[POOL-15] what a former member wrote with each of their keys stays', asy
 
 t.test('[POOL-15] it also stays where b3f8dd52 has given those logs one name', async (t) => {
   const { world, placeB, a, b, c } = await withRenewedKeys();
-  const devices = [...(a.room.members.all().get(userOf(c))?.devices.keys() ?? [])];
-  const logs = devices.reverse().flatMap((id) => a.room.logs.endsOf(id));
-  await endInVersion1(a, c.room.self.user, logs);
+  const devices = [...(a.openPool.members.all().get(userOf(c))?.devices.keys() ?? [])];
+  const logs = devices.reverse().flatMap((id) => a.openPool.logs.endsOf(id));
+  await endInVersion1(a, c.openPool.self.user, logs);
   const restarted = await restart(b, placeB);
   const newcomer = await join(a, world.device());
   await settle(newcomer);
@@ -334,21 +340,21 @@ t.test('[POOL-15] it also stays where b3f8dd52 has given those logs one name', a
 
 t.test('[POOL-15] a log ends at its own last record among those of one name', async (t) => {
   const { world, a, b, c } = await withRenewedKeys();
-  const { logs, members } = a.room;
+  const { logs, members } = a.openPool;
   const [oldest = '', ...later] = members.all().get(userOf(c))?.devices.keys() ?? [];
   const log = [...logs.logs()].find(({ key }) => key.startsWith(oldest) && !logs.isSecond(key))!;
   const records = await world.time.settled(logs.reader.read(log.key, 0, log.length));
   const short = [log.incarnation, log.length - 1, records.at(-2)!.id] as const;
   const longer = [log.incarnation, log.length + 5, new Uint8Array(32).fill(1)] as const;
   const ends = [...later.reverse().flatMap((id) => logs.endsOf(id)), longer, short];
-  await endInVersion1(a, c.room.self.user, ends);
+  await endInVersion1(a, c.openPool.self.user, ends);
   const fragment = await a.inviteFragment();
   await stopAll(a, b, c);
   const newcomer = world.device().open(fragment);
   await newcomer.succeeds(newcomer.rockpool.createAccount());
   await settle(newcomer);
-  await world.time.settled(newcomer.room.peers.sync.receive(records.map(({ wire }) => wire)));
-  t.equal(newcomer.room.logs.log(log.key)?.length, log.length - 1);
+  await world.time.settled(newcomer.openPool.peers.sync.receive(records.map(({ wire }) => wire)));
+  t.equal(newcomer.openPool.logs.log(log.key)?.length, log.length - 1);
   await newcomer.stop();
 });
 
@@ -403,8 +409,8 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
 
 t.test('[POOL-15] so is one who lacks a log of older keys', async (t) => {
   const { world, a, b, c } = await withRenewedKeys();
-  const { logs } = a.room;
-  const [oldest] = a.room.members.all().get(userOf(c))?.devices.keys() ?? [];
+  const { logs } = a.openPool;
+  const [oldest] = a.openPool.members.all().get(userOf(c))?.devices.keys() ?? [];
   // A sync begins with the newest logs, and can be interrupted before the oldest.
   const endsOf = logs.endsOf.bind(logs);
   logs.endsOf = (device) => (device === oldest ? [] : endsOf(device));
@@ -424,10 +430,10 @@ t.test('the ends of a first removal hold after a second one by an empty device',
   await say(c, 'first membership');
   const { place, client: second } = await furtherDevice(placeA);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  const keys = [...a.room.logs.logs()]
-    .filter(({ device }) => toHex(device) === c.room.deviceId)
+  const keys = [...a.openPool.logs.logs()]
+    .filter(({ device }) => toHex(device) === c.openPool.deviceId)
     .map(({ key }) => key);
-  const endsAt = ({ room }: TestClient) => keys.map((key) => room.chainEnds.endOf(key));
+  const endsAt = ({ openPool }: TestClient) => keys.map((key) => openPool.chainEnds.endOf(key));
   const [fragment, first] = [await a.inviteFragment(), endsAt(a)];
   await stopAll(a, b, c, second);
   const back = placeC.open(fragment);

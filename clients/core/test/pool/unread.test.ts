@@ -71,7 +71,7 @@ t.test('in an open pool, only what was shown is read, on all own devices', async
     [0, undefined, undefined],
   );
   const [logKey, seq] = recordPlace(three);
-  t.equal(phone.room.values.readLength(logKey), seq + 1, 'the mark is shared');
+  t.equal(phone.openPool.values.readLength(logKey), seq + 1, 'the mark is shared');
   await stopAll(again, phone, b);
 });
 

@@ -9,14 +9,14 @@ import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
 
 t.test('owners are warned while their pool still has room', async (t) => {
   const { a, b } = await twoInAPool();
-  const alarmWith = ({ room }: TestClient, state: object, logCount = 0) => {
-    const [log] = room.logs.logs();
+  const alarmWith = ({ openPool }: TestClient, state: object, logCount = 0) => {
+    const [log] = openPool.logs.logs();
     const undo = [
-      pretend(room.members, 'state', { ...room.members.state, ...state }),
-      pretend(room.logs, 'logs', () => Array(logCount).fill(log)),
+      pretend(openPool.members, 'state', { ...openPool.members.state, ...state }),
+      pretend(openPool.logs, 'logs', () => Array(logCount).fill(log)),
     ];
-    room.changed();
-    const { alarm } = room.view();
+    openPool.changed();
+    const { alarm } = openPool.view();
     for (const it of undo) it();
     return alarm?.message;
   };

@@ -50,10 +50,11 @@ t.test('[REC-11] nobody can remove the records of another device by naming them'
   await a.sendText('stays');
   await b.sendText('a copy');
   await world.time.pass(1_000);
-  const newestOf = ({ room }: typeof a) => room.logs.log(room.logs.ownKeys[0] ?? '')?.newest;
+  const newestOf = ({ openPool }: typeof a) =>
+    openPool.logs.log(openPool.logs.ownKeys[0] ?? '')?.newest;
   const { incarnation, seq } = newestOf(b)!.header;
   await world.time.settled(
-    b.room.writeSecond('moved', { v: 1, from: [newestOf(a)!.id], to: [incarnation, seq] }),
+    b.openPool.writeSecond('moved', { v: 1, from: [newestOf(a)!.id], to: [incarnation, seq] }),
   );
   await world.time.pass(5_000);
   t.same(a.texts, ['stays', 'a copy']);

@@ -10,7 +10,7 @@ t.test('[REC-10] after a device has closed its logs, nothing more of them is tak
   const { world, a, b, placeB } = await twoInAPool();
   await a.sendText('before');
   await world.time.until('told', () => b.texts.length === 1);
-  await world.time.settled(a.room.logs.close());
+  await world.time.settled(a.openPool.logs.close());
   await world.time.pass(2_000);
   await a.sendText('with the old keys');
   await b.sendText('still here');
@@ -74,12 +74,12 @@ t.test('[REC-11] a retraction also applies to what was written again in another 
   const [entry] = again.pool.entries.filter(
     (each) => each.kind === 'text' && each.text === 'secret',
   );
-  const { id } = (await again.room.record(entry!.id))!;
+  const { id } = (await again.openPool.record(entry!.id))!;
   await again.sendText('three');
   world.cluster.startAll();
   await world.time.until('converged', () => again.texts.length === 4 && b.texts.length === 4);
   await world.time.pass(5_000);
-  await world.time.settled(again.room.writeSecond('retract', { v: 1, of: id }));
+  await world.time.settled(again.openPool.writeSecond('retract', { v: 1, of: id }));
   await world.time.until('gone', () => again.texts.length === 3 && b.texts.length === 3);
   t.same([...b.texts].sort(), ['one', 'three', 'two']);
   for (const client of [again, b]) await client.stop();

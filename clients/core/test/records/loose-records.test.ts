@@ -27,7 +27,7 @@ const DAY_MS = 24 * 3600 * 1000;
 
 /** The records that a device writes during a step. */
 async function written(author: TestClient, step: () => Promise<unknown>): Promise<WireRecord[]> {
-  const { logs } = author.room;
+  const { logs } = author.openPool;
   const before = new Map(logs.ownKeys.map((key) => [key, logs.log(key)?.length ?? 0]));
   await step();
   const read = logs.ownKeys.map((key) => logs.reader.read(key, before.get(key) ?? 0, Infinity));
@@ -35,7 +35,7 @@ async function written(author: TestClient, step: () => Promise<unknown>): Promis
 }
 
 async function receive(reader: TestClient, wires: readonly WireRecord[]) {
-  const result = reader.room.peers.sync.receive(wires);
+  const result = reader.openPool.peers.sync.receive(wires);
   await reader.world.time.pass(1_000);
   return result;
 }
@@ -70,16 +70,19 @@ t.test('[CLI-22] a loose message is shown, unread once, and joins its log', asyn
   const result = await receive(b, loose);
   t.match(result, { needsChains: false, refused: { length: 0 }, loose: { length: 1 } });
   t.same([b.texts, b.pool.unread, b.pool.missing], [['beyond'], 1, 1]);
-  t.equal(b.room.logs.confirmedLength(logKey), seq - 1, 'it is in no vector');
+  t.equal(b.openPool.logs.confirmedLength(logKey), seq - 1, 'it is in no vector');
   t.same((await receive(b, loose)).refused, []);
   b = await restart(b, placeB);
   t.same([b.texts, b.pool.unread, b.pool.missing], [['beyond'], 1, 1]);
-  b.room.unread.markAll();
+  b.openPool.unread.markAll();
   const entry = messageAt(b, id);
   await receive(b, gap);
   t.same([b.texts, b.pool.unread, b.pool.missing], [['in the gap', 'beyond'], 1, undefined]);
   t.equal(messageAt(b, id), entry, 'the entry was never replaced');
-  t.same([b.room.logs.confirmedLength(logKey), await placeB.store.list('loose')], [seq + 1, []]);
+  t.same(
+    [b.openPool.logs.confirmedLength(logKey), await placeB.store.list('loose')],
+    [seq + 1, []],
+  );
   await b.stop();
 });
 
@@ -262,10 +265,10 @@ t.test('[CLI-3] an own record beyond the end shows a rollback, and is not loose'
   const own = await written(a, () => say(a, 'forgotten too'));
   await a.stop();
   const restored = await reopen(backup);
-  const [before] = restored.room.logs.ownKeys;
+  const [before] = restored.openPool.logs.ownKeys;
   const { rolledBack, loose } = await receive(restored, own);
   t.same([rolledBack.length, loose, restored.texts], [1, [], ['in the gap']]);
-  t.not(restored.room.logs.ownKeys[0], before);
+  t.not(restored.openPool.logs.ownKeys[0], before);
   await restored.stop();
 });
 
@@ -297,8 +300,9 @@ t.test('[CON-4] loose messages from before their join stay hidden from newcomers
   const { place } = await joinApart(world, invite);
   const newcomer = await reopen(place);
   await world.time.pass(10_000);
-  const [first = ''] = b.room.logs.logsWithGaps();
-  const bodiesAt = ({ room }: TestClient) => room.logs.looseOf(first).map(({ wire }) => wire.body);
+  const [first = ''] = b.openPool.logs.logsWithGaps();
+  const bodiesAt = ({ openPool }: TestClient) =>
+    openPool.logs.looseOf(first).map(({ wire }) => wire.body);
   t.same([b.texts, bodiesAt(newcomer)], [['earlier words'], [undefined]]);
   await stopAll(b, newcomer);
 });

@@ -157,8 +157,8 @@ t.test('[CLI-16] who has seen the newest messages early has nothing unread later
   changeFrames(world, withoutRecords);
   const b = placeB.open();
   await world.time.until('shown', () => b.texts.length === EARLY_RECORDS_PER_LOG_MAX);
-  b.room.unread.setOnScreen(true);
-  b.room.unread.setOnScreen(false);
+  b.openPool.unread.setOnScreen(true);
+  b.openPool.unread.setOnScreen(false);
   deliverAll(world);
   await world.time.until('complete', () => b.texts.length === MESSAGES);
   t.equal(b.pool.unread, 0);

@@ -22,15 +22,15 @@ const entryOf = (client: TestClient, text: string) =>
   client.pool.entries.find((entry) => entry.kind === 'text' && entry.text === text)!.id;
 
 const retract = (client: TestClient, text: string) =>
-  client.world.time.settled(client.room.retract(entryOf(client, text)));
+  client.world.time.settled(client.openPool.retract(entryOf(client, text)));
 
 t.test('[REC-9] a retracted text and its edits disappear from every device', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   await b.sendText('kept');
   await b.sendText('secret');
-  const secret = (await b.room.record(entryOf(b, 'secret')))!;
+  const secret = (await b.openPool.record(entryOf(b, 'secret')))!;
   const edit = { v: 1, of: secret.id, text: 'secret too' } as const;
-  await world.time.settled(b.room.writeSecond('edit', edit));
+  await world.time.settled(b.openPool.writeSecond('edit', edit));
   await world.time.until('told', () => a.texts.length === 2);
   await world.time.pass(2_000);
   t.match(await storedText(placeA.store), 'secret too');

@@ -9,7 +9,7 @@ const kindsOf = (client: TestClient) => client.pool.entries.map(({ kind }) => ki
 /** Writes a record of a kind that this version does not know. */
 const writeLaterKind = (client: TestClient, kind: string, flags: number) =>
   client.world.time.settled(
-    client.room.writeSecond(kind as 'retract', { v: 1, of: new Uint8Array(32) }, flags),
+    client.openPool.writeSecond(kind as 'retract', { v: 1, of: new Uint8Array(32) }, flags),
   );
 
 /** A pool with this many people. */
@@ -62,10 +62,10 @@ t.test('[REC-8] a message cites the newest join, after links of whatever kind', 
   const c = world.device().open(await a.inviteFragment());
   await c.succeeds(c.rockpool.createAccount());
   await a.until('it knows of the join', () => a.pool.members.length === 3);
-  const [joinSeq] = a.room.head;
+  const [joinSeq] = a.openPool.head;
   await a.inviteFragment();
-  const record = await world.time.settled(a.room.logs.write('text', { v: 1, text: 'after' }));
-  t.same([record.header.poolSeq, a.room.head[0]], [joinSeq, joinSeq + 1]);
+  const record = await world.time.settled(a.openPool.logs.write('text', { v: 1, text: 'after' }));
+  t.same([record.header.poolSeq, a.openPool.head[0]], [joinSeq, joinSeq + 1]);
   await c.stop();
   for (const client of clients) await client.stop();
 });
@@ -76,8 +76,8 @@ t.test('[REC-7] a long name is whole, also after a restart', async (t) => {
   const [a, b] = clients as [TestClient, TestClient];
   const name = 'Александра Константиновна Преображенская-Вознесенская';
   const pool = `${'Семья '.repeat(20)}👨‍👩‍👧‍👦`;
-  await world.time.settled(a.room.write('profile', { v: 1, name, hue: 1 }));
-  await world.time.settled(a.room.write('pool', { v: 1, name: pool }));
+  await world.time.settled(a.openPool.write('profile', { v: 1, name, hue: 1 }));
+  await world.time.settled(a.openPool.write('pool', { v: 1, name: pool }));
   const nameOf = ({ pool }: TestClient) => pool.members.find(({ role }) => role === 'owner')?.name;
   await world.time.until('told', () => b.pool.name === pool && nameOf(b) === name);
   t.equal(a.pool.name, pool);
@@ -86,7 +86,7 @@ t.test('[REC-7] a long name is whole, also after a restart', async (t) => {
   const again = places[1]!.open();
   await world.time.until('opened', () => again.view.pools.length === 1);
   t.same([again.pool.name, nameOf(again)], [pool, name]);
-  await world.time.settled(a.room.write('profile', { v: 1, name: 'Ada', hue: 1 }));
+  await world.time.settled(a.openPool.write('profile', { v: 1, name: 'Ada', hue: 1 }));
   await world.time.until('told', () => nameOf(again) === 'Ada');
   const renamed = again.pool.entries.findLast(({ kind }) => kind === 'renamed');
   t.match(renamed, { nameBefore: name, name: 'Ada' });

@@ -12,7 +12,7 @@ const BEFORE = TEXTS.slice(0, SPOILED);
 
 async function write(client: TestClient, texts: readonly string[]) {
   for (const text of texts) await client.sendText(text);
-  const { logs } = client.room;
+  const { logs } = client.openPool;
   const all = await client.world.time.settled(logs.reader.read(logs.ownKeys[0] ?? '', 0, Infinity));
   return all.slice(-texts.length);
 }
@@ -32,8 +32,8 @@ function spoil(wires: readonly WireRecord[], place = SPOILED): readonly WireReco
   );
 }
 
-function receive({ world, room }: TestClient, wires: readonly WireRecord[]) {
-  return world.time.settled(room.peers.sync.receive(wires, () => true));
+function receive({ world, openPool }: TestClient, wires: readonly WireRecord[]) {
+  return world.time.settled(openPool.peers.sync.receive(wires, () => true));
 }
 
 /** `b` has stored all texts, one of them with an invalid signature, and was closed. */

@@ -31,7 +31,7 @@ export function blobSuite(t: SuiteTest, open: () => Promise<TestBlobs>): void {
     await blobs.write('a1', 4, bytes(5, 6));
     await blobs.write('a1', 0, bytes(1, 2, 3, 4));
     await blobs.flush('a1');
-    t.ok((await blobs.room()) !== 0);
+    t.ok((await blobs.freeBytes()) !== 0);
     t.equal(await blobs.size('a1'), 6);
     t.same([...(await blobs.read('a1', 1, 4))], [2, 3, 4, 5]);
     await blobs.write('a1', 2, bytes(9));

@@ -30,7 +30,10 @@ export async function figuresOf(club: Club) {
     fileStreams: streams('file'),
     bytes: items?.reduce((sum, { data }) => sum + data.length, 0) ?? 0,
   };
-  const logs = await club.visit(club.owner.computer, ({ room }) => [...room.logs.logs()].length);
+  const logs = await club.visit(
+    club.owner.computer,
+    ({ openPool }) => [...openPool.logs.logs()].length,
+  );
   const limitPercent = {
     backupStreams: percent(backup.keyStreams + backup.recordStreams, BACKUP_POOL_LIMITS.streams),
     backupFiles: percent(backup.fileStreams, BACKUP_POOL_LIMITS.files),
@@ -77,7 +80,7 @@ async function restore(club: Club): Promise<Cost> {
   const phone = club.newDevice(club.person(-1));
   return await club.visit(phone, async (client) => {
     const { rockpool, world } = client;
-    const isRead = () => !client.pool.backup?.isFetching && client.room.isRead;
+    const isRead = () => !client.pool.backup?.isFetching && client.openPool.isRead;
     await client.until('the backup is read', isRead, 600_000);
     const cost = { ...phone.cost };
     let found: SearchResult;

@@ -42,7 +42,7 @@ export interface AgentProgress {
   /** Set if a file that is being sent cannot be delivered any more. */
   readonly isOriginalLost?: true;
   /** Of a file that is sent: some of the people whose devices have too little free space for it. */
-  readonly withoutRoom?: readonly string[];
+  readonly withoutSpace?: readonly string[];
   /** Of a file that is sent, if the command has asked for it: how far it is in the mailbox. */
   readonly mailbox?: 'uploading' | 'left' | 'tooLarge' | 'noRoom';
   /** Set while receiving if no connected device has this file, or any other file that is awaited. */

@@ -61,7 +61,7 @@ export function fillDisk({ run, device, dice }: Step): void {
   run.note(device, `has ${device.freeBytes} bytes free${device.isStoreFull ? ', no store' : ''}`);
 }
 
-export function makeRoom({ run, device }: Step): void {
+export function makeSpace({ run, device }: Step): void {
   if (device.freeBytes === undefined) return;
   Object.assign(device, { freeBytes: undefined, isStoreFull: false });
   // It would try again only after 30 seconds.

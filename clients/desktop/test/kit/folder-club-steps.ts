@@ -203,7 +203,9 @@ export function serversFail(step: Step): void {
     (sum, { data }) => sum + Math.max(data.length, ITEM_BYTES_MIN),
     0,
   );
-  const quota = (share: number, roomBytes = 0) => ({ poolBytes: (usedBytes + roomBytes) / share });
+  const quota = (share: number, spaceBytes = 0) => ({
+    poolBytes: (usedBytes + spaceBytes) / share,
+  });
   const troubles = {
     'the backup has room for small files': () => Object.assign(backup.quotas, quota(0.7, 100_000)),
     'the backup has no room for folders': () => Object.assign(backup.quotas, quota(0.8)),

@@ -4,7 +4,7 @@ import type { DiskSpace } from '../../../src/node/disk-space.ts';
 import type { DiskLimits } from '../../../src/options.ts';
 import type { CoverageCounter } from '../coverage.ts';
 
-const ROOM_BYTES = 10_000;
+const SPACE_BYTES = 10_000;
 /** Free space of a nearly full disk while the ballast exists. */
 const LEFT_BYTES = 400;
 
@@ -26,7 +26,7 @@ export class SimSpace implements DiskSpace {
 
   /** Leaves less space than a node must have. */
   fill(): void {
-    this.#takenBytes = ROOM_BYTES - SPACE_LIMITS.ballastBytes - LEFT_BYTES;
+    this.#takenBytes = SPACE_BYTES - SPACE_LIMITS.ballastBytes - LEFT_BYTES;
   }
 
   clear(): void {
@@ -35,7 +35,7 @@ export class SimSpace implements DiskSpace {
 
   async freeBytes(): Promise<number> {
     if (this.isNearlyFull) this.#coverage.count('diskNearlyFull');
-    return ROOM_BYTES - this.#takenBytes - this.#ballastBytes;
+    return SPACE_BYTES - this.#takenBytes - this.#ballastBytes;
   }
 
   async createBallast(bytes: number): Promise<boolean> {

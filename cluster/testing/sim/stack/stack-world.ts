@@ -5,7 +5,7 @@ import type { Operation } from '@rockpool/storage';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
 import { FRAME_KIND, type FrameKind } from '../../../src/format/peer-frame.ts';
 import { decodeSnapshotChunk } from '../../../src/format/snapshot-payload.ts';
-import { majorityHasRoom } from '../../../src/meta/full-disks.ts';
+import { majorityHasSpace } from '../../../src/meta/full-disks.ts';
 import type { MemberNode } from '../../../src/meta/meta-records.ts';
 import { voterTargetRow } from '../../../src/meta/voter-target.ts';
 import { firstRows } from '../../../src/node/init-cluster.ts';
@@ -405,7 +405,7 @@ class StackWorld {
     const { full, peers, groups } = cluster.status();
     const stuck = peers.filter(({ node }) => full.includes(node.name) && !names.has(node.name));
     const { members } = groups.find(({ group }) => group === cluster.groupOf(0))!;
-    return !majorityHasRoom(
+    return !majorityHasSpace(
       members,
       stuck.map(({ node }) => node),
     );

@@ -103,7 +103,7 @@ export class Backups {
   }
 
   /** Whether files would be refused for want of free disk. */
-  get lacksRoom(): boolean {
+  get lacksSpace(): boolean {
     return this.scrub.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin.files;
   }
 
@@ -124,10 +124,10 @@ export class Backups {
   /** Of the quota, or of what the disk has room for if that is less. */
   get usedPercent(): number {
     const { quotaBytes, freeMin } = this.#options;
-    const [bytes, room] = [this.usage.of('bytes'), this.#freeBytes - freeMin.files];
-    return room <= 0
+    const [bytes, freeBytes] = [this.usage.of('bytes'), this.#freeBytes - freeMin.files];
+    return freeBytes <= 0
       ? 100
-      : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + room)));
+      : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + freeBytes)));
   }
 
   /** [BKP-18] The pools (hex) that are at this stage. A standby has none. */
@@ -254,7 +254,7 @@ export class Backups {
   async #sweep(): Promise<void> {
     this.#freeBytes = await this.#deps.objects.freeBytes();
     // The probe of a directory stands in for the next upload, which may never come.
-    if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksRoom)
+    if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksSpace)
       this.#failing.delete('write');
     if (!this.#isLoaded) {
       const unknown = await this.#load();

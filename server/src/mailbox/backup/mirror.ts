@@ -223,7 +223,7 @@ export class Mirror {
   async #copyOne(name: string): Promise<boolean> {
     const data = await intactIn(this.#store, name);
     if (data === undefined) return false;
-    await putIfRoom(this.#copy, name, data, this.#options.freeMin.files);
+    await putIfSpace(this.#copy, name, data, this.#options.freeMin.files);
     await this.#manifest.note('+', name);
     return true;
   }
@@ -307,7 +307,12 @@ async function intactIn(objects: Objects, name: string): Promise<Uint8Array | un
   return data && isIntact(name, data) ? data : undefined;
 }
 
-export async function putIfRoom(to: Objects, name: string, data: Uint8Array, freeBytesMin: number) {
+export async function putIfSpace(
+  to: Objects,
+  name: string,
+  data: Uint8Array,
+  freeBytesMin: number,
+) {
   if ((await to.freeBytes()) - data.length < freeBytesMin)
     throw new Error(`less than ${Math.round(freeBytesMin / 1e6)} MB would be free on the disk`);
   await to.put(name, data);

@@ -150,11 +150,11 @@ export class PoolBackup {
   look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
     const [switched, { limit }] = [this.#switch, this.#state];
-    const tellsRoom = request.kinds.includes('file');
+    const tellsSpace = request.kinds.includes('file');
     return {
       v: 1,
       ...this.#listings.look(viewer, request),
-      ...(tellsRoom && { room: this.#deps.usage.roomForFolders(this.#pool, viewer) }),
+      ...(tellsSpace && { room: this.#deps.usage.freeBytesForFolders(this.#pool, viewer) }),
       ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
       ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),
     };

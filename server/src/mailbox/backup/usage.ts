@@ -77,7 +77,7 @@ export class Usage {
   }
 
   /** [BKP-19] */
-  roomForFolders(pool: string, account: string): number {
+  freeBytesForFolders(pool: string, account: string): number {
     const charges = this.chargesOfItem(
       pool,
       { kind: 'file', account, name: '', reader: undefined },

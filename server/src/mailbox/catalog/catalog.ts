@@ -16,7 +16,7 @@ import {
   type Switch,
   streamKey,
 } from './entries.ts';
-import { makeRoom, type Quotas } from './make-room.ts';
+import { makeSpace, type Quotas } from './make-space.ts';
 
 export type Cursor = readonly [incarnation: number, changes: number];
 
@@ -117,7 +117,7 @@ export class Catalog {
       }
     }
     const rows = given.filter((row) => !superseded.has(row));
-    const evicted = makeRoom({ all: this.all, box, account, rows, replaced }, this.#quotas);
+    const evicted = makeSpace({ all: this.all, box, account, rows, replaced }, this.#quotas);
     return evicted === undefined ? 'full' : { rows, replaced, evicted };
   }
 

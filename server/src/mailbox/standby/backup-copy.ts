@@ -7,7 +7,7 @@ import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
 import { deletedShape, isIntact } from '../backup/notes.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
-import { type Link, NoRoom, NotUnderstood } from './link.ts';
+import { type Link, NoSpace, NotUnderstood } from './link.ts';
 import type { Replica } from './replica.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -104,7 +104,7 @@ export class BackupCopy {
       for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
     } catch (error) {
       // Mail may still fit there, and needs its copy.
-      if (!(error instanceof NoRoom)) throw error;
+      if (!(error instanceof NoSpace)) throw error;
       log.warn({}, 'the active mailbox has no room for objects that only this one has');
       [isTaken, this.hasSurplus] = [false, true];
     }

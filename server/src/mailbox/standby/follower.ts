@@ -17,7 +17,7 @@ import {
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { handOver } from './hand-over.ts';
-import { type Link, NoRoom, unlessUnknown } from './link.ts';
+import { type Link, NoSpace, unlessUnknown } from './link.ts';
 import { COMPARED, type Replica } from './replica.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
@@ -40,7 +40,7 @@ export interface FollowerParts {
   failed(): void;
   /** It has compared all, and has got what it lacked. */
   compared(): void;
-  hasRoom(): boolean;
+  hasSpace(): boolean;
   /** False if these bytes of mail do not fit. */
   takeSpace(bytes: number): boolean;
 }
@@ -150,7 +150,7 @@ export class Follower {
     while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
       await this.#drain();
       await this.#pause.wait(RETRY_AFTER_MS * 8);
-      if (this.#parts.hasRoom()) return;
+      if (this.#parts.hasSpace()) return;
     }
   }
 
@@ -187,7 +187,7 @@ export class Follower {
     for (const keys of surplus)
       await handOver({ link, replica, prune, progress: () => this.#progress(0) }, keys).catch(
         (error: unknown) => {
-          if (!(error instanceof NoRoom)) throw error;
+          if (!(error instanceof NoSpace)) throw error;
           hasSurplus = true;
         },
       );
@@ -232,7 +232,7 @@ export class Follower {
     await this.#backups?.store(ofBackups);
     let mail: readonly Change[] = changes.filter(({ type }) => type !== 'object');
     const bytes = mail.reduce((sum, change) => sum + bytesOf(change), 0);
-    if (!takeSpace(bytes) && mail.some(needsRoom)) this.#noteFull();
+    if (!takeSpace(bytes) && mail.some(needsSpace)) this.#noteFull();
     const isFull = this.#fullSinceMs !== undefined;
     if (isFull) mail = mail.flatMap(erasuresIn);
     if (mail.length > 0) await replica.repeat(mail, this.isWhole ? position : undefined);
@@ -246,7 +246,7 @@ export class Follower {
   };
 }
 
-function needsRoom(change: Change): boolean {
+function needsSpace(change: Change): boolean {
   if (change.type !== 'rows') return change.data !== undefined;
   return change.rows.some(({ key, data }) => data !== undefined && tableOf(key) !== 'e');
 }

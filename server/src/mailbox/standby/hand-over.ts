@@ -16,7 +16,7 @@ interface Parts {
   progress(): Promise<void>;
 }
 
-/** Rejects with NoRoom if the active mailbox is full. Most surplus has merely ended, so bytes are sent only on request. */
+/** Rejects with NoSpace if the active mailbox is full. Most surplus has merely ended, so bytes are sent only on request. */
 export async function handOver(parts: Parts, keys: readonly Uint8Array[]): Promise<void> {
   const { replica } = parts;
   const wanted = await offer(parts, await replica.rowsOf(keys));

@@ -17,7 +17,7 @@ export class PortClosed extends Error {}
 export class NotUnderstood extends Error {}
 
 /** The other mailbox's disk is full. */
-export class NoRoom extends Error {}
+export class NoSpace extends Error {}
 
 export function unlessUnknown(error: unknown): undefined {
   if (!(error instanceof UnknownRequest)) throw error;

@@ -8,7 +8,7 @@ import { TLSSocket } from 'node:tls';
 import { parseAddress } from '@rockpool/cluster';
 import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
-import { type Link, NoRoom, NotUnderstood, PortClosed, UnknownRequest } from './link.ts';
+import { type Link, NoSpace, NotUnderstood, PortClosed, UnknownRequest } from './link.ts';
 
 /** OpenSSL binds a key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
@@ -67,7 +67,7 @@ export class PeerLink implements Link {
     if (answer.statusCode === 200) return content;
     const words = `${this.origin} answers with status ${answer.statusCode}`;
     if (answer.statusCode === 400) throw new NotUnderstood(words);
-    if (answer.statusCode === 507) throw new NoRoom(words);
+    if (answer.statusCode === 507) throw new NoSpace(words);
     throw answer.statusCode === 404 ? new UnknownRequest(words) : new Error(words);
   }
 

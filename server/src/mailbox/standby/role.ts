@@ -40,7 +40,7 @@ export interface RoleParts<L extends Link> {
   readonly address: string;
   readonly keeper: Pick<
     StoreKeeper,
-    'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom' | 'adopt' | 'forgetLosses'
+    'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasSpace' | 'adopt' | 'forgetLosses'
   >;
   readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload' | 'resume' | 'pause'> | undefined;
   readonly clock: Clock;
@@ -346,8 +346,8 @@ export class Role<L extends Link> {
       ...{ id: this.#file.id, term, link, replica, objects: backups?.journal, clock, log },
       failed: () => void this.probe(),
       compared: () => keeper.forgetLosses(),
-      hasRoom: () => this.#parts.health().trouble === undefined,
-      takeSpace: (bytes) => keeper.hasRoom(bytes, false),
+      hasSpace: () => this.#parts.health().trouble === undefined,
+      takeSpace: (bytes) => keeper.hasSpace(bytes, false),
       isOutdated: () =>
         clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,
     });

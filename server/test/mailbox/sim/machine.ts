@@ -124,7 +124,7 @@ export class Machine {
           return keeper.store.replica;
         },
         hasFailed: false,
-        hasRoom: () => true,
+        hasSpace: () => true,
         forgetLosses() {},
         adopt: (rows: readonly StoredRow[]) => keeper.store.adopt(rows, () => false),
         async standBy() {

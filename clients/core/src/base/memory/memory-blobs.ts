@@ -34,7 +34,7 @@ export class MemoryBlobs implements BlobPort {
       : blob.buffer.slice(offset, Math.min(blob.length, offset + length));
   }
 
-  async room(): Promise<number | undefined> {
+  async freeBytes(): Promise<number | undefined> {
     return undefined;
   }
 

@@ -24,7 +24,7 @@ import {
   sendLack,
 } from './have-frames.ts';
 import type { KnownCopies } from './known-copies.ts';
-import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
+import { setNoSpace, tellIfNoSpace } from './missing-space.ts';
 import { PausedFiles } from './paused-files.ts';
 import { ReceivedDrafts, type ReceivedDraftsDeps } from './received-drafts.ts';
 import { reportProgress } from './report-progress.ts';
@@ -134,7 +134,7 @@ export class BlockExchange {
     this.#peers.delete(peer);
     this.#reuse.leafRequests.removePeer(peer);
     this.receivedDrafts.discard(peer);
-    setNoRoom(this.#registry.sharedWith(peer), peer, false, this.#deps);
+    setNoSpace(this.#registry.sharedWith(peer), peer, false, this.#deps);
     for (const fileState of this.#registry.sharedWith(peer)) {
       fileState.partlyOn.delete(peer.device);
       if (this.#removeSource(fileState, peer)) this.#deps.onChanged(fileState.file.id);
@@ -184,7 +184,7 @@ export class BlockExchange {
         this.#downloads.pumpSoon();
         break;
       case 'noRoom':
-        setNoRoom(this.#registry.ofRoot(frame.root), peer, true, this.#deps);
+        setNoSpace(this.#registry.ofRoot(frame.root), peer, true, this.#deps);
         break;
       case 'request':
         this.#onRequest(peer, state, frame, via);
@@ -332,7 +332,7 @@ export class BlockExchange {
 
   #answerSeek(peer: Peer, root: Bytes, isForAll: boolean): void {
     const known = this.#registry.ofRoot(root);
-    setNoRoom(known, peer, false, this.#deps);
+    setNoSpace(known, peer, false, this.#deps);
     const served = known.filter(({ file }) => isServedTo(peer, file));
     for (const { file } of served)
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
@@ -421,7 +421,7 @@ export class BlockExchange {
       if (this.#isServedElsewhere(file, peer.device)) this.serveProven(file.id, audiences);
       else this.#fetchSample(fileState, peer, audiences);
     }
-    tellIfNoRoom(fileState, [peer]);
+    tellIfNoSpace(fileState, [peer]);
     if (isNews || before !== shown()) this.#deps.onChanged(file.id);
   }
 
@@ -473,7 +473,7 @@ export class BlockExchange {
         logOf(this.#deps.platform, 'files').error('A block could not be stored.', cause);
         this.#downloads.remove(download);
         reads.cancel();
-        tellIfNoRoom(fileState, this.#peers.keys());
+        tellIfNoSpace(fileState, this.#peers.keys());
         this.#deps.onChanged(file.id);
       },
     });

@@ -25,7 +25,7 @@ export interface FileState {
   /** Unless the file is complete here: the connected devices that have all of it. */
   readonly connectedHolders: Set<Peer>;
   /** The connected devices that have too little free space for it. */
-  readonly withoutRoom: Set<Peer>;
+  readonly withoutSpace: Set<Peer>;
   /** The file would have been downloaded automatically if there had been more free space. */
   wasTooLargeForDisk: boolean;
   readonly reads: WaitingReads;
@@ -47,7 +47,7 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
     completeOn: new Set(),
     partlyOn: new Map(),
     connectedHolders: new Set(),
-    withoutRoom: new Set(),
+    withoutSpace: new Set(),
     wasTooLargeForDisk: false,
     reads: new WaitingReads(),
     moved: undefined,
@@ -76,7 +76,7 @@ export function serveIfOffered({ file, pools }: FileState, audiences: readonly s
 }
 
 /** Whether only the free space of this device keeps the file from coming. */
-export function lacksRoom({ file, download, otherWay, wasTooLargeForDisk }: FileState): boolean {
+export function lacksSpace({ file, download, otherWay, wasTooLargeForDisk }: FileState): boolean {
   if (file.complete) return false;
   if (file.wanted) return (download?.failure ?? otherWay?.failure) === 'STORE_FULL';
   return wasTooLargeForDisk && !file.use.isDeclined;
@@ -99,13 +99,13 @@ export interface TransferFacts {
   readonly completeDevices: ReadonlySet<string>;
   /** Blocks of connected devices without the complete file. */
   readonly partlyOn: ReadonlyMap<string, Bitfield>;
-  readonly withoutRoom: ReadonlySet<Peer>;
+  readonly withoutSpace: ReadonlySet<Peer>;
   readonly bytesSent: number;
   readonly failure: Download['failure'];
   readonly offers: Readonly<FileUse['offers']>;
   readonly marks: Pick<
     FileEntry['transfer'],
-    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline' | 'lacksRoom'
+    'isPaused' | 'isOriginalLost' | 'isOriginal' | 'isKept' | 'peopleOnline' | 'lacksSpace'
   >;
 }
 
@@ -126,7 +126,7 @@ export function transferFacts(fileState: FileState): TransferFacts {
     ...(file.use.isThroughMember && { isThroughMember: true }),
     completeDevices: completeOn,
     partlyOn,
-    withoutRoom: fileState.withoutRoom,
+    withoutSpace: fileState.withoutSpace,
     bytesSent,
     failure: download?.failure ?? otherWay?.failure,
     offers: file.use.offers,
@@ -142,7 +142,7 @@ function transferFlagsOf(fileState: FileState): TransferFacts['marks'] {
     ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
     ...(file.isLost && { isOriginalLost: true }),
     ...(complete && use.isInPlace && { isOriginal: true }),
-    ...(lacksRoom(fileState) && { lacksRoom: true }),
+    ...(lacksSpace(fileState) && { lacksSpace: true }),
     ...(use.isKept && { isKept: true }),
     ...(!complete && peopleOnline > 0 && { peopleOnline }),
   };

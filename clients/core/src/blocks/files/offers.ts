@@ -160,7 +160,7 @@ export class Offers {
   /** Free space for further automatic downloads, after those that are pending. */
   async #freeBytesLeft(): Promise<number> {
     // The blobs log their failure. It counts like a platform that does not report its space.
-    const freeBytes = await this.#deps.platform.blobs.room().catch(() => undefined);
+    const freeBytes = await this.#deps.platform.blobs.freeBytes().catch(() => undefined);
     const { registry, drafts } = this.#deps;
     const pending = registry.awaited.bytes + drafts.bytes;
     return (freeBytes ?? Number.POSITIVE_INFINITY) - FREE_BYTES_RESERVED - pending;

@@ -61,7 +61,7 @@ export class Upload {
 
   async #run(): Promise<void> {
     this.#running = true;
-    while (this.#connection.bulkOpen && this.#sender.hasRoom) {
+    while (this.#connection.bulkOpen && this.#sender.hasSpace) {
       for (const ahead of this.#jobs.slice(0, READ_AHEAD_BLOCKS)) ahead.data ??= this.#read(ahead);
       const job = this.#jobs.shift();
       if (job === undefined) break;

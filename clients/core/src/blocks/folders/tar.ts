@@ -39,10 +39,10 @@ export function headerOf(entry: ManifestEntry & Place, marksBinaryPaths = false)
   const mode = kind === 'file' ? 0o644 : 0o755;
   const seconds = Math.max(0, Math.floor(modifiedMs / 1000));
   const own = headerRecord(path, kind === 'folder' ? '5' : '0', mode, size, seconds);
-  const room = entry.offset - entry.headerOffset - 2 * RECORD_BYTES;
-  const free = room - (entry.isAligned ? COMMENT_BYTES_MIN : 0);
+  const space = entry.offset - entry.headerOffset - 2 * RECORD_BYTES;
+  const free = space - (entry.isAligned ? COMMENT_BYTES_MIN : 0);
   const named = marksBinaryPaths ? withCharset(paxFields(entry), path, free) : paxFields(entry);
-  const fields = entry.isAligned ? withComment(named, room) : named;
+  const fields = entry.isAligned ? withComment(named, space) : named;
   if (fields.length === 0) return own;
   const extended = headerRecord(utf8('PaxHeader'), 'x', 0o644, fields.length, seconds);
   return concatBytes(extended, fields, new Uint8Array(padded(fields.length) - fields.length), own);

@@ -7,7 +7,7 @@ import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
 import { readBoxes } from '../../mailbox/pool-boxes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from '../pools/api.ts';
 import { endMembership, isOnlyOwner } from '../pools/take-back.ts';
@@ -21,21 +21,22 @@ export async function closeAccount(
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);
-  const pools = () => [...engine.rooms.values()].filter((room) => room.isMember && !room.isOwn);
-  const isNeeded = () => pools().some((room) => isOnlyOwner(engine, room, userId));
+  const pools = () =>
+    [...engine.openPools.values()].filter((openPool) => openPool.isMember && !openPool.isOwn);
+  const isNeeded = () => pools().some((openPool) => isOnlyOwner(engine, openPool, userId));
   if (isNeeded()) return failed('POOL_ONLY_OWNER');
-  let backedUp: Room | undefined;
+  let backedUp: OpenPool | undefined;
   const leaveAll = async (signedSeq: number): Promise<ActionResult> => {
     const refreshed = await engine.chains.refreshUser(account.user);
     if (refreshed === 'offline') return failed('OFFLINE');
     // Another link came first during the prompt, so the node will refuse this one, and a further prompt follows.
     if (ownState(engine)?.seq !== signedSeq) return succeeded();
     if (isNeeded()) return failed('POOL_ONLY_OWNER');
-    for (const room of pools()) {
-      const left = await endMembership(engine, room, userId);
+    for (const openPool of pools()) {
+      const left = await endMembership(engine, openPool, userId);
       if (!left.ok) return left;
     }
-    const own = engine.rooms.get(userId);
+    const own = engine.openPools.get(userId);
     if (own?.view().backup?.isOn) {
       backedUp = own;
       // A closed account gets no ticket with which it could delete its backup.
@@ -58,8 +59,10 @@ export async function closeAccount(
   return result;
 }
 
-async function switchBackup(room: Room, value: 'on' | 'off'): Promise<void> {
-  await room.writeSecond('setting', { v: 1, key: BACKUP_SETTING, value });
-  const told = readBoxes(room);
-  await told.catch(logOf(room.deps.platform, 'account').warning('The backup was not switched.'));
+async function switchBackup(openPool: OpenPool, value: 'on' | 'off'): Promise<void> {
+  await openPool.writeSecond('setting', { v: 1, key: BACKUP_SETTING, value });
+  const told = readBoxes(openPool);
+  await told.catch(
+    logOf(openPool.deps.platform, 'account').warning('The backup was not switched.'),
+  );
 }

@@ -13,11 +13,11 @@ export function start(engine: FeatureContext): PartOf<typeof alwaysOn> {
     actions: {
       hasServerAnchor: async () => (await findServerAnchor(engine).catch(notAsked)) !== undefined,
     },
-    pool: (room) => ({
-      view: () => (room.values.isKept ? {} : { isNotKept: true }),
+    pool: (openPool) => ({
+      view: () => (openPool.values.isKept ? {} : { isNotKept: true }),
       actions: {
-        keepPool: (isKept) => room.values.setKept(isKept).then(() => succeeded()),
-        addServerAnchor: () => addServerAnchor(engine, room),
+        keepPool: (isKept) => openPool.values.setKept(isKept).then(() => succeeded()),
+        addServerAnchor: () => addServerAnchor(engine, openPool),
       },
     }),
   };

@@ -58,7 +58,7 @@ export class DiskLimit {
     this.blobs = {
       read: (name, offset, length) => blobs.read(name, offset, length),
       flush: (name) => blobs.flush(name),
-      room: () => blobs.room(),
+      freeBytes: () => blobs.freeBytes(),
       size: (name) => blobs.size(name),
       ...(blobs.names && { names: blobs.names.bind(blobs) }),
       ...(blobs.link && { link: blobs.link.bind(blobs) }),
@@ -100,7 +100,7 @@ export class DiskLimit {
       if (this.#isStopped) return;
       await this.#measure();
       this.#onRanked();
-      const isOverLimit = !(await this.#makeRoom(0));
+      const isOverLimit = !(await this.#makeSpace(0));
       if (isOverLimit && !this.#isOverLimit)
         this.#deps.report({ event: 'overLimit', ...this.#lastCopies() });
       this.#isOverLimit = isOverLimit;
@@ -113,7 +113,7 @@ export class DiskLimit {
     const engine = this.#deps.engine();
     const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
       storeBytes(),
-      blobs.room(),
+      blobs.freeBytes(),
     ]);
     if (this.#ranked === undefined) {
       for (const { blob, bytesHeld, use } of engine.swarm.files())
@@ -134,13 +134,13 @@ export class DiskLimit {
   /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it, or it is a last copy. */
   #stays(): (file: SharedFile | undefined) => boolean {
     const engine = this.#deps.engine();
-    const rooms = [...engine.rooms.values()];
+    const openPools = [...engine.openPools.values()];
     const linked = new Set(
       engine
         .filesInUse()
-        .flatMap((entryId) => rooms.map(({ files }) => files.ofEntry(entryId)?.id)),
+        .flatMap((entryId) => openPools.map(({ files }) => files.ofEntry(entryId)?.id)),
     );
-    const keepers = new FileKeepers(engine.rooms);
+    const keepers = new FileKeepers(engine.openPools);
     // Only a file that this device has offered is complete without being wanted.
     return (file) =>
       file?.complete === true &&
@@ -152,8 +152,8 @@ export class DiskLimit {
 
   /** What the person could save elsewhere to make room. */
   #lastCopies(): { lastCopyBytes?: number } {
-    const { swarm, rooms } = this.#deps.engine();
-    const keepers = new FileKeepers(rooms);
+    const { swarm, openPools } = this.#deps.engine();
+    const keepers = new FileKeepers(openPools);
     const lastCopyBytes = swarm
       .files()
       .filter(
@@ -193,28 +193,28 @@ export class DiskLimit {
       if (isGone) throw new DiskLimitError();
       // Other blocks may take the room while files are deleted. Each round deletes one more, or ends.
       while (!this.#countIfFits(blob, offset, bytes)) {
-        if (!(await this.#makeRoom(bytes, download?.id))) throw new DiskLimitError();
+        if (!(await this.#makeSpace(bytes, download?.id))) throw new DiskLimitError();
       }
     });
   }
 
   /** Deletes files from the lowest rank up to the file `forId`. False if that is not enough. */
-  async #makeRoom(bytes: number, forId?: string): Promise<boolean> {
+  async #makeSpace(bytes: number, forId?: string): Promise<boolean> {
     const { swarm } = this.#deps.engine();
-    const hasRoom = () => this.#usedBytes + bytes <= this.#capacityBytes;
-    if (hasRoom()) return true;
+    const hasSpace = () => this.#usedBytes + bytes <= this.#capacityBytes;
+    if (hasSpace()) return true;
     const stays = this.#stays();
     for (const ranked of [...(this.#ranked ?? [])].reverse()) {
-      if (hasRoom() || ranked.id === forId || this.#isStopped) break;
+      if (hasSpace() || ranked.id === forId || this.#isStopped) break;
       const file = swarm.file(ranked.id);
       if (file !== undefined && file.bytesHeld > 0 && !stays(file) && !file.use.isKept)
         await this.#delete(ranked);
     }
-    return hasRoom();
+    return hasSpace();
   }
 
   async #chooseDownloads(): Promise<void> {
-    const { swarm, rooms } = this.#deps.engine();
+    const { swarm, openPools } = this.#deps.engine();
     const stays = this.#stays();
     let leftBytes = this.#bytesForOthers();
     for (const ranked of this.#ranked ?? []) {
@@ -226,7 +226,7 @@ export class DiskLimit {
       const isAwaited = file?.wanted === true && !file.complete;
       if (isAwaited && !fits) await this.#delete(ranked);
       else if (offer !== undefined && this.#isToFetch(ranked, offer.entry, file)) {
-        if (fits) await rooms.get(offer.pool.id)?.files.fetch(offer.entry.id);
+        if (fits) await openPools.get(offer.pool.id)?.files.fetch(offer.entry.id);
         else if (!offer.entry.wasStored) this.#reportSkipped(ranked);
       }
       leftBytes -= swarm.file(id)?.bytesHeld ?? 0;

@@ -66,7 +66,7 @@ export class OpenOffer {
     await writer.put(rowKeys.keptForOthers + id, Uint8Array.of(1));
     this.#report({
       event: 'keeping',
-      pool: { id, name: this.#engine.rooms.get(id)?.view().name ?? '' },
+      pool: { id, name: this.#engine.openPools.get(id)?.view().name ?? '' },
     });
   }
 

@@ -31,7 +31,7 @@ function byRank(a: RankedFile, b: RankedFile): number {
 
 /** Files of kept pools first, then those of pinned messages, then the newest. `requestedMs`: when the person asked for a file. */
 export function rankFiles(
-  { rooms, swarm, platform }: Pick<FeatureContext, 'rooms' | 'swarm' | 'platform'>,
+  { openPools, swarm, platform }: Pick<FeatureContext, 'openPools' | 'swarm' | 'platform'>,
   requestedMs: ReadonlyMap<string, number>,
   { countsPins }: { readonly countsPins: boolean },
 ): readonly RankedFile[] {
@@ -49,14 +49,14 @@ export function rankFiles(
         isAutomatic: false,
       });
   }
-  for (const room of rooms.values()) {
-    if (!room.isMember) continue;
-    const { id: poolId, name, files: entries } = room.view();
+  for (const openPool of openPools.values()) {
+    if (!openPool.isMember) continue;
+    const { id: poolId, name, files: entries } = openPool.view();
     for (const entry of entries) {
-      const offered = room.files.ofEntry(entry.id);
+      const offered = openPool.files.ofEntry(entry.id);
       if (offered === undefined) continue;
       const { id, root, size } = offered;
-      const isKept = !isAnchor || room.values.isKept;
+      const isKept = !isAnchor || openPool.values.isKept;
       const file = {
         id,
         root,

@@ -4,7 +4,7 @@ import { type Bytes, concatBytes, equalRefs, toHex, utf8 } from '@rockpool/proto
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, failureText, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { createInvite } from '../pools/create.ts';
 import { withdrawInvite } from '../pools/take-back.ts';
 import { failed } from './api.ts';
@@ -25,20 +25,23 @@ export async function findServerAnchor(engine: FeatureContext) {
   return offer && user && !equalRefs(offer.user, user) ? offer : undefined;
 }
 
-export async function addServerAnchor(engine: FeatureContext, room: Room): Promise<ActionResult> {
-  const result = await invite(engine, room);
+export async function addServerAnchor(
+  engine: FeatureContext,
+  openPool: OpenPool,
+): Promise<ActionResult> {
+  const result = await invite(engine, openPool);
   if (!result.ok && result.error.code !== 'POOL_IS_CHAT')
     engine.notify('bad', failureText(failed('ANCHOR_ABSENT')));
   return result;
 }
 
-async function invite(engine: FeatureContext, room: Room): Promise<ActionResult> {
+async function invite(engine: FeatureContext, openPool: OpenPool): Promise<ActionResult> {
   const offer = await findServerAnchor(engine);
   if (offer === undefined) return failed(engine.session.online ? 'ANCHOR_ABSENT' : 'OFFLINE');
   const hasJoined = () =>
-    engine.rooms.get(room.id)?.members.all().has(toHex(offer.user[1])) === true;
+    engine.openPools.get(openPool.id)?.members.all().has(toHex(offer.user[1])) === true;
   if (hasJoined()) return succeeded();
-  const made = await createInvite(engine, room);
+  const made = await createInvite(engine, openPool);
   if (!made.ok) return made;
   const { id, link } = made.value;
   const { device: to, ecdh } = offer;
@@ -48,7 +51,7 @@ async function invite(engine: FeatureContext, room: Room): Promise<ActionResult>
     () => 'offline' as const,
   );
   if (refused === undefined) await waitUntil(engine, hasJoined);
-  if (!hasJoined()) await withdrawInvite(engine, room, id);
+  if (!hasJoined()) await withdrawInvite(engine, openPool, id);
   if (hasJoined()) return succeeded();
   const isLimited = refused !== 'offline' && refused?.code === 'LIMIT_RATE';
   return isLimited ? failedBy(refused) : failed('ANCHOR_ABSENT');

@@ -17,7 +17,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { type AppPassView, type apps, failed } from './api.ts';
 import { KeptPasses } from './kept-passes.ts';
 
@@ -28,17 +28,26 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof app
   let shown: readonly AppPassView[] = [];
 
   /** [APP-30] */
-  async function sign(room: Room, origin: string, key: Bytes, lifeMs: number) {
+  async function sign(openPool: OpenPool, origin: string, key: Bytes, lifeMs: number) {
     // The expiry is by the servers' time, and a page that has just opened does not know that yet.
     if ((await engine.session.connection('auth')) === undefined) return failed('OFFLINE');
-    const { realm, user, device, expiry: signedInUntilMs } = room.self;
-    const person = room.people.person(room.userId);
+    const { realm, user, device, expiry: signedInUntilMs } = openPool.self;
+    const person = openPool.people.person(openPool.userId);
     // A new device may know the person's name before it has their records in this pool.
     const { name } = (person.isNameUnknown && engine.view().me) || person;
     const member = { name, salt: engine.platform.random.bytes(NAME_SALT_BYTES) };
     const untilMs = Math.floor(engine.session.nowMs() + lifeMs);
     const unsigned = {
-      ...({ v: 1, realm, pool: room.ref, head: room.head, user, device, origin, key } as const),
+      ...({
+        v: 1,
+        realm,
+        pool: openPool.ref,
+        head: openPool.head,
+        user,
+        device,
+        origin,
+        key,
+      } as const),
       nameHash: hashMemberName(member),
       expiry: isTemporaryDevice(engine) ? Math.min(untilMs, signedInUntilMs) : untilMs,
     };
@@ -54,13 +63,13 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof app
       return shown.length > 0 ? { appPasses: shown } : {};
     },
     actions: { endAppPass: (id) => kept.end(id) },
-    pool: (room) => ({
+    pool: (openPool) => ({
       actions: {
         async approveApp(fragment) {
           const request = decodeAppRequest(fragment);
           if (!request.ok) return failed('ACTION_INPUT');
           const { origin, key } = request.value;
-          const signed = await sign(room, origin, key, APP_PASS_LIFE_MAX_MS);
+          const signed = await sign(openPool, origin, key, APP_PASS_LIFE_MAX_MS);
           if (!signed.ok) return signed;
           return succeeded({ address: appAnswerAddress(request.value, signed.value.grant) });
         },
@@ -70,7 +79,7 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof app
           if (!fits || (origin !== undefined && !isAppOrigin(origin)))
             return failed('ACTION_INPUT');
           const { priv: secret, pub } = await engine.platform.crypto.createInviteKey();
-          const signed = await sign(room, origin ?? PROGRAM_ORIGIN, pub, lifeMs);
+          const signed = await sign(openPool, origin ?? PROGRAM_ORIGIN, pub, lifeMs);
           if (!signed.ok) return signed;
           const { grant, view } = signed.value;
           return succeeded({ ...view, line: encodeProgramPass({ server, grant, secret }) });

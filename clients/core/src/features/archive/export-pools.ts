@@ -4,7 +4,7 @@
 import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
 import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import { nameWithId, sharesNameWith } from '../../view/shared-names.ts';
 import type { Export, ExportedFile } from './api.ts';
@@ -24,23 +24,31 @@ export async function exportPools(engine: FeatureContext): Promise<Export> {
   const files: ExportedFile[] = [];
   let bytes = 0;
   const freeFolder = uniqueNames();
-  for (const room of engine.rooms.values()) {
-    if (!room.isMember || (room.isOwn && room.view().entries.length === 0)) continue;
-    engine.sleep.keepOpen(room.id, KEPT_OPEN_MS);
-    const exported = await exportPool(engine, room, freeFolder(room.view().name));
+  for (const openPool of engine.openPools.values()) {
+    if (!openPool.isMember || (openPool.isOwn && openPool.view().entries.length === 0)) continue;
+    engine.sleep.keepOpen(openPool.id, KEPT_OPEN_MS);
+    const exported = await exportPool(engine, openPool, freeFolder(openPool.view().name));
     files.push(...exported.files);
     bytes += exported.bytes;
   }
   return { bytes, files };
 }
 
-async function exportPool(engine: FeatureContext, room: Room, folder: string): Promise<Export> {
-  const entries = await room.allFiles();
-  const history = new WholeHistory(room.logs, entries);
-  const { files, pathOf, bytes: fileBytes } = exportedFiles(engine, room, entries.fileEntries());
-  const isNameShared = sharesNameWith([...room.view().members, ...history.everJoined()]);
+async function exportPool(
+  engine: FeatureContext,
+  openPool: OpenPool,
+  folder: string,
+): Promise<Export> {
+  const entries = await openPool.allFiles();
+  const history = new WholeHistory(openPool.logs, entries);
+  const {
+    files,
+    pathOf,
+    bytes: fileBytes,
+  } = exportedFiles(engine, openPool, entries.fileEntries());
+  const isNameShared = sharesNameWith([...openPool.view().members, ...history.everJoined()]);
   const conversation: Conversation = {
-    pool: { id: room.id, name: room.view().name },
+    pool: { id: openPool.id, name: openPool.view().name },
     pathOf,
     nameOf: (person) => (isNameShared(person) ? nameWithId(person) : person.name),
   };
@@ -52,7 +60,7 @@ async function exportPool(engine: FeatureContext, room: Room, folder: string): P
     { path: 'messages.json', content: () => textOf(jsonPieces(conversation, history.entries())) },
     ...files,
     // The last file, so that an export that was interrupted is not taken for a complete one.
-    { path: 'history.rockpool', content: () => historyOf(engine, room, history) },
+    { path: 'history.rockpool', content: () => historyOf(engine, openPool, history) },
   ];
   return {
     bytes: fileBytes + COPIES * (await history.estimateBytes()),
@@ -61,13 +69,13 @@ async function exportPool(engine: FeatureContext, room: Room, folder: string): P
 }
 
 /** Files of the same content are exported once. */
-function exportedFiles(engine: FeatureContext, room: Room, entries: readonly FileEntry[]) {
+function exportedFiles(engine: FeatureContext, openPool: OpenPool, entries: readonly FileEntry[]) {
   const files: ExportedFile[] = [];
   const paths = new Map<string, string>();
   const freeName = uniqueNames();
   let bytes = 0;
   for (const entry of entries) {
-    const id = room.files.ofEntry(entry.id)?.id;
+    const id = openPool.files.ofEntry(entry.id)?.id;
     const file = id === undefined ? undefined : engine.swarm.file(id);
     if (file?.complete !== true || paths.has(file.id)) continue;
     const path = `files/${freeName(entry.name)}`;
@@ -75,7 +83,7 @@ function exportedFiles(engine: FeatureContext, room: Room, entries: readonly Fil
     files.push({ path, content: () => contentOf(engine, file) });
     bytes += file.size;
   }
-  const pathOf = ({ id }: FileEntry) => paths.get(room.files.ofEntry(id)?.id ?? '');
+  const pathOf = ({ id }: FileEntry) => paths.get(openPool.files.ofEntry(id)?.id ?? '');
   return { files, pathOf, bytes };
 }
 
@@ -101,7 +109,7 @@ async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
 
 async function* historyOf(
   { chains }: FeatureContext,
-  { ref: pool, logs }: Room,
+  { ref: pool, logs }: OpenPool,
   history: WholeHistory,
 ): AsyncIterable<Bytes> {
   yield encodePart({ kind: 'pool', v: 1, pool });

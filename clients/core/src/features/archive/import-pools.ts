@@ -12,7 +12,7 @@ import {
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Ask } from '../../net/session/node-request.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
 import { readPart } from './history-file.ts';
@@ -45,13 +45,13 @@ export async function importPools(
     onProgress(bytes);
   };
   for (const history of histories) {
-    const room = await importHistory(engine, history, counts);
+    const openPool = await importHistory(engine, history, counts);
     done(history);
-    if (room === undefined) continue;
-    await room.allFiles();
+    if (openPool === undefined) continue;
+    await openPool.allFiles();
     const folder = `${history.path.slice(0, -HISTORY.length)}files/`;
     for (const file of files.filter(({ path }) => path.startsWith(folder))) {
-      await importContent(engine, room, file, counts);
+      await importContent(engine, openPool, file, counts);
       done(file);
     }
   }
@@ -70,7 +70,7 @@ async function importHistory(
   engine: FeatureContext,
   history: ArchivedFile,
   counts: Counts,
-): Promise<Room | undefined> {
+): Promise<OpenPool | undefined> {
   const file = await history.open();
   try {
     const first = await readKnownPart(file, counts);
@@ -78,13 +78,13 @@ async function importHistory(
       counts.damagedPools++;
       return undefined;
     }
-    const room = engine.rooms.get(toHex(first.pool[1]));
-    if (room?.isMember !== true) {
+    const openPool = engine.openPools.get(toHex(first.pool[1]));
+    if (openPool?.isMember !== true) {
       counts.foreignPools++;
       return undefined;
     }
-    if (!(await importParts(engine, room, file, counts))) counts.damagedPools++;
-    return room;
+    if (!(await importParts(engine, openPool, file, counts))) counts.damagedPools++;
+    return openPool;
   } finally {
     await file.close();
   }
@@ -93,7 +93,7 @@ async function importHistory(
 /** False if the file is damaged. */
 async function importParts(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   file: ArchiveReader,
   counts: Counts,
 ): Promise<boolean> {
@@ -102,7 +102,7 @@ async function importParts(
   for (; part?.kind === 'links'; part = await readKnownPart(file, counts))
     if (!links.add(part.ref, part.links)) return false;
   if (part === undefined || part.kind === 'pool') return false;
-  await readChains(engine, room.ref, links);
+  await readChains(engine, openPool.ref, links);
   while (part?.kind === 'records') {
     const batch: WireRecord[] = [];
     for (let bytes = 0; part?.kind === 'records' && bytes < IMPORT_BATCH_BYTES; ) {
@@ -110,8 +110,8 @@ async function importParts(
       for (const { record, body } of part.records) bytes += record.length + (body?.length ?? 0);
       part = await readKnownPart(file, counts);
     }
-    counts.present += batch.filter((wire) => isHeldText(room, wire)).length;
-    const { stored, refused } = await room.peers.sync.import(batch);
+    counts.present += batch.filter((wire) => isHeldText(openPool, wire)).length;
+    const { stored, refused } = await openPool.peers.sync.import(batch);
     counts.messages += stored.filter(({ header, wire }) => isText(header, wire)).length;
     counts.refusedMessages += refused.length;
   }
@@ -123,7 +123,7 @@ function isText({ kind }: AnyHeader, { body }: WireRecord): boolean {
   return kind === 'text' && body !== undefined;
 }
 
-function isHeldText({ logs }: Room, wire: WireRecord): boolean {
+function isHeldText({ logs }: OpenPool, wire: WireRecord): boolean {
   const signed = decodeAnyRecord(wire.record);
   if (!signed.ok || !isText(signed.value.header, wire)) return false;
   const { device, incarnation, seq } = signed.value.header;
@@ -170,13 +170,13 @@ async function readChains(
 
 async function importContent(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   archived: ArchivedFile,
   counts: Counts,
 ): Promise<void> {
   const { size } = archived;
-  const offered = [...room.files.all()].filter((file) => file.size === size);
-  const isMissing = offered.some((file) => !room.files.isServed(file));
+  const offered = [...openPool.files.all()].filter((file) => file.size === size);
+  const isMissing = offered.some((file) => !openPool.files.isServed(file));
   if (!isMissing) {
     if (offered.length === 0) counts.refusedFiles++;
     else counts.present++;
@@ -200,7 +200,7 @@ async function importContent(
       return await file?.removeContent();
     }
     const wasPresent = engine.swarm.file(file.id)?.complete === true;
-    await room.files.addContent(file);
+    await openPool.files.addContent(file);
     if (wasPresent) counts.present++;
     else counts.files++;
   } finally {

@@ -5,16 +5,16 @@ import { type backup, failed } from './api.ts';
 
 export function start(): PartOf<typeof backup> {
   return {
-    pool: (room) => {
-      const { backup } = boxesOf(room);
+    pool: (openPool) => {
+      const { backup } = boxesOf(openPool);
       return {
         actions: {
           setBackup: async (isOn) => {
-            if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+            if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
             return (await backup.set(isOn)) ? succeeded() : failed('BACKUP_ABSENT');
           },
           repairBackup: async () => {
-            if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+            if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
             return (await backup.repair()) ? succeeded() : failed('BACKUP_DOWN');
           },
         },

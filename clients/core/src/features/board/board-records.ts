@@ -1,6 +1,6 @@
 // Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
 
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
@@ -11,8 +11,8 @@ import { letsWrite } from '../../view/default-rules.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
-type BoardRoom = Pick<
-  Room,
+type PoolForBoard = Pick<
+  OpenPool,
   'logs' | 'rules' | 'ignored' | 'authors' | 'userId' | 'isOwner' | 'record' | 'retract'
 >;
 
@@ -20,20 +20,20 @@ type BoardRoom = Pick<
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
-  readonly #room: BoardRoom;
+  readonly #openPool: PoolForBoard;
   readonly #watchers = new Set<BoardWatcher>();
   /** What the open boards were told depends on these: the rules, each author's standing, and the length of each log. */
   #rules: Rules['current'] | undefined;
   readonly #standings = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
 
-  constructor(room: BoardRoom) {
-    this.#room = room;
+  constructor(openPool: PoolForBoard) {
+    this.#openPool = openPool;
   }
 
   watch(watcher: BoardWatcher): () => void {
     if (this.#watchers.size === 0) {
-      this.#rules = this.#room.rules.current;
+      this.#rules = this.#openPool.rules.current;
       this.#standings.clear();
       this.#lengths.clear();
     }
@@ -43,7 +43,7 @@ export class BoardRecords implements BoardSource {
 
   /** Reads backwards, always in the log whose last read record is the newest, so that stopping early leaves out the oldest. */
   async *read(): AsyncIterable<readonly BoardUpdate[]> {
-    const { reader } = this.#room.logs;
+    const { reader } = this.#openPool.logs;
     const byLog = Map.groupBy(await reader.positionsOf('board'), ([logKey]) => logKey);
     let logs = [...byLog.values()].map((rest) => ({ rest, ms: Number.POSITIVE_INFINITY }));
     while (logs.length > 0) {
@@ -64,16 +64,16 @@ export class BoardRecords implements BoardSource {
   remove(record: HeldRecord): void {
     if (record.header.kind !== 'board' || record.wire.body === undefined) return;
     // Otherwise each stroke of the eraser would make all viewers read the board again.
-    if (!this.#room.logs.isRetracted(record)) this.#outdate();
+    if (!this.#openPool.logs.isRetracted(record)) this.#outdate();
   }
 
   /** [BOARD-6] */
   async retract(ids: readonly string[]): Promise<void> {
-    const room = this.#room;
+    const openPool = this.#openPool;
     const retract = async (id: string) => {
-      const record = await room.record(id);
+      const record = await openPool.record(id);
       const update = record && this.#updateOf(record);
-      if (update && (update.isMine || room.isOwner)) await room.retract(id);
+      if (update && (update.isMine || openPool.isOwner)) await openPool.retract(id);
     };
     for (let at = 0; at < ids.length; at += RECORDS_PER_READ)
       await Promise.all(ids.slice(at, at + RECORDS_PER_READ).map(retract));
@@ -87,7 +87,7 @@ export class BoardRecords implements BoardSource {
   onMembersChanged(): void {
     if (this.#watchers.size === 0) return;
     const hasChanged = [...this.#standings].some(([user, was]) => was !== this.#standingOf(user));
-    if (hasChanged || this.#rules !== this.#room.rules.current) this.#outdate();
+    if (hasChanged || this.#rules !== this.#openPool.rules.current) this.#outdate();
   }
 
   #outdate(): void {
@@ -95,14 +95,14 @@ export class BoardRecords implements BoardSource {
   }
 
   #standingOf(user: string): string {
-    const { ignored, authors } = this.#room;
+    const { ignored, authors } = this.#openPool;
     if (ignored.isBlocked(user)) return 'blocked';
     return authors.isOrWasOwner(user, Number.POSITIVE_INFINITY) ? 'owner' : 'member';
   }
 
   /** [BOARD-2] */
   #updateOf(record: HeldRecord): BoardUpdate | undefined {
-    const { rules, authors, logs } = this.#room;
+    const { rules, authors, logs } = this.#openPool;
     const { header, logKey } = record;
     const body = header.kind === 'board' ? secondBodyOf(record) : undefined;
     const user = body && authors.authorOf(record);
@@ -112,7 +112,7 @@ export class BoardRecords implements BoardSource {
     const key = keyOf(record);
     const isPermitted = letsWrite(rules.at(key), user) || authors.isOrWasOwner(user, key.ms);
     if (!isPermitted || this.#standings.get(user) === 'blocked') return undefined;
-    const isMine = user === this.#room.userId;
+    const isMine = user === this.#openPool.userId;
     return { id: entryId(logKey, header.seq), order: orderOf(record), update: body.update, isMine };
   }
 }

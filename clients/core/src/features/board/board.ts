@@ -24,16 +24,16 @@ const VIEWING = encodeCbor({ v: 1 });
 
 export function start(): PartOf<typeof board> {
   return {
-    pool: (room) => {
-      const records = new BoardRecords(room);
-      const topic = room.topics.add('board', (deps) => new Board(deps, records));
+    pool: (openPool) => {
+      const records = new BoardRecords(openPool);
+      const topic = openPool.topics.add('board', (deps) => new Board(deps, records));
       return {
         readers: [records],
         view: () => (topic.userIds.length > 0 ? { boardUserIds: topic.userIds } : {}),
         actions: {
           openBoard: (events) => topic.open(events),
           changeBoard: (updates) =>
-            topic.change(updates, (update) => room.writeSecond('board', { v: 1, update })),
+            topic.change(updates, (update) => openPool.writeSecond('board', { v: 1, update })),
         },
       };
     },

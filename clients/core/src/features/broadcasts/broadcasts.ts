@@ -23,8 +23,8 @@ import { BroadcastSource } from './source.ts';
 
 export function start(): PartOf<typeof broadcasts> {
   return {
-    pool: (room) => {
-      const topic = room.topics.add('broadcast', (deps) => new Broadcasts(deps));
+    pool: (openPool) => {
+      const topic = openPool.topics.add('broadcast', (deps) => new Broadcasts(deps));
       return {
         view: () => (topic.view().length > 0 ? { broadcasts: topic.view() } : {}),
         isBusy: () => topic.isRunning,

@@ -41,7 +41,7 @@ export class Feed {
   next(nowMs: number): SignedPacket | undefined {
     if (this.#sounds.length > 0) return this.#sounds.shift();
     this.#skipToKey(nowMs);
-    const isDue = this.#pictures.length > 0 && this.#inFlight.hasRoom(nowMs);
+    const isDue = this.#pictures.length > 0 && this.#inFlight.hasSpace(nowMs);
     return isDue ? this.#pictures.shift()?.packet : undefined;
   }
 

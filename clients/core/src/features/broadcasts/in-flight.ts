@@ -37,7 +37,7 @@ export class InFlight {
    * Whether less is on its way than the child has lately received in a round trip and CONNECTION_QUEUE_MS. On a path with room
    * to spare that amount grows with each round trip, and on a full one it keeps the queue at CONNECTION_QUEUE_MS.
    */
-  hasRoom(nowMs: number): boolean {
+  hasSpace(nowMs: number): boolean {
     this.#forgetOld(nowMs);
     return this.#bytes <= sumOf(this.#acked) + SPARE_BYTES;
   }

@@ -53,21 +53,21 @@ export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Pie
     track === 'video' && data.length <= (PARTS_MAX - 1) * PICTURE_PACKET_BYTES;
   const bytesMax = chunks.every(fitsSmall) ? PICTURE_PACKET_BYTES : BROADCAST_PACKET_BYTES_MAX;
   let pieces: Piece[] = [];
-  let room = 0;
+  let space = 0;
   const packets: Piece[][] = [];
   for (const { track, isKey, timestampUs, data } of chunks) {
     const kind = (track === 'video' ? CHUNK_FLAGS.video : 0) | (isKey ? CHUNK_FLAGS.key : 0);
-    if (track === 'video' && isKey) room = 0;
+    if (track === 'video' && isKey) space = 0;
     for (let at = 0; at < data.length; ) {
-      if (room === 0 || pieces.length === PIECES_PER_PACKET_MAX) {
-        [pieces, room] = [[], bytesMax];
+      if (space === 0 || pieces.length === PIECES_PER_PACKET_MAX) {
+        [pieces, space] = [[], bytesMax];
         packets.push(pieces);
       }
-      const end = Math.min(data.length, at + room);
+      const end = Math.min(data.length, at + space);
       const ends =
         (at === 0 ? CHUNK_FLAGS.first : 0) | (end === data.length ? CHUNK_FLAGS.last : 0);
       pieces.push([kind | ends, timestampUs, data.subarray(at, end)]);
-      [room, at] = [room - (end - at), end];
+      [space, at] = [space - (end - at), end];
     }
   }
   return packets;

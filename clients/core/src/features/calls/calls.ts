@@ -52,9 +52,9 @@ interface Own {
 export function start({ paths }: FeatureContext): PartOf<typeof calls> {
   const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
   return {
-    pool: (room) => {
-      const more = { ...addresses, isChat: () => room.authors.chatPeople !== undefined };
-      const call = room.topics.add('call', (deps) => new PoolCall({ ...deps, ...more }));
+    pool: (openPool) => {
+      const more = { ...addresses, isChat: () => openPool.authors.chatPeople !== undefined };
+      const call = openPool.topics.add('call', (deps) => new PoolCall({ ...deps, ...more }));
       return {
         view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
         isBusy: () => call.isJoined,

@@ -5,7 +5,7 @@ import { INVITE_USES_MAX } from '@rockpool/protocol/limits';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import { createInvite } from '../pools/create.ts';
@@ -17,16 +17,16 @@ import { followInvite, takeOverAlias, whisperInvite } from './membership.ts';
 export async function addMember(
   engine: FeatureContext,
   list: ChatList,
-  room: Room,
+  openPool: OpenPool,
   userId: Id,
 ): Acted {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-  if (room.members.all().has(userId)) return succeeded();
-  const sharedId = list.reaching(userId)?.room.id ?? '';
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+  if (openPool.members.all().has(userId)) return succeeded();
+  const sharedId = list.reaching(userId)?.openPool.id ?? '';
   return engine.sleep.whileOpen([sharedId], async () => {
     const shared = await engine.sleep.use(sharedId);
     if (shared === undefined) return failed('PERSON_UNREACHABLE');
-    const invited = await whisperInvite(engine, 'pool', { room, shared, userId });
+    const invited = await whisperInvite(engine, 'pool', { openPool, shared, userId });
     return invited.ok ? succeeded() : invited;
   });
 }
@@ -35,26 +35,26 @@ export async function addMember(
 export function askToJoin(
   engine: FeatureContext,
   list: ChatList,
-  room: Room,
+  openPool: OpenPool,
   { formerId, userIds }: { readonly formerId: Id; readonly userIds: readonly Id[] },
 ): Acted<{ readonly unreached: readonly Id[] }> {
-  const unreached = new Set(userIds.filter((id) => !room.members.all().has(id)));
+  const unreached = new Set(userIds.filter((id) => !openPool.members.all().has(id)));
   const ways = [...unreached].flatMap((userId) => {
     const sharedId = list.pool(formerId)?.reaches(userId)
       ? formerId
-      : list.reaching(userId)?.room.id;
+      : list.reaching(userId)?.openPool.id;
     return sharedId === undefined ? [] : { userId, sharedId };
   });
   return engine.sleep.whileOpen(new Set([formerId, ...ways.map((it) => it.sharedId)]), async () => {
-    if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-    const former = engine.rooms.get(formerId);
-    if (former) await takeOverAlias(former, room);
+    if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+    const former = engine.openPools.get(formerId);
+    if (former) await takeOverAlias(former, openPool);
     const days = former?.rules.current.keptDays ?? 0;
-    if (days > 0 && room.rules.current.keptDays === 0)
-      await room.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
+    if (days > 0 && openPool.rules.current.keptDays === 0)
+      await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
     while (ways.length > 0) {
       const some = ways.splice(0, INVITE_USES_MAX);
-      const made = await createInvite(engine, room, { userIds: some.map((it) => it.userId) });
+      const made = await createInvite(engine, openPool, { userIds: some.map((it) => it.userId) });
       if (!made.ok) return made;
       const text = inviteText('request', made.value.namedLink);
       for (const { userId, sharedId } of some) {
@@ -70,7 +70,7 @@ export function askToJoin(
 export async function acceptRequest(
   engine: FeatureContext,
   list: ChatList,
-  shared: Room,
+  shared: OpenPool,
   entryId: Id,
 ): Acted<{ readonly poolId: Id }> {
   await shared.allEntries();

@@ -4,14 +4,14 @@ import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { ListedPool, Room } from '../../pool/room.ts';
+import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ChatView } from './api.ts';
 import { type Thread, threadsIn } from './by-whisper/threads.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
-import { ChatRoom } from './chat-room.ts';
 import { type Invite, inviteIn } from './invites.ts';
+import { PoolChats } from './pool-chats.ts';
 
 export interface Chat<Pool = ChatPool> {
   readonly partner: Id;
@@ -28,7 +28,7 @@ export interface Chat<Pool = ChatPool> {
 }
 
 /** A chat whose pools are all open. */
-export type OpenChat = Chat<ChatRoom>;
+export type OpenChat = Chat<PoolChats>;
 
 export class ChatList {
   readonly #engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>;
@@ -40,9 +40,9 @@ export class ChatList {
     this.#engine = engine;
   }
 
-  add(room: Room, memo: ChatMemo | undefined): ChatRoom {
-    const part = new ChatRoom(room, memo);
-    this.#parts.set(room, part);
+  add(openPool: OpenPool, memo: ChatMemo | undefined): PoolChats {
+    const part = new PoolChats(openPool, memo);
+    this.#parts.set(openPool, part);
     return part;
   }
 
@@ -62,16 +62,18 @@ export class ChatList {
   /** The threads of all pools: also of those that the person has left, and those for which there is no chat yet. */
   threads(): readonly Thread[] {
     const all = this.#all();
-    const partners = new Set(all.flatMap((it) => (it.room.isMember && it.partner) || []));
-    return all.flatMap(({ room, whispers }) =>
-      whispers.length > 0 ? threadsIn(room.id, whispers, partners) : [],
+    const partners = new Set(all.flatMap((it) => (it.openPool.isMember && it.partner) || []));
+    return all.flatMap(({ openPool, whispers }) =>
+      whispers.length > 0 ? threadsIn(openPool.id, whispers, partners) : [],
     );
   }
 
   /** The invites from and to this person in all pools, oldest first. */
   invites(): readonly Invite[] {
     return this.#all()
-      .flatMap(({ room, whispers }) => whispers.flatMap((it) => inviteIn(room.id, it) ?? []))
+      .flatMap(({ openPool, whispers }) =>
+        whispers.flatMap((it) => inviteIn(openPool.id, it) ?? []),
+      )
       .sort((a, b) => a.whisper.timeMs - b.whisper.timeMs);
   }
 
@@ -86,7 +88,7 @@ export class ChatList {
     const pool = members.length === 1 ? this.pool(id) : undefined;
     if (pool === undefined || pool.partner !== undefined || entries.some(isTextOrFile))
       return false;
-    return chatIn(this.#engine.chains.pool(pool.room.ref)?.links ?? [])?.people.length === 1;
+    return chatIn(this.#engine.chains.pool(pool.openPool.ref)?.links ?? [])?.people.length === 1;
   }
 
   /** A pool is known as a chat only once it has opened, so this opens those that may be one with this person. */
@@ -102,7 +104,7 @@ export class ChatList {
   /** The pool or chat in which a whisper reaches this person best. */
   reaching(userId: Id, among = this.#all()): ChatPool | undefined {
     const pools = among.filter((it) => it.reaches(userId));
-    return pools.find(({ room }) => room.view().mailbox?.isOn) ?? pools[0];
+    return pools.find(({ openPool }) => openPool.view().mailbox?.isOn) ?? pools[0];
   }
 
   /** A block holds in all pools. */
@@ -117,7 +119,7 @@ export class ChatList {
     const invitesWith = Map.groupBy(all, (it) => it.kind !== 'pool' && it.other);
     return [...poolsWith].flatMap(([partner, pools]) => {
       const [main, ...others] = partner === undefined ? [] : pools.toSorted(byRank);
-      if (partner === undefined || !main?.room.isMember) return [];
+      if (partner === undefined || !main?.openPool.isMember) return [];
       const own = threadsWith.get(partner) ?? [];
       const used = this.pool(own[0]?.poolId ?? this.chosenIn.get(partner) ?? '');
       const through =
@@ -145,7 +147,7 @@ export class ChatList {
   async whileOpen<T>(partner: Id, work: (chat: OpenChat) => Promise<T>): Promise<T | undefined> {
     const chat = this.with(partner);
     if (chat === undefined) return undefined;
-    const ids = poolsOf(chat).map(({ room }) => room.id);
+    const ids = poolsOf(chat).map(({ openPool }) => openPool.id);
     // The chat may have got another pool while these were opening.
     return this.#engine.sleep.whileOpen(ids, () =>
       isOpen(chat) ? work(chat) : this.whileOpen(partner, work),
@@ -158,11 +160,11 @@ function poolsOf({ main, others, through }: Chat): readonly ChatPool[] {
 }
 
 function isOpen(chat: Chat): chat is OpenChat {
-  return poolsOf(chat).every((it) => it instanceof ChatRoom);
+  return poolsOf(chat).every((it) => it instanceof PoolChats);
 }
 
 /** [CHAT-12] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
 function byRank(a: ChatPool, b: ChatPool): number {
-  const rank = (it: ChatPool) => (!it.room.isMember ? 2 : it.hasPartner ? 0 : 1);
-  return rank(a) - rank(b) || (a.room.id < b.room.id ? -1 : 1);
+  const rank = (it: ChatPool) => (!it.openPool.isMember ? 2 : it.hasPartner ? 0 : 1);
+  return rank(a) - rank(b) || (a.openPool.id < b.openPool.id ? -1 : 1);
 }

@@ -1,7 +1,7 @@
 // What the list of chats needs to know of a pool, whether it is open or asleep.
 
 import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { ListedPool } from '../../pool/room.ts';
+import type { ListedPool } from '../../pool/open-pool.ts';
 import { letsWrite } from '../../view/default-rules.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { Copy } from './by-whisper/copies.ts';
@@ -36,7 +36,7 @@ declare module '../../pool/sleep/summary.ts' {
 }
 
 export interface ChatPool extends ChatMemo {
-  readonly room: ListedPool;
+  readonly openPool: ListedPool;
   readonly hasPartner: boolean;
   has(userId: Id): boolean;
   /** Whether this person may whisper to that one here. */
@@ -55,7 +55,7 @@ export function sleepingChatPool(pool: ListedPool): ChatPool | undefined {
   const mayWrite = rules === undefined || letsWrite(rules, self) || role === 'owner';
   return {
     ...memo,
-    room: pool,
+    openPool: pool,
     hasPartner: roles.has(memo.partner ?? ''),
     has: (userId) => roles.has(userId),
     reaches: (userId) => isUsable && (mayWrite ? roles.has(userId) : roles.get(userId) === 'owner'),

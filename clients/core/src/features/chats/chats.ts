@@ -4,7 +4,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
@@ -15,7 +15,6 @@ import { Resender } from './by-whisper/resender.ts';
 import { asWhisper, uncopiedIn } from './by-whisper/whispered.ts';
 import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
-import type { ChatRoom } from './chat-room.ts';
 import { FollowUp, markRead } from './follow-up.ts';
 import { isFresh } from './invites.ts';
 import {
@@ -26,6 +25,7 @@ import {
   takeOverMailbox,
   whisperInvite,
 } from './membership.ts';
+import type { PoolChats } from './pool-chats.ts';
 import { ShownChats } from './shown-chats.ts';
 
 /** The actions that send a message. Their second argument is a `SendOptions`. */
@@ -46,7 +46,7 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
   const resender = new Resender(engine, list);
   const context = { engine, list, turns };
   return {
-    pool: (room, summary) => poolPart(context, list.add(room, summary?.memos.chats)),
+    pool: (openPool, summary) => poolPart(context, list.add(openPool, summary?.memos.chats)),
     onAsleep: (pool) => list.onAsleep(pool),
     pools: (pools) => {
       const [threads, invites] = [list.threads(), list.invites()];
@@ -68,10 +68,19 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
           (it.kind === 'released' ? !it.whisper.mine : it.kind === 'chat' && list.isUnanswered(it)),
         wasWhisper: (poolId, entryId) => list.pool(poolId)?.wasWhisper(entryId) === true,
         chats: all.flatMap(({ main, state, others, threads, invites }) => {
-          const { room, person: partner, copies, hasPartner } = main;
-          const replaces = others.map((it) => it.room.id);
+          const { openPool, person: partner, copies, hasPartner } = main;
+          const replaces = others.map((it) => it.openPool.id);
           return partner
-            ? { poolId: room.id, partner, hasPartner, copies, state, replaces, threads, invites }
+            ? {
+                poolId: openPool.id,
+                partner,
+                hasPartner,
+                copies,
+                state,
+                replaces,
+                threads,
+                invites,
+              }
             : [];
         }),
       });
@@ -80,32 +89,34 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
   };
 }
 
-function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<typeof chats> {
-  const { room } = part;
+function poolPart({ engine, list, turns }: Context, part: PoolChats): PoolPartOf<typeof chats> {
+  const { openPool } = part;
   let wasChatUntil: PersonView | undefined;
   return {
     marker: part.marker,
     summary: (view) => part.summary(view),
     // An open chat shows all entries of a pool that it has replaced, and its row counts the unread ones.
     hasWork: () => {
-      const chat = room.isMember ? list.of(room.id) : undefined;
-      return !!chat?.others.includes(part) && (!chat.main.room.summary || room.view().unread > 1);
+      const chat = openPool.isMember ? list.of(openPool.id) : undefined;
+      return (
+        !!chat?.others.includes(part) && (!chat.main.openPool.summary || openPool.view().unread > 1)
+      );
     },
     view: () => {
-      const { third } = room.authors.openedChat ?? {};
-      const isTold = third !== undefined && room.keeping.chatClosedTo(third) !== undefined;
-      wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? room.people.person(third) : undefined);
+      const { third } = openPool.authors.openedChat ?? {};
+      const isTold = third !== undefined && openPool.keeping.chatClosedTo(third) !== undefined;
+      wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? openPool.people.person(third) : undefined);
       return wasChatUntil ? { wasChatUntil } : {};
     },
     actions: {
-      startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)),
-      addMember: (userId) => addMember(engine, list, room, userId),
-      askToJoin: (formerId, userIds) => askToJoin(engine, list, room, { formerId, userIds }),
-      acceptPoolRequest: (entryId) => acceptRequest(engine, list, room, entryId),
+      startChat: (userId) => turns.run(() => startChat(engine, list, openPool, userId)),
+      addMember: (userId) => addMember(engine, list, openPool, userId),
+      askToJoin: (formerId, userIds) => askToJoin(engine, list, openPool, { formerId, userIds }),
+      acceptPoolRequest: (entryId) => acceptRequest(engine, list, openPool, entryId),
     },
     // A worker that sends in the background must stay until the invite is written too.
     hasUnsent: () => {
-      const chat = part.waiting?.isFromHere ? list.of(room.id) : undefined;
+      const chat = part.waiting?.isFromHere ? list.of(openPool.id) : undefined;
       const isRecent = engine.session.nowMs() < (part.waiting?.timeMs ?? 0) + DAY_MS;
       const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
       return mayInvite && !isInvited(engine, chat, part);
@@ -113,16 +124,18 @@ function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<
     onOpened: () => part.nameInvitee(),
     onMembersChanged: () => part.nameInvitee(),
     onSent: () => {
-      const shared = part.hasChosenMailbox ? undefined : list.of(room.id)?.through?.room.view();
+      const shared = part.hasChosenMailbox
+        ? undefined
+        : list.of(openPool.id)?.through?.openPool.view();
       const log = logOf(engine.platform, 'chats');
       if (shared) log.spawn(takeOverMailbox(part, shared), 'A chat has got no mailbox yet.');
     },
     // A pool that has given way has no messages, and its id must go on leading to the chat.
     outlastsLeaving: () =>
-      !part.wasJoined && !part.waiting && !!list.of(room.id)?.others.includes(part),
-    whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, room.id)),
+      !part.wasJoined && !part.waiting && !!list.of(openPool.id)?.others.includes(part),
+    whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),
     onShown: (entryIds) => {
-      const chat = list.of(room.id);
+      const chat = list.of(openPool.id);
       for (const [poolId, ids] of chat ? guestsOf(chat) : [])
         markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
     },
@@ -132,14 +145,14 @@ function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<
 async function startChat(
   engine: FeatureContext,
   list: ChatList,
-  shared: Room,
+  shared: OpenPool,
   userId: Id,
 ): Acted<{ readonly poolId: Id }> {
   await shared.allEntries();
   await list.openPossibleChats(userId);
   list.chosenIn.set(userId, shared.id);
   const existing = list.with(userId);
-  if (existing !== undefined) return succeeded({ poolId: existing.main.room.id });
+  if (existing !== undefined) return succeeded({ poolId: existing.main.openPool.id });
   const role = shared.members.all().get(userId)?.entry.role;
   if (role === undefined || userId === shared.userId) return failedFinally('WHISPER_NO_RECIPIENT');
   const invite = list
@@ -155,7 +168,7 @@ async function startChat(
 /** The other pools that store messages of the chat, each with the ids of those messages. */
 function guestsOf({ threads, others }: Chat) {
   const whispered = threads.map((it) => [it.poolId, it.messages] as const);
-  const replaced = others.map(({ room }) => [room.id, room.view().entries] as const);
+  const replaced = others.map(({ openPool }) => [openPool.id, openPool.view().entries] as const);
   return [...whispered, ...replaced].map(
     ([poolId, entries]) => [poolId, entries.map(({ id }) => id)] as const,
   );
@@ -176,7 +189,7 @@ function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undef
   if (chat === undefined) return undefined;
   const whileOpen = async <T>(work: (chat: OpenChat) => Acted<T>) =>
     (await turns.run(() => list.whileOpen(chat.partner, work))) ?? failed('CHAIN_UNKNOWN');
-  const inMain = succeeded({ ...call, poolId: chat.main.room.id });
+  const inMain = succeeded({ ...call, poolId: chat.main.openPool.id });
   if (call.action === 'endMembership' && call.args[0] === engine.view().me?.userId)
     return whileOpen((it) => leaveOthers(engine, it)).then((left) => (left.ok ? inMain : left));
   if (!SENDING.has(call.action)) {
@@ -190,7 +203,7 @@ function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undef
 /** [CHAT-8] Prepares a message while the chat is not open, or one that answers a message in another pool. */
 async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
   const { main, through, partner: userId } = chat;
-  const { room } = main;
+  const { openPool } = main;
   const { replyTo, ...options } = optionsOf(call);
   const to = (poolId: Id, more: SendOptions) =>
     succeeded({ ...call, poolId, args: [call.args[0], { ...options, ...more }] });
@@ -199,9 +212,13 @@ async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): A
   if (whisper) return whisper.ok ? to(whisper.value.poolId, whisper.value.options) : whisper;
   const { session, platform } = engine;
   if (through && !main.hasPartner && session.online && !isInvited(engine, chat, main)) {
-    const invited = await whisperInvite(engine, 'chat', { room, shared: through.room, userId });
+    const invited = await whisperInvite(engine, 'chat', {
+      openPool,
+      shared: through.openPool,
+      userId,
+    });
     if (!invited.ok) logOf(platform, 'chats').warn('An invite is sent later.', invited.error.code);
   }
   // A record can only answer one in its own pool. Otherwise the message goes without its quote.
-  return to(room.id, replyTo === undefined || sourceOf(chat, replyTo) ? {} : { replyTo });
+  return to(openPool.id, replyTo === undefined || sourceOf(chat, replyTo) ? {} : { replyTo });
 }

@@ -33,10 +33,10 @@ import { SeveralPools } from './several-pools.ts';
 
 /** Wakes the pool only if one of the entries is unread there. */
 export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly Id[]): void {
-  const { rooms, pools, sleep, platform } = engine;
-  rooms.get(poolId)?.unread.markShown(entryIds);
+  const { openPools, pools, sleep, platform } = engine;
+  openPools.get(poolId)?.unread.markShown(entryIds);
   if (!entryIds.some((id) => isUnread(pools.get(poolId)?.summary?.view ?? {}, id))) return;
-  const marked = sleep.wake(poolId).then((room) => room?.unread.markShown(entryIds));
+  const marked = sleep.wake(poolId).then((openPool) => openPool?.unread.markShown(entryIds));
   logOf(platform, 'chats').spawn(marked, 'Messages were not marked as read.');
 }
 
@@ -67,13 +67,13 @@ export class FollowUp {
 
   /** To be called with the chats and all invites whenever they may have changed. */
   onChanged(chats: readonly Chat[], invites: readonly Invite[]): void {
-    const replaced = chats.flatMap(({ main, others }) => (main.room.summary ? [] : others));
-    for (const { room } of replaced)
-      if (room.isMember && room.summary) this.#engine.sleep.outdate(room.id);
+    const replaced = chats.flatMap(({ main, others }) => (main.openPool.summary ? [] : others));
+    for (const { openPool } of replaced)
+      if (openPool.isMember && openPool.summary) this.#engine.sleep.outdate(openPool.id);
     const mayHaveWork =
       replaced.length > 0 ||
       chats.some(({ main, others }) =>
-        [main, ...others].some((it) => it.room.isMember && !it.hasPartner),
+        [main, ...others].some((it) => it.openPool.isMember && !it.hasPartner),
       ) ||
       invites.some((it) => this.#list.isUnanswered(it) || exposedId(this.#engine, it)) ||
       this.#noNews(chats, invites).length > 0;
@@ -136,7 +136,7 @@ export class FollowUp {
 
   #stepFor(chat: Chat): ((chat: OpenChat) => Promise<ActionResult<unknown>>) | undefined {
     const uninvited = [chat.main, ...chat.others].find((it) => this.#lacksInvite(chat, it));
-    if (uninvited) return (it) => this.#invite(it, uninvited.room.id);
+    if (uninvited) return (it) => this.#invite(it, uninvited.openPool.id);
     if (unusedOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
     const step = nextStep(chat, (it) => this.#joiner.mayTry(it));
     return step && (() => this.#joiner.follow(step));
@@ -144,32 +144,35 @@ export class FollowUp {
 
   /** [CHAT-8] */
   #lacksInvite(chat: Chat, pool: ChatPool): boolean {
-    const { waiting, room } = pool;
+    const { waiting, openPool } = pool;
     const nowMs = this.#engine.session.nowMs();
-    if (!waiting || nowMs > waiting.timeMs + PERSONAL_INVITE_LIFE_MAX_MS || !room.isMember)
+    if (!waiting || nowMs > waiting.timeMs + PERSONAL_INVITE_LIFE_MAX_MS || !openPool.isMember)
       return false;
-    if (!chat.through || this.#paused.has(room.id) || this.#list.isBlocked(chat.partner))
+    if (!chat.through || this.#paused.has(openPool.id) || this.#list.isBlocked(chat.partner))
       return false;
     if (!pool.hasOpenInvite) return true;
     // The whisper was not written, or has expired with its pool. Another device may just not have it yet, so at first
     // only the message's own device makes up for it. That one may be lost, or have other keys after a new sign-in.
     const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + CHAT_INVITE_WAIT_MS;
-    const partner = chat.through.room.view().members.find((it) => it.userId === chat.partner);
+    const partner = chat.through.openPool.view().members.find((it) => it.userId === chat.partner);
     return isInCharge && !!partner?.devices.length && !isInvited(this.#engine, chat, pool);
   }
 
   async #invite(chat: OpenChat, poolId: Id): Promise<ActionResult<unknown>> {
     const engine = this.#engine;
-    const [room, shared] = [engine.rooms.get(poolId), chat.through?.room];
-    if (room === undefined || shared === undefined) return succeeded();
-    const [seq] = room.head;
-    const [read] = await Promise.all([engine.chains.refreshPool(room.ref), shared.allEntries()]);
+    const [openPool, shared] = [engine.openPools.get(poolId), chat.through?.openPool];
+    if (openPool === undefined || shared === undefined) return succeeded();
+    const [seq] = openPool.head;
+    const [read] = await Promise.all([
+      engine.chains.refreshPool(openPool.ref),
+      shared.allEntries(),
+    ]);
     // The partner may have joined while this device was away, and the shared pool may not have been read yet.
     const [now, pool] = [this.#list.with(chat.partner), this.#list.pool(poolId)];
     const isDue = now && pool && !isInvited(engine, now, pool);
-    if (read !== 'ok' || room.head[0] !== seq || !isDue) return succeeded();
-    const invited = await whisperInvite(engine, 'chat', { room, shared, userId: chat.partner });
-    if (room.head[0] !== seq) this.#pause(poolId, CHAT_INVITE_PAUSE_MS);
+    if (read !== 'ok' || openPool.head[0] !== seq || !isDue) return succeeded();
+    const invited = await whisperInvite(engine, 'chat', { openPool, shared, userId: chat.partner });
+    if (openPool.head[0] !== seq) this.#pause(poolId, CHAT_INVITE_PAUSE_MS);
     return invited;
   }
 }

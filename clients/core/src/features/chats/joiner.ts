@@ -35,19 +35,20 @@ export class Joiner {
     if (!isFresh(invite, this.#engine.session.nowMs())) return false;
     if (!this.mayAct || !this.mayTry(invite)) return false;
     const chat = kind === 'chat' ? this.#list.with(other) : undefined;
-    if (chat) return 1 + chat.others.filter(({ room }) => room.isMember).length < CHAT_POOLS_MAX;
+    if (chat)
+      return 1 + chat.others.filter(({ openPool }) => openPool.isMember).length < CHAT_POOLS_MAX;
     if (this.#engine.platform.joinsOnRequest) return false;
     const shared = this.#list.pool(sharedId);
     // A join would tell the usual name to somebody who may know only the other one.
-    if (!shared?.room.isMember || !shared.has(other) || shared.hasAlias) return false;
+    if (!shared?.openPool.isMember || !shared.has(other) || shared.hasAlias) return false;
     const { firstSync, restore } = this.#engine.view().me ?? {};
     const mayLackBlocks =
       !!firstSync?.deviceIds.length ||
       (restore?.isOn && (restore.isLocked || restore.state === 'checking'));
-    return !mayLackBlocks && this.#hasRoom;
+    return !mayLackBlocks && this.#hasSpace;
   }
 
-  get #hasRoom(): boolean {
+  get #hasSpace(): boolean {
     const { pools } = this.#engine;
     const count = [...pools.values()].filter((it) => it.isMember && !it.isOwn).length;
     return 100 * count < UNASKED_POOLS_PERCENT * USER_POOLS_MAX;

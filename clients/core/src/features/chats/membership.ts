@@ -16,7 +16,7 @@ import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import { readBoxes } from '../../mailbox/pool-boxes.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -26,38 +26,38 @@ import { endMembership, withdrawInvite } from '../pools/take-back.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
 import type { Chat, OpenChat } from './chat-list.ts';
 import type { ChatPool } from './chat-pool.ts';
-import { type ChatRoom, PARTNER_KEY } from './chat-room.ts';
 import { type Invite, type InviteKind, inviteText } from './invites.ts';
+import { PARTNER_KEY, type PoolChats } from './pool-chats.ts';
 
 type Started = Acted<{ readonly poolId: Id }>;
 
 /** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
-export async function createChat(engine: FeatureContext, shared: Room, partner: Id): Started {
+export async function createChat(engine: FeatureContext, shared: OpenPool, partner: Id): Started {
   // This name shows if a third person joins.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
   const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
   const made = await createPool(engine, nameFailure(name, POOL_NAME_BYTES_MAX) ? '' : name, salt);
-  const room = made.ok ? engine.rooms.get(made.value.poolId) : undefined;
-  if (room === undefined) return made;
-  await room.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
-  await takeOverAlias(shared, room);
-  for (const part of room.parts.values()) await part.onMadeFrom?.(shared.view());
+  const openPool = made.ok ? engine.openPools.get(made.value.poolId) : undefined;
+  if (openPool === undefined) return made;
+  await openPool.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
+  await takeOverAlias(shared, openPool);
+  for (const part of openPool.parts.values()) await part.onMadeFrom?.(shared.view());
   return made;
 }
 
 /** The person keeps the name that they have in the shared pool, or have chosen in a pool that gives way. */
-export async function takeOverAlias(from: Room, chat: Room): Promise<void> {
+export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<void> {
   const name = from.people.aliases.of(from.userId);
   if (name !== undefined && name !== chat.people.aliases.of(chat.userId))
     await chat.writeSecond('alias', { v: 1, name });
 }
 
 /** [CHAT-10] The shared pool may have got its mailbox after the chat was made. */
-export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise<void> {
-  const { parts, deps } = chat.room;
+export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promise<void> {
+  const { parts, deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The box knows whether the partner has turned it off.
-  await readBoxes(chat.room);
+  await readBoxes(chat.openPool);
   if (chat.hasChosenMailbox || !deps.session.online) return;
   // A backup would also take what the two have written while there was none.
   const { backup: _backup, ...rest } = shared;
@@ -68,14 +68,14 @@ export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise
 export async function whisperInvite(
   engine: FeatureContext,
   kind: InviteKind,
-  { room, shared, userId }: { room: Room; shared: Room; userId: Id },
+  { openPool, shared, userId }: { openPool: OpenPool; shared: OpenPool; userId: Id },
 ): Acted<{ readonly entryId: Id }> {
   const write = await prepareMessage(shared, { whisperTo: userId });
   if (!write.ok) return write;
   shared.activate();
   const made = await (kind === 'pool'
-    ? createInvite(engine, room, { userIds: [userId] })
-    : signInvite(engine, room, { userIds: [userId] }, 'owner'));
+    ? createInvite(engine, openPool, { userIds: [userId] })
+    : signInvite(engine, openPool, { userIds: [userId] }, 'owner'));
   if (!made.ok) return made;
   const { link, namedLink } = made.value;
   return write.value({ text: inviteText(kind, kind === 'pool' ? namedLink : link) });
@@ -84,7 +84,7 @@ export async function whisperInvite(
 /** [CHAT-8] Whether the partner has been sent an invite to this pool of the chat that still works. */
 export function isInvited(engine: FeatureContext, { invites }: Chat, pool: ChatPool): boolean {
   return invites.some((it) => {
-    const isOwn = it.kind === 'chat' && it.whisper.mine && it.poolId === pool.room.id;
+    const isOwn = it.kind === 'chat' && it.whisper.mine && it.poolId === pool.openPool.id;
     const entry = isOwn ? entryOf(engine.chains, it) : undefined;
     return !!entry?.usesLeft && entry.expiry > engine.session.nowMs();
   });
@@ -117,8 +117,8 @@ export async function followInvite(
   return engine.sleep.whileOpen([sharedId, poolId], async () => {
     if (kind === 'pool') invitedNamesOf(engine).keep(link);
     const joined = await joinPool(engine, link);
-    const [shared, room] = [engine.rooms.get(sharedId), engine.rooms.get(poolId)];
-    if (joined.ok && shared && room) await takeOverAlias(shared, room);
+    const [shared, openPool] = [engine.openPools.get(sharedId), engine.openPools.get(poolId)];
+    if (joined.ok && shared && openPool) await takeOverAlias(shared, openPool);
     if (!joined.ok && joined.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(poolId);
     return joined;
   });
@@ -181,32 +181,35 @@ export function replaceInvite(
 ): Acted<unknown> {
   const { kind, poolId, sharedId, other: userId } = invite;
   return engine.sleep.whileOpen([poolId, sharedId], async () => {
-    const [room, shared] = [engine.rooms.get(poolId), engine.rooms.get(sharedId)];
-    if (!room?.isOwner || !shared) return succeeded();
-    const isDue = isNewest && shared.isMember && !room.members.all().has(userId);
-    const sent = isDue ? await whisperInvite(engine, kind, { room, shared, userId }) : succeeded();
-    const withdrawn = await withdrawInvite(engine, room, id);
+    const [openPool, shared] = [engine.openPools.get(poolId), engine.openPools.get(sharedId)];
+    if (!openPool?.isOwner || !shared) return succeeded();
+    const isDue = isNewest && shared.isMember && !openPool.members.all().has(userId);
+    const sent = isDue
+      ? await whisperInvite(engine, kind, { openPool, shared, userId })
+      : succeeded();
+    const withdrawn = await withdrawInvite(engine, openPool, id);
     return sent.ok ? withdrawn : sent;
   });
 }
 
 /** [CHAT-12] The pools that a chat has replaced and that hold nothing. Another device may just lack their messages. */
 export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
-  const isWritten = ({ room }: ChatPool) =>
-    room.view().entries.some(isTextOrFile) ||
-    invites.some(({ kind, poolId }) => kind === 'chat' && poolId === room.id);
+  const isWritten = ({ openPool }: ChatPool) =>
+    openPool.view().entries.some(isTextOrFile) ||
+    invites.some(({ kind, poolId }) => kind === 'chat' && poolId === openPool.id);
   return others.filter(
-    (it) => main.hasPartner && it.room.isMember && it.isMadeHere && !it.wasJoined && !isWritten(it),
+    (it) =>
+      main.hasPartner && it.openPool.isMember && it.isMadeHere && !it.wasJoined && !isWritten(it),
   );
 }
 
 /** Each pool counts towards the person's limit. */
 export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
-  for (const { room } of unusedOf(chat)) {
-    const { window } = await room.allEntries();
+  for (const { openPool } of unusedOf(chat)) {
+    const { window } = await openPool.allEntries();
     if (window.hasOlder || window.newest().some(isTextOrFile)) continue;
-    await takeOverAlias(room, chat.main.room);
-    const left = await endMembership(engine, room, room.userId);
+    await takeOverAlias(openPool, chat.main.openPool);
+    const left = await endMembership(engine, openPool, openPool.userId);
     if (!left.ok) return left;
   }
   return succeeded();
@@ -214,8 +217,8 @@ export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promi
 
 /** [CHAT-12] The next pool would otherwise take the place of the one that the person leaves. */
 export async function leaveOthers(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
-  for (const { room } of chat.others.filter((it) => it.room.isMember)) {
-    const left = await endMembership(engine, room, room.userId);
+  for (const { openPool } of chat.others.filter((it) => it.openPool.isMember)) {
+    const left = await endMembership(engine, openPool, openPool.userId);
     if (!left.ok) return left;
   }
   return succeeded();

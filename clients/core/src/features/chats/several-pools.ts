@@ -1,12 +1,12 @@
 // [CHAT-12] What a person has chosen for a pool that gives way also holds for the chat, and the chat's time limits for that pool.
 
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat } from './chat-list.ts';
-import { ChatRoom } from './chat-room.ts';
 import { takeOverAlias } from './membership.ts';
+import { PoolChats } from './pool-chats.ts';
 
 /** The sections of shared values that are settings, and whose keys begin with a pool's id. */
 const SECTIONS = ['list', 'notify', 'keep', 'ignored'];
@@ -21,13 +21,13 @@ export class SeveralPools {
   }
 
   async align({ main, others }: Chat): Promise<void> {
-    const { rooms } = this.#engine;
-    for (const { room, wasJoined } of others) {
-      const [from, to] = [rooms.get(room.id), rooms.get(main.room.id)];
+    const { openPools } = this.#engine;
+    for (const { openPool, wasJoined } of others) {
+      const [from, to] = [openPools.get(openPool.id), openPools.get(main.openPool.id)];
       if (from === undefined || (wasJoined && !from.isMember)) continue;
-      if (from.isOwner) await shortenTo(from, main.room.view().rules?.keptDays ?? 0);
+      if (from.isOwner) await shortenTo(from, main.openPool.view().rules?.keptDays ?? 0);
       if (to === undefined) continue;
-      if (main instanceof ChatRoom) await takeOverTimeLimit(from, main);
+      if (main instanceof PoolChats) await takeOverTimeLimit(from, main);
       if (this.#takenOverBy.get(from.id) !== to.id) {
         this.#takenOverBy.set(from.id, to.id);
         this.#takenOverBy.delete(to.id);
@@ -40,20 +40,25 @@ export class SeveralPools {
 }
 
 /** Only if nobody has chosen one for the chat, and nothing there is old enough to be erased by it. */
-async function takeOverTimeLimit(from: Room, { room, isOpen, hasChosenTimeLimit }: ChatRoom) {
+async function takeOverTimeLimit(
+  from: OpenPool,
+  { openPool, isOpen, hasChosenTimeLimit }: PoolChats,
+) {
   const { keptDays } = from.rules.current;
-  const isYoung = room.deps.session.nowMs() < (room.view().createdMs ?? 0) + keptDays * DAY_MS;
-  if (isYoung && isOpen && room.isOwner && !hasChosenTimeLimit) await shortenTo(room, keptDays);
+  const isYoung =
+    openPool.deps.session.nowMs() < (openPool.view().createdMs ?? 0) + keptDays * DAY_MS;
+  if (isYoung && isOpen && openPool.isOwner && !hasChosenTimeLimit)
+    await shortenTo(openPool, keptDays);
 }
 
 /** It never lengthens, so two devices that know different limits do not keep correcting each other. */
-async function shortenTo(room: Room, days: number): Promise<void> {
-  if (days > 0 && days < (room.rules.current.keptDays || Infinity) && !room.isSendingPaused)
-    await room.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
+async function shortenTo(openPool: OpenPool, days: number): Promise<void> {
+  if (days > 0 && days < (openPool.rules.current.keptDays || Infinity) && !openPool.isSendingPaused)
+    await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
 }
 
 /** A second call changes nothing, so it does not undo what the person has chosen since. */
-async function takeOverSettings({ swarm }: FeatureContext, from: Room, to: Room) {
+async function takeOverSettings({ swarm }: FeatureContext, from: OpenPool, to: OpenPool) {
   const { shared } = from.values;
   for (const section of SECTIONS) {
     for (const key of shared.keys(section).filter((it) => it.startsWith(from.id)))

@@ -83,9 +83,9 @@ const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
 /** Online devices, each once, even if it shares several pools with this one. */
 function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
   const peers = new Map<Id, OnlinePeer>();
-  for (const room of engine.rooms.values()) {
-    if (!room.isMember) continue;
-    const pool = room.view();
+  for (const openPool of engine.openPools.values()) {
+    if (!openPool.isMember) continue;
+    const pool = openPool.view();
     for (const { name, hue, devices } of pool.members) {
       for (const device of devices) {
         const { deviceId, kind, isThis, path, trouble, throughDeviceId } = device;

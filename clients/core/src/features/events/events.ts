@@ -1,7 +1,7 @@
 import { toHex } from '@rockpool/protocol';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { RecordContent } from '../../records/logs/compose-records.ts';
 import { note } from '../../records/logs/record-batch.ts';
@@ -28,7 +28,7 @@ import {
 import { dayOf } from './zones.ts';
 
 interface Pool {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly events: PoolEvents;
 }
 
@@ -40,15 +40,15 @@ interface Found extends Pool {
 
 export function start(): PartOf<typeof events> {
   return {
-    pool(room) {
-      const pool = { room, events: new PoolEvents(room) };
+    pool(openPool) {
+      const pool = { openPool, events: new PoolEvents(openPool) };
       // The second of two taps must see what the first has written.
-      const turns = room.scope.turns();
+      const turns = openPool.scope.turns();
       const at = <T>(entryId: Id, run: (found: Found) => Acted<T>) => withEvent(pool, entryId, run);
       const organize = (entryId: Id, run: (found: Found) => Acted) =>
         turns.run(() =>
           at(entryId, async (found) =>
-            found.entry.mine || room.isOwner ? run(found) : failed('EVENT_NOT_OWN'),
+            found.entry.mine || openPool.isOwner ? run(found) : failed('EVENT_NOT_OWN'),
           ),
         );
       return {
@@ -69,10 +69,10 @@ export function start(): PartOf<typeof events> {
           answerEvent: (entryId, given, date) =>
             turns.run(() => at(entryId, (it) => answer(it, given, date))),
           listEvents: async (limit = DATES_LISTED) =>
-            succeeded(await listDates(room, pool.events, limit)),
+            succeeded(await listDates(openPool, pool.events, limit)),
           eventAttendance: (entryId) =>
             at(entryId, async ({ events, entry, of }) =>
-              succeeded(await attendanceOf(room, events, entry, of)),
+              succeeded(await attendanceOf(openPool, events, entry, of)),
             ),
           eventCalendar: (entryId) =>
             at(entryId, async ({ events, entry }) =>
@@ -85,7 +85,7 @@ export function start(): PartOf<typeof events> {
 }
 
 async function find(pool: Pool, entryId: Id): Promise<Found | undefined> {
-  const { entry, record } = await pool.room.message(entryId);
+  const { entry, record } = await pool.openPool.message(entryId);
   if (entry?.kind !== 'text' || !entry.event || !record) return undefined;
   return { ...pool, entry: entry as EventEntry, of: record.id };
 }
@@ -104,7 +104,7 @@ function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): Actio
 }
 
 async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: EventOptions = {}) {
-  const { room, events } = pool;
+  const { openPool, events } = pool;
   const plan = checked(events, typed, events.nowMs);
   if (!plan.ok) return plan;
   const textWith = (place: string | undefined) =>
@@ -121,7 +121,7 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
   if (isRunning && !first.entry.event.mayChange) return failed('EVENT_NOT_OWN');
   const changes = first ? changesInCopy(first.entry.event, plan.value, events.nowMs) : [];
   const told = isRunning && { mentions: await whoAnswered(first, comingSlots(first)) };
-  const write = await prepareMessage(room, { ...options, ...told, whisperTo: undefined });
+  const write = await prepareMessage(openPool, { ...options, ...told, whisperTo: undefined });
   if (!write.ok) return write;
   return write.value({ text }, (of) => [
     note('poll', { v: 1, of, multiple: 0 }),
@@ -134,7 +134,7 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
 }
 
 async function answer(found: Found, given: EventAnswer | 'none', chosen?: string): Acted {
-  const { room, events, entry, of } = found;
+  const { openPool, events, entry, of } = found;
   const { event } = entry;
   const date = chosen ?? event.next.date;
   const slot = events.slots(entry.id, event).find((it) => it.date === date);
@@ -142,8 +142,8 @@ async function answer(found: Found, given: EventAnswer | 'none', chosen?: string
   if (slot.isCancelled || event.isCancelled) return failed('EVENT_CANCELLED');
   const answer = given === 'none' ? undefined : given;
   await (date === event.firstDay
-    ? room.writeSecond('vote', { v: 1, of, choices: answer ? [ANSWERS.indexOf(answer)] : [] })
-    : room.writeSecond('eventAnswer', { v: 1, of, date, ...(answer && { answer }) }));
+    ? openPool.writeSecond('vote', { v: 1, of, choices: answer ? [ANSWERS.indexOf(answer)] : [] })
+    : openPool.writeSecond('eventAnswer', { v: 1, of, date, ...(answer && { answer }) }));
   return succeeded();
 }
 
@@ -159,9 +159,13 @@ async function announce(
   slots: readonly Slot[],
   change: RecordContent,
 ): Acted {
-  const { room, entry } = found;
+  const { openPool, entry } = found;
   const mentions = await whoAnswered(found, slots);
-  const write = await prepareMessage(room, { replyTo: entry.id, mentions, whisperTo: undefined });
+  const write = await prepareMessage(openPool, {
+    replyTo: entry.id,
+    mentions,
+    whisperTo: undefined,
+  });
   const sent = write.ok ? await write.value({ text: textOfLine(line) }, () => [change]) : write;
   return sent.ok ? succeeded() : sent;
 }
@@ -216,7 +220,7 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
 }
 
 async function cancel(found: Found): Acted {
-  const { room, entry, of } = found;
+  const { openPool, entry, of } = found;
   const { plan, next, isCancelled } = entry.event;
   if (isCancelled) return succeeded();
   const kind = plan.repeat ? 'seriesCancelled' : 'cancelled';
@@ -224,23 +228,25 @@ async function cancel(found: Found): Acted {
   const said = await announce(found, line, comingSlots(found), note('pollEnd', { v: 1, of }));
   if (!said.ok && said.error.code === 'POOL_SILENCED') return said;
   // Where only owners write, an author can still call off their event.
-  if (!said.ok) await room.writeSecond('pollEnd', { v: 1, of });
+  if (!said.ok) await openPool.writeSecond('pollEnd', { v: 1, of });
   return succeeded();
 }
 
-async function remind({ room, events, entry, of }: Found): Acted {
+async function remind({ openPool, events, entry, of }: Found): Acted {
   const { plan, next } = entry.event;
   if (next.isCancelled) return failed('EVENT_CANCELLED');
   // The answers in the entry may not have been read yet.
   const answers = (await events.answers(entry, of, [next])).get(next.date);
-  const mentions = next.unanswered.filter((user) => user !== room.userId && !answers?.has(user));
+  const mentions = next.unanswered.filter(
+    (user) => user !== openPool.userId && !answers?.has(user),
+  );
   const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
   const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
   // Two taps may fall on both sides of a period's end.
-  const wasSent = (await room.deps.sent.find(idIn(period - 1))) !== undefined;
+  const wasSent = (await openPool.deps.sent.find(idIn(period - 1))) !== undefined;
   if (mentions.length === 0 || wasSent) return succeeded();
   const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };
-  const write = await prepareMessage(room, options);
+  const write = await prepareMessage(openPool, options);
   const text = textOfLine({ ...plan, start: next.start, kind: 'reminder' });
   const sent = write.ok ? await write.value({ text }) : write;
   return sent.ok ? succeeded() : sent;

@@ -1,14 +1,18 @@
 // The lists that follow from events and their answers: the coming dates, and who has answered what.
 
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
 import type { EventEntry, PoolEvents } from './pool-events.ts';
 import { earlierSlots, isComing } from './schedule.ts';
 import { timeMsOf } from './zones.ts';
 
-export async function listDates(room: Room, events: PoolEvents, limit: number): Promise<DateList> {
+export async function listDates(
+  openPool: OpenPool,
+  events: PoolEvents,
+  limit: number,
+): Promise<DateList> {
   await events.readStoredPolls();
-  const shown = events.coming().filter(({ author }) => !room.ignored.isBlocked(author.userId));
+  const shown = events.coming().filter(({ author }) => !openPool.ignored.isBlocked(author.userId));
   const running = shown.filter(({ event }) => !event.isCancelled);
   const isPostedAgain = ({ event: { plan, next } }: EventEntry) =>
     running.some(
@@ -28,7 +32,7 @@ export async function listDates(room: Room, events: PoolEvents, limit: number): 
   });
   const listed = all.sort((a, b) => a.startMs - b.startMs).slice(0, limit);
   const byEvent = [...Map.groupBy(listed, ({ entry }) => entry)].map(async ([entry, own]) => {
-    const record = await room.record(entry.id);
+    const record = await openPool.record(entry.id);
     if (record === undefined) return [];
     const slots = own.map(({ slot }) => slot);
     const byDate = await events.answers(entry, record.id, slots);
@@ -51,7 +55,7 @@ export async function listDates(room: Room, events: PoolEvents, limit: number): 
 }
 
 export async function attendanceOf(
-  room: Room,
+  openPool: OpenPool,
   events: PoolEvents,
   entry: EventEntry,
   of: Uint8Array,
@@ -72,11 +76,11 @@ export async function attendanceOf(
   const slots = held.filter((it) => !earlier.includes(it) || byDate.get(it.date)?.size);
   const columns = slots.map(({ date }) => byDate.get(date));
   const users = new Set([
-    ...room.members.all().keys(),
+    ...openPool.members.all().keys(),
     ...columns.flatMap((answers) => [...(answers?.keys() ?? [])]),
   ]);
   const people = [...users].map((user) => ({
-    person: room.people.person(user),
+    person: openPool.people.person(user),
     answers: columns.map((answers) => answers?.get(user) ?? null),
   }));
   return {

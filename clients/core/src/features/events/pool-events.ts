@@ -5,7 +5,7 @@ import { logOf } from '../../base/log.ts';
 import type { Marker, NotedMessage, Origin } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { messageOf } from '../../records/logs/expiring-notes.ts';
 import type { Id, MessageMarks, TextEntry } from '../../view/entries.ts';
 import type { Poll } from '../polls/api.ts';
@@ -35,7 +35,7 @@ export type Answers = ReadonlyMap<Id, EventAnswer>;
 const monthOf = (date: string) => date.slice(0, '2027-03'.length);
 
 export class PoolEvents {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #kinds = noteKinds(
     () => this.nowMs,
     (id, date) => this.#months.has(`${id}/${monthOf(date)}`),
@@ -48,12 +48,12 @@ export class PoolEvents {
   #cancelCheck: (() => void) | undefined;
   #checked: readonly EventEntry[] | undefined;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
   }
 
   get nowMs(): number {
-    return this.#room.deps.session.nowMs();
+    return this.#openPool.deps.session.nowMs();
   }
 
   readonly #isKept = ({ event, isUnpermitted }: MessageMarks) =>
@@ -71,15 +71,15 @@ export class PoolEvents {
 
   /** The events that are not over. Returns the same array until they change. */
   coming(): readonly EventEntry[] {
-    this.#room.entries.marks.refresh();
-    const coming = this.#room.entries.marks.kept(this.#isKept) as readonly EventEntry[];
+    this.#openPool.entries.marks.refresh();
+    const coming = this.#openPool.entries.marks.kept(this.#isKept) as readonly EventEntry[];
     if (coming !== this.#checked) this.#awaitEnd(coming);
     return coming;
   }
 
   /** No record says that a date is over, so a timer makes the following one the next. */
   #awaitEnd(coming: readonly EventEntry[]): void {
-    const { scope, entries, changed } = this.#room;
+    const { scope, entries, changed } = this.#openPool;
     this.#checked = coming;
     this.#cancelCheck?.();
     if (coming.length === 0) return;
@@ -101,7 +101,7 @@ export class PoolEvents {
     const edited = edits.at(-1)?.value ?? { plan: asked };
     const schedule = {
       ...edited,
-      plan: withinTimeLimit(edited.plan, entry.timeMs, this.#room.rules.current.keptDays),
+      plan: withinTimeLimit(edited.plan, entry.timeMs, this.#openPool.rules.current.keptDays),
       firstDay: dayOf(asked.start),
       changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
     };
@@ -125,7 +125,7 @@ export class PoolEvents {
       },
       overMs: overMsOf(coming.at(-1) ?? slot, plan.zone),
       isCancelled: poll.isClosed,
-      hiddenFrom: this.#room.members.all().size - readers.length,
+      hiddenFrom: this.#openPool.members.all().size - readers.length,
       mayChange: poll.mayClose,
       sequence: Math.max(0, Math.floor((changedMs - origin.key.ms) / 1_000)),
       revision: `${notes.length}/${notes.reduce((sum, { key }) => sum + key.seq, 0)}`,
@@ -135,7 +135,7 @@ export class PoolEvents {
   }
 
   lastDayOf(zone: string, writtenMs: number): string | undefined {
-    return lastDayOf(zone, writtenMs, this.#room.rules.current.keptDays);
+    return lastDayOf(zone, writtenMs, this.#openPool.rules.current.keptDays);
   }
 
   slots(entryId: Id, schedule: Schedule): readonly Slot[] {
@@ -148,7 +148,7 @@ export class PoolEvents {
   }
 
   dateOf(slot: Slot, { zone }: EventPlan, { isClosed }: Poll, answers?: Answers): EventDate {
-    const answer = answers?.get(this.#room.userId);
+    const answer = answers?.get(this.#openPool.userId);
     return {
       ...slot,
       startMs: timeMsOf(slot.start, zone),
@@ -159,7 +159,7 @@ export class PoolEvents {
 
   /** The members from whom a message is not hidden. */
   readers(written: Origin['written'] | undefined): readonly Id[] {
-    const { members, authors, keeping } = this.#room;
+    const { members, authors, keeping } = this.#openPool;
     return [...members.all().keys()].filter(
       (user) => !written || !keeping.isHiddenFrom(authors.deviceOf(user) ?? '', written),
     );
@@ -167,13 +167,15 @@ export class PoolEvents {
 
   /** Somebody who has left is not coming. */
   ofMembers(answers: Answers | undefined): Answers {
-    const members = this.#room.members.all();
+    const members = this.#openPool.members.all();
     return new Map([...(answers ?? [])].filter(([user]) => members.has(user)));
   }
 
   #peopleIn(answers: Answers): PlannedEvent['next']['people'] {
     const who = (answer: EventAnswer) =>
-      [...answers].flatMap(([user, it]) => (it === answer ? this.#room.people.person(user) : []));
+      [...answers].flatMap(([user, it]) =>
+        it === answer ? this.#openPool.people.person(user) : [],
+      );
     return { yes: who('yes'), maybe: who('maybe'), no: who('no') };
   }
 
@@ -200,12 +202,12 @@ export class PoolEvents {
     const id = toHex(of);
     const later = slots.filter(({ date }) => date !== event.firstDay);
     await Promise.all(later.map(({ date }) => this.#read(id, date)));
-    return this.#answersIn(this.#room.entries.marks.notesAbout(id), poll, event);
+    return this.#answersIn(this.#openPool.entries.marks.notesAbout(id), poll, event);
   }
 
   #readSoon(id: string, date: string): void {
     if (this.#months.has(`${id}/${monthOf(date)}`)) return;
-    const log = logOf(this.#room.deps.platform, 'events');
+    const log = logOf(this.#openPool.deps.platform, 'events');
     log.spawn(this.#read(id, date), 'The answers to an event were not read.');
   }
 
@@ -214,7 +216,7 @@ export class PoolEvents {
     const read = async () => {
       // The month must count as wanted before the store is asked, or an answer that arrives in between would be lost.
       await Promise.resolve();
-      const { logs, entries, scope, changed } = this.#room;
+      const { logs, entries, scope, changed } = this.#openPool;
       if (scope.isClosed) return;
       const records = await logs.notesOn(fromHex(id) ?? new Uint8Array(0), monthOf(date));
       for (const record of records) entries.marks.addRecord(record);
@@ -233,7 +235,7 @@ export class PoolEvents {
   /** Adds the older events that are only polls. They have no note that is read at each start. */
   readStoredPolls(): Promise<void> {
     const read = async () => {
-      const { logs, entries } = this.#room;
+      const { logs, entries } = this.#openPool;
       const polls = await logs.reader.readAt(await logs.reader.positionsOf('poll'));
       const ids = polls.flatMap((it) => messageOf(it) ?? []).map(toHex);
       const show = async (id: string) => {

@@ -42,9 +42,9 @@ export function start(
       revokeFileLink: async (id) =>
         (await links.revoke(id)) ? succeeded() : failed('FILE_LINK_UNKNOWN'),
     },
-    pool: (room) => ({
-      ...(room.isOwn && { onPeer: () => void compare() }),
-      hasWork: () => here.isVisitedIn(room.id),
+    pool: (openPool) => ({
+      ...(openPool.isOwn && { onPeer: () => void compare() }),
+      hasWork: () => here.isVisitedIn(openPool.id),
     }),
     filesInUse: () => here.list().map(({ entryId }) => entryId),
     onServerFrame: (frame) => {
@@ -109,20 +109,20 @@ class OwnLinks {
 
   /** A pool or an offer that this device lacks may be on its way, so only what it knows to be gone counts. */
   async #isFileGone({ poolId, entryId, offeredMs }: SharedLink, isHere: boolean): Promise<boolean> {
-    const { rooms, swarm, session } = this.#engine;
-    const room = rooms.get(poolId);
-    if (room === undefined) return false;
-    if (!room.isMember) return isHere;
-    await room.message(entryId);
-    await room.allEntries();
-    const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
+    const { openPools, swarm, session } = this.#engine;
+    const openPool = openPools.get(poolId);
+    if (openPool === undefined) return false;
+    if (!openPool.isMember) return isHere;
+    await openPool.message(entryId);
+    await openPool.allEntries();
+    const file = swarm.file(openPool.files.ofEntry(entryId)?.id ?? '');
     if (file !== undefined) return isHere && !file.complete && !file.isLost;
-    const record = await room.record(entryId);
-    if (record !== undefined && !room.logs.isDeleted(record)) return false;
-    if (record !== undefined && (isHere || room.logs.showsRetraction(record))) return true;
+    const record = await openPool.record(entryId);
+    if (record !== undefined && !openPool.logs.isDeleted(record)) return false;
+    if (record !== undefined && (isHere || openPool.logs.showsRetraction(record))) return true;
     const timeMs = record ? shownTime(record).ms : (offeredMs ?? Number.POSITIVE_INFINITY);
     // Only the pool's time limit counts here, because this device's own limit deletes no file on another device.
-    const { keptDays } = room.rules.current;
+    const { keptDays } = openPool.rules.current;
     return keptDays > 0 && session.isClockRight && timeMs < session.nowMs() - keptDays * DAY_MS;
   }
 
@@ -133,7 +133,7 @@ class OwnLinks {
 
   /** Nodes pass no visitor to a device that was removed or has expired. */
   #deviceInUse(device: Id): Id | undefined {
-    const { rooms, session } = this.#engine;
-    return rooms.get(this.#user)?.members.deviceInUse(device, session.nowMs());
+    const { openPools, session } = this.#engine;
+    return openPools.get(this.#user)?.members.deviceInUse(device, session.nowMs());
   }
 }

@@ -101,8 +101,8 @@ export class ServedLinks {
     entryId: Id,
     { lifeMs, isOnce }: FileLinkOptions,
   ): Promise<ActionResult<FileLinkView>> {
-    const { platform, session, rooms } = this.#engine;
-    if (!rooms.has(toHex(this.#user[1]))) return failed('DEVICE_BORROWED');
+    const { platform, session, openPools } = this.#engine;
+    if (!openPools.has(toHex(this.#user[1]))) return failed('DEVICE_BORROWED');
     if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
     const file = await this.#open({ poolId, entryId });
     if (!file.ok) return file;
@@ -209,16 +209,16 @@ export class ServedLinks {
 
   /** False once the entry is retracted, or the file deleted here. A read would download it again. */
   #isHere({ poolId, entryId }: FileLinkValue): boolean {
-    const { rooms, swarm } = this.#engine;
-    return swarm.file(rooms.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
+    const { openPools, swarm } = this.#engine;
+    return swarm.file(openPools.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
   }
 
   async #open(place: Pick<FileLinkValue, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
-    const room = await this.#engine.sleep.wake(place.poolId);
-    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
-    await room.message(place.entryId);
-    await room.allEntries();
-    return openFile(this.#engine, room, place.entryId);
+    const openPool = await this.#engine.sleep.wake(place.poolId);
+    if (!openPool?.isMember) return failed('CHAIN_UNKNOWN');
+    await openPool.message(place.entryId);
+    await openPool.allEntries();
+    return openFile(this.#engine, openPool, place.entryId);
   }
 
   #valid(): readonly FileLinkValue[] {
@@ -239,7 +239,7 @@ export class ServedLinks {
     const account = this.#engine.account();
     if (!hasFile(link)) return this.#shared.end(link);
     if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
-    const offer = this.#engine.rooms.get(link.poolId)?.entry(link.entryId);
+    const offer = this.#engine.openPools.get(link.poolId)?.entry(link.entryId);
     const offered = offer && { offeredMs: Math.floor(offer.timeMs) };
     await this.#shared.share({ ...link, ...offered, device: toHex(account.device) });
   }

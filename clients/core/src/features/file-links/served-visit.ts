@@ -79,7 +79,7 @@ export class ServedVisit {
     };
     const outlet = { send, bufferedBytes: () => channel.bufferedBytes };
     const sender = new Sender(outlet, this.#deps.platform.transferLimits);
-    while (!this.connection.isClosed && sender.hasRoom) {
+    while (!this.connection.isClosed && sender.hasSpace) {
       const read = this.#reads.shift();
       if (read === undefined) break;
       const data = await this.#read(read.offset, read.length);

@@ -85,9 +85,12 @@ export class FileCache {
   }
 
   async view(): Promise<StorageView> {
-    const { swarm, platform, rooms } = this.#engine;
-    const [stored, freeBytes] = await Promise.all([this.#withBackups(), platform.blobs.room()]);
-    const pools = [...rooms.keys()]
+    const { swarm, platform, openPools } = this.#engine;
+    const [stored, freeBytes] = await Promise.all([
+      this.#withBackups(),
+      platform.blobs.freeBytes(),
+    ]);
+    const pools = [...openPools.keys()]
       .map((poolId) => ({ poolId, ...useOf(stored.filter((it) => it.pools.has(poolId))) }))
       .filter(({ files }) => files > 0)
       .sort((a, b) => b.bytes - a.bytes);
@@ -114,10 +117,10 @@ export class FileCache {
   async isLastCopy({ id }: SharedFile): Promise<boolean> {
     return this.withAllOffers(async () => {
       await this.#allRead();
-      const { rooms } = this.#engine;
-      if (!isLastCopy(new FileKeepers(rooms).standing(id))) return false;
-      await new BackedUpFiles(rooms).list([id]);
-      return !(await new BackedUpFiles(rooms).confirm(id));
+      const { openPools } = this.#engine;
+      if (!isLastCopy(new FileKeepers(openPools).standing(id))) return false;
+      await new BackedUpFiles(openPools).list([id]);
+      return !(await new BackedUpFiles(openPools).confirm(id));
     });
   }
 
@@ -149,7 +152,7 @@ export class FileCache {
   }
 
   async #check(): Promise<void> {
-    const { swarm, platform, pools, rooms } = this.#engine;
+    const { swarm, platform, pools, openPools } = this.#engine;
     if (this.#engine.isStarting) return this.checkSoon();
     const { cacheBytes } = swarm.settings.current;
     const over = () =>
@@ -163,7 +166,7 @@ export class FileCache {
     const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * CACHE_WAKES_AT_SHARE;
     const wakes =
       swarm.stored.hasUnread ||
-      [...rooms.values()].some((it) => it.history.hasUnreadFiles) ||
+      [...openPools.values()].some((it) => it.history.hasUnreadFiles) ||
       [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
     if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return this.checkSoon();
     await this.withAllOffers(() => this.#trim());
@@ -195,7 +198,7 @@ export class FileCache {
   }
 
   async #setExcess(bytes: number): Promise<void> {
-    const { swarm, rooms } = this.#engine;
+    const { swarm, openPools } = this.#engine;
     const { settings } = swarm;
     const isFull = bytes > (CACHE_FULL_TIMES - 1) * settings.current.cacheBytes;
     const wasFull = settings.isFull;
@@ -210,13 +213,13 @@ export class FileCache {
     await settings.setFull(isFull);
     if (!wasFull || isFull) return;
     await this.withAllOffers(async () => {
-      for (const room of rooms.values()) room.files.retryWithoutRoom();
+      for (const openPool of openPools.values()) openPool.files.retryWithoutSpace();
     });
   }
 
   /** [FILE-22] Takes the place of a keeper that is gone, as far as that fits. */
   async #fetchAsKeeper(): Promise<void> {
-    const { swarm, rooms, platform } = this.#engine;
+    const { swarm, openPools, platform } = this.#engine;
     this.#haveDevicesChanged = false;
     const dropped = swarm
       .files()
@@ -224,20 +227,20 @@ export class FileCache {
     if (dropped.length === 0) return;
     const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
       this.#stored(),
-      platform.blobs.room(),
+      platform.blobs.freeBytes(),
     ]);
     const kept = stored.filter((it) => countsForCache(it) && it.standing !== 'spare');
     let leftBytes = Math.min(
       swarm.settings.current.cacheBytes - sizeOf(kept),
       free - FREE_BYTES_RESERVED,
     );
-    const keepers = new FileKeepers(rooms);
+    const keepers = new FileKeepers(openPools);
     for (const { id, size } of dropped) {
       const offer =
         size <= leftBytes && !this.#scope.isClosed ? keepers.offerToKeep(id) : undefined;
-      if (!offer?.room.files.wouldFetch(offer.entryId)) continue;
+      if (!offer?.openPool.files.wouldFetch(offer.entryId)) continue;
       leftBytes -= size;
-      await offer.room.files.fetch(offer.entryId);
+      await offer.openPool.files.fetch(offer.entryId);
     }
   }
 
@@ -250,9 +253,9 @@ export class FileCache {
     bytes: number,
     marks?: { wasSpare: boolean },
   ): Promise<number> {
-    const { swarm, rooms } = this.#engine;
-    const keepers = new FileKeepers(rooms);
-    const backups = new BackedUpFiles(rooms);
+    const { swarm, openPools } = this.#engine;
+    const keepers = new FileKeepers(openPools);
+    const backups = new BackedUpFiles(openPools);
     const leftToBackup = new Set(backedUp.map(({ file }) => file));
     const mustStay = (file: SharedFile) =>
       this.#scope.isClosed || swarm.file(file.id) !== file || this.#isNeeded(file);
@@ -300,27 +303,27 @@ export class FileCache {
 
   /** Any pool may have pinned a file, or rely on it. */
   async #allRead(): Promise<void> {
-    const { rooms, replacing, swarm } = this.#engine;
+    const { openPools, replacing, swarm } = this.#engine;
     await replacing;
     await swarm.loadAll();
-    await Promise.all([...rooms.values()].map((room) => room.allFiles()));
+    await Promise.all([...openPools.values()].map((openPool) => openPool.allFiles()));
   }
 
   /** Like `#stored`, but it first lists the backups that could make a difference. */
   async #withBackups(pool?: string): Promise<readonly StoredFile[]> {
-    const { swarm, rooms } = this.#engine;
+    const { swarm, openPools } = this.#engine;
     await this.#allRead();
     const received = swarm.files().filter(({ complete, use }) => complete && use.offers.size === 0);
-    await new BackedUpFiles(rooms).list(received.map(({ id }) => id));
+    await new BackedUpFiles(openPools).list(received.map(({ id }) => id));
     return this.#stored(pool);
   }
 
   /** The files of one pool, or of all. */
   async #stored(pool?: string): Promise<readonly StoredFile[]> {
-    const { swarm, rooms } = this.#engine;
+    const { swarm, openPools } = this.#engine;
     await this.#allRead();
-    const keepers = new FileKeepers(rooms);
-    const backups = new BackedUpFiles(rooms);
+    const keepers = new FileKeepers(openPools);
+    const backups = new BackedUpFiles(openPools);
     const stored = new Map<string, StoredFile>();
     for (const file of swarm.files().filter(({ bytesStored }) => bytesStored > 0)) {
       const standing = file.complete ? keepers.standing(file.id) : 'spare';
@@ -332,15 +335,15 @@ export class FileCache {
       stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, ...copies });
     }
     const inUse = new Set(this.#engine.filesInUse());
-    for (const room of rooms.values()) {
-      for (const entry of room.view().files) {
-        const known = stored.get(room.files.ofEntry(entry.id)?.id ?? '');
+    for (const openPool of openPools.values()) {
+      for (const entry of openPool.view().files) {
+        const known = stored.get(openPool.files.ofEntry(entry.id)?.id ?? '');
         if (known === undefined) continue;
-        known.pools.add(room.id);
+        known.pools.add(openPool.id);
         known.isSent ||= entry.mine;
-        if (room.isMember) known.offer ??= { poolId: room.id, entryId: entry.id };
+        if (openPool.isMember) known.offer ??= { poolId: openPool.id, entryId: entry.id };
         known.timeMs = Math.max(known.timeMs, entry.timeMs);
-        if (room.isOwn || entry.isPinned || inUse.has(entry.id)) known.isNeeded = true;
+        if (openPool.isOwn || entry.isPinned || inUse.has(entry.id)) known.isNeeded = true;
       }
     }
     return [...stored.values()].filter(({ pools }) => pool === undefined || pools.has(pool));

@@ -1,7 +1,7 @@
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { basisOf } from '../../pool/sleep/summary.ts';
 import type { Id } from '../../view/entries.ts';
 import type { files } from './api.ts';
@@ -36,13 +36,13 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
       transfers: () => history.list(),
     },
     me: () => cache.excess,
-    pool: (room, summary) => {
+    pool: (openPool, summary) => {
       if (
         summary?.memos.files?.hasOffers &&
-        summary.basis !== basisOf(engine.chains, room.ref, room.self.device)
+        summary.basis !== basisOf(engine.chains, openPool.ref, openPool.self.device)
       )
         cache.onChainsChanged();
-      return poolPart(engine, room, cache, history);
+      return poolPart(engine, openPool, cache, history);
     },
     onFileChanged: () => cache.checkSoon(),
     onDownloaded: (fileId) => history.onDownloaded(fileId),
@@ -62,13 +62,13 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
 
 function poolPart(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   cache: FileCache,
   history: OwnTransfers,
 ): PoolPartOf<typeof files> {
   const { swarm } = engine;
   async function withFile(entryId: Id, run: (fileId: string) => unknown): Acted {
-    const file = room.files.ofEntry(entryId);
+    const file = openPool.files.ofEntry(entryId);
     if (file === undefined) return failed('MESSAGE_UNKNOWN');
     await run(file.id);
     return succeeded();
@@ -77,27 +77,29 @@ function poolPart(
   return {
     marker: previewMarker,
     summary: () => ({
-      memos: { files: { hasOffers: room.history.hasSettled || [...room.files.all()].length > 0 } },
+      memos: {
+        files: { hasOffers: openPool.history.hasSettled || [...openPool.files.all()].length > 0 },
+      },
     }),
     onMembersChanged: () => cache.onDevicesChanged(),
     onPublished: ({ backup }) => {
       if (backup?.files !== backedUp) cache.checkSoon();
       backedUp = backup?.files;
     },
-    onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),
+    onSent: (entryId) => void history.note(openPool, entryId, { direction: 'sent' }),
     actions: {
-      offerFile: (source, options) => offerFile(engine, room, { ...options, source }),
-      openFile: (entryId, options) => openFile(engine, room, entryId, options),
+      offerFile: (source, options) => offerFile(engine, openPool, { ...options, source }),
+      openFile: (entryId, options) => openFile(engine, openPool, entryId, options),
       readOlderFiles: async () => {
-        await room.allFiles();
+        await openPool.allFiles();
         return succeeded();
       },
-      readPreview: async (entryId) => succeeded((await readPreview(room, entryId)) ?? {}),
+      readPreview: async (entryId) => succeeded((await readPreview(openPool, entryId)) ?? {}),
       fetchFile: async (entryId) =>
-        (await room.files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),
+        (await openPool.files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),
       pauseFile: (entryId) => withFile(entryId, (id) => swarm.pause(id, true)),
       deleteFileHere: async (entryId, options) => {
-        const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
+        const file = swarm.file(openPool.files.ofEntry(entryId)?.id ?? '');
         if (file?.complete && cache.isUnsent(file)) return failed('FILE_UNSENT');
         if (options?.keepsLastCopy && file?.complete && (await cache.isLastCopy(file)))
           return failed('FILE_LAST_COPY');
@@ -106,11 +108,11 @@ function poolPart(
         return result;
       },
       keepFile: async (entryId, isKept) => {
-        if (isKept) await room.files.fetch(entryId);
+        if (isKept) await openPool.files.fetch(entryId);
         return withFile(entryId, (id) => swarm.setKept(id, isKept));
       },
       noteSaved: (entryId, savedAs) =>
-        withFile(entryId, () => history.note(room, entryId, { savedAs })),
+        withFile(entryId, () => history.note(openPool, entryId, { savedAs })),
     },
   };
 }

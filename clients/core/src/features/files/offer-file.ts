@@ -17,7 +17,7 @@ import type { FileSource, StreamSource } from '../../blocks/files/file-source.ts
 import { offerKey } from '../../blocks/files/file-use.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -42,19 +42,23 @@ class SourceTooLarge extends Error {}
 
 export async function offerFile(
   engine: Pick<FeatureContext, 'swarm' | 'platform'>,
-  room: Room,
+  openPool: OpenPool,
   { source, once = false, isUnpushed = false, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
-  const earlier = await room.deps.sent.find(options.sendId);
+  const earlier = await openPool.deps.sent.find(options.sendId);
   if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
-  const preview = previewToSend(room, options.preview, options.album);
+  const preview = previewToSend(openPool, options.preview, options.album);
   if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
-  const write = await prepareMessage(room, { whisperTo: undefined, ...options }, { isUnpushed });
+  const write = await prepareMessage(
+    openPool,
+    { whisperTo: undefined, ...options },
+    { isUnpushed },
+  );
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
-  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
+  const audiences = openPool.files.audiences(to === undefined ? to : { from: openPool.userId, to });
   const named = toCleanLine(source.mediaType);
   const type = named === '' || utf8(named).length > MEDIA_TYPE_BYTES_MAX ? PLAIN_MEDIA_TYPE : named;
   const name = cleanFileName(source.name, FILE_NAME_BYTES_MAX);
@@ -62,7 +66,7 @@ export async function offerFile(
     const read = source.size === undefined ? readStream(source) : readUnchanged(source);
     const file = await swarm.importFile({ ...source, read }, audiences);
     const isPlain = to === undefined && replyTo === undefined;
-    return await writeOffer(engine, room, file, {
+    return await writeOffer(engine, openPool, file, {
       ...{ name, type, to, preview, once: once && isPlain },
       share: () => swarm.shareFile(audiences, file),
       write: write.value,
@@ -89,18 +93,18 @@ interface ReadyOffer {
 /** Serves a file that is complete here, and writes its entry. */
 export function writeOffer(
   { swarm, platform }: Pick<FeatureContext, 'swarm' | 'platform'>,
-  room: Room,
+  openPool: OpenPool,
   { id, root, size }: SharedFile,
   { name, type, to, preview, once, share, write }: ReadyOffer,
 ): Promise<ActionResult<FileOffer>> {
-  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
+  const audiences = openPool.files.audiences(to === undefined ? to : { from: openPool.userId, to });
   return swarm.whileOffering(id, async () => {
     const isNew = await share();
-    const earlier = once ? await ownOffer(room, { id, root }, name) : undefined;
+    const earlier = once ? await ownOffer(openPool, { id, root }, name) : undefined;
     if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
     let result: ActionResult<FileOffer> | undefined;
     swarm.forgetHolders(id);
-    const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
+    const restore = markUnsent(swarm.file(id), offerKey(openPool.id, to));
     try {
       await swarm.file(id)?.save();
       result = await write({
@@ -120,15 +124,15 @@ export function writeOffer(
 
 /** The entry with which this device already offers the file to everybody under this name. */
 async function ownOffer(
-  room: Room,
+  openPool: OpenPool,
   file: Pick<SharedFile, 'id' | 'root'>,
   name: string,
 ): Promise<Id | undefined> {
-  await room.history.readOffersOf(file.root);
-  return [...room.files.entriesOf(file.id)].find((id) => {
-    const entry = room.entry(id);
+  await openPool.history.readOffersOf(file.root);
+  return [...openPool.files.entriesOf(file.id)].find((id) => {
+    const entry = openPool.entry(id);
     if (entry?.kind !== 'file' || entry.whisperTo !== undefined) return false;
-    return entry.deviceId === room.deviceId && entry.name === name;
+    return entry.deviceId === openPool.deviceId && entry.name === name;
   });
 }
 
@@ -168,15 +172,15 @@ function readStream(source: StreamSource): StreamSource['read'] {
 
 export async function openFile(
   { swarm }: Pick<FeatureContext, 'swarm'>,
-  room: Room,
+  openPool: OpenPool,
   entryId: Id,
   { isEarly = false }: { readonly isEarly?: boolean } = {},
 ): Promise<ActionResult<FileSource>> {
-  const entry = room.entry(entryId);
-  const id = room.files.ofEntry(entryId)?.id ?? '';
+  const entry = openPool.entry(entryId);
+  const id = openPool.files.ofEntry(entryId)?.id ?? '';
   await swarm.checkOriginal(id);
   if (swarm.file(id)?.isLost) return failed('FILE_ORIGINAL_LOST');
-  if (isEarly) await room.files.prepareReads(entryId);
+  if (isEarly) await openPool.files.prepareReads(entryId);
   const file = swarm.file(id);
   if (entry?.kind !== 'file' || file === undefined || !(file.complete || isEarly))
     return failed('FILE_BLOCK');

@@ -5,7 +5,7 @@ import { fromHex, toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -54,7 +54,7 @@ function previewIn({ entry, origin, notes }: NotedMessage): PlainPreview | undef
 
 /** Undefined if there is nothing to say. The caller checks the result against the protocol's shape. */
 export function previewToSend(
-  room: Room,
+  openPool: OpenPool,
   preview: FilePreview | undefined,
   album: AlbumPlace | undefined,
 ): Preview | undefined {
@@ -65,7 +65,7 @@ export function previewToSend(
     ...(width !== undefined && height !== undefined && { size: [width, height] as const }),
     ...(durationMs !== undefined && { ms: durationMs }),
     ...(waveform && { wave: Uint8Array.from(waveform) }),
-    ...(image && mayAddImage(room) && { image }),
+    ...(image && mayAddImage(openPool) && { image }),
     ...(album && {
       album: [fromHex(album.id) ?? new Uint8Array(0), album.index, album.count] as const,
     }),
@@ -74,31 +74,31 @@ export function previewToSend(
 }
 
 /** [REC-9] Images must leave room for the person's texts in what other devices take from one author in a day. */
-function mayAddImage({ entries, deps }: Room): boolean {
+function mayAddImage({ entries, deps }: OpenPool): boolean {
   const sinceMs = deps.session.nowMs() - DAY_MS;
   const recent = entries.fileEntries().filter(({ mine, timeMs }) => mine && timeMs > sinceMs);
   return recent.length < PREVIEW_IMAGES_PER_DAY_MAX;
 }
 
 /** Undefined if the entry is no file, or has no preview. */
-export async function readPreview(room: Room, id: Id): Promise<FilePreview | undefined> {
-  const preview = await storedPreview(room, id);
+export async function readPreview(openPool: OpenPool, id: Id): Promise<FilePreview | undefined> {
+  const preview = await storedPreview(openPool, id);
   return (
     preview && { ...plain(preview).facts, ...(preview.image && { image: preview.image.slice() }) }
   );
 }
 
-async function storedPreview(room: Room, id: Id): Promise<Preview | undefined> {
-  const entry = room.entry(id);
-  const record = entry?.kind === 'file' ? await room.record(id) : undefined;
+async function storedPreview(openPool: OpenPool, id: Id): Promise<Preview | undefined> {
+  const entry = openPool.entry(id);
+  const record = entry?.kind === 'file' ? await openPool.record(id) : undefined;
   if (entry?.kind !== 'file' || record === undefined) return undefined;
-  if (entry.whisperTo) return (await room.privateMessages?.contentOf(record))?.preview;
-  const ids = [record.id, fromHex(room.logs.formerId(record) ?? '')].flatMap((it) =>
+  if (entry.whisperTo) return (await openPool.privateMessages?.contentOf(record))?.preview;
+  const ids = [record.id, fromHex(openPool.logs.formerId(record) ?? '')].flatMap((it) =>
     it?.length ? [it] : [],
   );
-  const notes = (await Promise.all(ids.map((of) => room.logs.partsOf(of)))).flat();
+  const notes = (await Promise.all(ids.map((of) => openPool.logs.partsOf(of)))).flat();
   return notes
-    .filter((note) => room.authors.authorOf(note) === entry.author.userId)
+    .filter((note) => openPool.authors.authorOf(note) === entry.author.userId)
     .sort((a, b) => compareKeys(keyOf(a), keyOf(b)))
     .map(secondBodyOf)
     .findLast((body) => body?.kind === 'preview');

@@ -21,7 +21,7 @@ import { truncate } from '../../base/text/clean-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
@@ -87,54 +87,60 @@ export class OwnTransfers {
 
   async #isDeleted(transfer: Transfer, offeredMs: number): Promise<boolean> {
     const { poolId, entryId, deviceId, size } = transfer;
-    const room = this.#engine.rooms.get(poolId);
-    if (this.#scope.isClosed || room === undefined || entryId === undefined) return false;
-    const entry = room.entry(entryId);
+    const openPool = this.#engine.openPools.get(poolId);
+    if (this.#scope.isClosed || openPool === undefined || entryId === undefined) return false;
+    const entry = openPool.entry(entryId);
     if (entry?.kind === 'file' && entry.size === size) return false;
-    if (offeredMs <= (leftAtMs(room) ?? -1)) return true;
+    if (offeredMs <= (leftAtMs(openPool) ?? -1)) return true;
     const mayBeSettled =
-      !entry && room.history.hasUnreadFiles && offeredMs >= room.keeping.deletedBeforeMs;
-    if (mayBeSettled && (await room.logs.reader.isSettled(recordPlace(entryId)))) return false;
-    const record = await room.record(entryId);
+      !entry && openPool.history.hasUnreadFiles && offeredMs >= openPool.keeping.deletedBeforeMs;
+    if (mayBeSettled && (await openPool.logs.reader.isSettled(recordPlace(entryId)))) return false;
+    const record = await openPool.record(entryId);
     if (this.#scope.isClosed) return false;
     // [REC-11] This device had the offer in that place, so it was moved. A deletion of its copy would not be noticed.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
-    if (!isOffer && room.members.newestId(deviceId) === room.deviceId) return true;
+    if (!isOffer && openPool.members.newestId(deviceId) === openPool.deviceId) return true;
     // This device may never get the offer's record. Without the record, the time of the offer decides.
-    return record ? room.logs.isDeleted(record) : offeredMs < room.keeping.deletedBeforeMs;
+    return record ? openPool.logs.isDeleted(record) : offeredMs < openPool.keeping.deletedBeforeMs;
   }
 
   /** What an always-on device fetches by itself is no part of the person's history. */
   onDownloaded(fileId: string): void {
     if (this.#engine.platform.deviceKind === 'anchor') return;
-    for (const room of this.#engine.rooms.values()) {
-      const [entryId] = room.files.entriesOf(fileId);
-      if (entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'received');
+    for (const openPool of this.#engine.openPools.values()) {
+      const [entryId] = openPool.files.entriesOf(fileId);
+      if (entryId !== undefined) this.#noteEnd(openPool, entryId, fileId, 'received');
     }
   }
 
   onUploaded(fileId: string, pool: string): void {
-    const room = this.#engine.rooms.get(pool);
-    const entryId = [...(room?.files.entriesOf(fileId) ?? [])].findLast(
-      (id) => room?.entry(id)?.mine,
+    const openPool = this.#engine.openPools.get(pool);
+    const entryId = [...(openPool?.files.entriesOf(fileId) ?? [])].findLast(
+      (id) => openPool?.entry(id)?.mine,
     );
-    if (room !== undefined && entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'sent');
+    if (openPool !== undefined && entryId !== undefined)
+      this.#noteEnd(openPool, entryId, fileId, 'sent');
   }
 
-  #noteEnd(room: Room, entryId: Id, fileId: string, direction: Transfer['direction']): void {
-    const entry = room.entry(entryId);
+  #noteEnd(
+    openPool: OpenPool,
+    entryId: Id,
+    fileId: string,
+    direction: Transfer['direction'],
+  ): void {
+    const entry = openPool.entry(entryId);
     const people = entry?.kind === 'file' ? entry.transfer.sources : [];
     const bytesPerSecond = this.#engine.swarm.averageSpeed(fileId);
-    void this.note(room, entryId, { direction, people, bytesPerSecond });
+    void this.note(openPool, entryId, { direction, people, bytesPerSecond });
   }
 
   /** If the store is full, only this note is lost. */
-  async note(room: Room, entryId: Id, facts: Partial<Transfer>): Promise<void> {
+  async note(openPool: OpenPool, entryId: Id, facts: Partial<Transfer>): Promise<void> {
     const account = this.#engine.account();
-    const entry = room.entry(entryId);
+    const entry = openPool.entry(entryId);
     if (account === undefined || entry?.kind !== 'file') return;
     const timeMs = Math.floor(this.#engine.session.nowMs());
-    const place = { poolId: room.id, deviceId: toHex(account.device), timeMs };
+    const place = { poolId: openPool.id, deviceId: toHex(account.device), timeMs };
     await noteTransfer(this.#values, entry, place, facts).catch(
       this.#log.warning('A transfer was not noted.'),
     );

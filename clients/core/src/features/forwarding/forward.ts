@@ -8,7 +8,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { pausedFailure } from '../../identity/chains/alarm.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -24,12 +24,12 @@ const ALBUM_ID_BYTES = 8;
 interface Original<Kind extends Message = Message> {
   readonly entry: Kind;
   /** The pool that stores it. For a private chat, that may be another one than the one that shows it. */
-  readonly room: Room;
+  readonly openPool: OpenPool;
 }
 
 /** Where and how one copy is written. */
 interface Target {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly whisperTo: Id | undefined;
   readonly write: WriteMessage;
 }
@@ -45,7 +45,7 @@ export async function forward(
     ...audience
   }: Pick<SendOptions, 'whisperTo' | 'sendId' | 'notifiesMe'> & { readonly isQuiet?: boolean } = {},
 ): Acted<{ readonly entryIds: readonly Id[] }> {
-  const isToOwn = engine.rooms.get(toPoolId)?.isOwn === true;
+  const isToOwn = engine.openPools.get(toPoolId)?.isOwn === true;
   const originals: Original[] = [];
   for (const entryId of new Set(entryIds)) {
     const found = await findOriginal(engine, poolId, entryId, isToOwn);
@@ -55,13 +55,13 @@ export async function forward(
   const albums = newAlbums(engine, originals);
   /** The ids of the copies, by those of their originals. */
   const copies = new Map<Id, Id>();
-  for (const [index, { entry, room }] of originals.entries()) {
+  for (const [index, { entry, openPool }] of originals.entries()) {
     const options = { ...audience, ...(sendId && { sendId: `${sendId}.${index}` }) };
     const target = await findTarget(engine, toPoolId, entry, options, isQuiet);
     if (!target.ok) return target;
     const captionId = copies.get(entry.album?.captionId ?? '');
     const copy = await (entry.kind === 'file'
-      ? offerAgain(engine, { entry, room }, target.value, albums.get(entry.id), captionId)
+      ? offerAgain(engine, { entry, openPool }, target.value, albums.get(entry.id), captionId)
       : target.value.write({
           text: isToOwn
             ? withSource(sourceOf(engine, poolId, entry), textOf(entry))
@@ -78,7 +78,7 @@ export async function saveEntry(
   poolId: Id,
   entryId: Id,
 ): Acted<{ readonly entryId: Id }> {
-  const own = [...engine.rooms.values()].find(({ isOwn }) => isOwn);
+  const own = [...engine.openPools.values()].find(({ isOwn }) => isOwn);
   if (own === undefined) return failed('DEVICE_BORROWED');
   const result = await forward(engine, poolId, [entryId], own.id);
   return result.ok ? succeeded({ entryId: result.value.entryIds[0] ?? '' }) : result;
@@ -93,20 +93,21 @@ async function findOriginal(
 ): Acted<Original> {
   const call = await engine.redirect({ action: 'saveEntry', poolId, args: [entryId] });
   if (!call.ok) return call;
-  const room = await engine.sleep.use(call.value.poolId);
-  const entry = (await room?.message(entryId))?.entry;
-  if (room === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
+  const openPool = await engine.sleep.use(call.value.poolId);
+  const entry = (await openPool?.message(entryId))?.entry;
+  if (openPool === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
   // The whispers with which a private chat begins are its ordinary messages.
-  if (entry.whisperTo && room.id === poolId && !isToOwn) return failed('FORWARD_WHISPER');
-  if (entry.kind === 'text') return succeeded({ entry, room });
-  await room.allEntries();
-  const opened = await openFile(engine, room, entryId);
+  if (entry.whisperTo && openPool.id === poolId && !isToOwn) return failed('FORWARD_WHISPER');
+  if (entry.kind === 'text') return succeeded({ entry, openPool });
+  await openPool.allEntries();
+  const opened = await openFile(engine, openPool, entryId);
   if (!opened.ok && opened.error.code !== 'FILE_BLOCK') return opened;
   // [FILE-5] The content must have come through this pool. Otherwise a member could offer just the hash of a file from
   // another pool, and get its content by asking this person to forward the offer.
-  if (opened.ok && (isToOwn || room.files.hasCome(entryId))) return succeeded({ entry, room });
+  if (opened.ok && (isToOwn || openPool.files.hasCome(entryId)))
+    return succeeded({ entry, openPool });
   // A file from another pool looks complete, so the person cannot ask for it themselves.
-  if (opened.ok) await room.files.fetch(entryId);
+  if (opened.ok) await openPool.files.fetch(entryId);
   return failed('FORWARD_FILE_MISSING');
 }
 
@@ -125,16 +126,20 @@ async function findTarget(
     args: ['', { ...given, mentions: [] }],
   });
   if (!call.ok) return call;
-  const room = await engine.sleep.use(call.value.poolId);
-  if (!room?.isMember) return failed('CHAIN_UNKNOWN');
-  if (room.isSendingPaused) return pausedFailure(room.view().alarm);
+  const openPool = await engine.sleep.use(call.value.poolId);
+  if (!openPool?.isMember) return failed('CHAIN_UNKNOWN');
+  if (openPool.isSendingPaused) return pausedFailure(openPool.view().alarm);
   const options: SendOptions = call.value.args[1] ?? {};
-  const prepared = await prepareMessage(room, { whisperTo: undefined, ...options }, { isQuiet });
+  const prepared = await prepareMessage(
+    openPool,
+    { whisperTo: undefined, ...options },
+    { isQuiet },
+  );
   if (!prepared.ok) return prepared;
-  const isMarked = !room.isOwn && (!original.mine || original.isForwarded === true);
+  const isMarked = !openPool.isOwn && (!original.mine || original.isForwarded === true);
   const write: WriteMessage = (content) =>
     prepared.value(content, (of) => (isMarked ? [note('forwarded', { v: 1, of })] : []));
-  return succeeded({ room, whisperTo: options.whisperTo, write });
+  return succeeded({ openPool, whisperTo: options.whisperTo, write });
 }
 
 const textOf = ({ shortText, text }: TextEntry) => shortText ?? text;
@@ -160,29 +165,29 @@ function newAlbums({ platform }: FeatureContext, originals: readonly Original[])
 
 async function offerAgain(
   engine: FeatureContext,
-  { entry, room: from }: Original<FileEntry>,
-  { room, whisperTo: to, write }: Target,
+  { entry, openPool: from }: Original<FileEntry>,
+  { openPool, whisperTo: to, write }: Target,
   place: AlbumPlace | undefined,
   captionId: Id | undefined,
 ): Acted<{ readonly entryId: Id }> {
   const { swarm } = engine;
   // A caption must be in the log of its files. It is not if a private chat has opened in between.
-  const isWhispered = (id: Id) => room.logs.isSecond(recordPlace(id)[0]);
+  const isWhispered = (id: Id) => openPool.logs.isSecond(recordPlace(id)[0]);
   const hasCaption = captionId !== undefined && isWhispered(captionId) === (to !== undefined);
   const album = place && { ...place, ...(hasCaption && { captionId }) };
-  const preview = previewToSend(room, await readPreview(from, entry.id), album);
+  const preview = previewToSend(openPool, await readPreview(from, entry.id), album);
   const opened = await openFile(engine, from, entry.id);
   if (!opened.ok) return opened;
   const file = swarm.file(from.files.ofEntry(entry.id)?.id ?? '');
   if (file === undefined) return failed('MESSAGE_UNKNOWN');
-  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
-  return writeOffer(engine, room, file, {
+  const audiences = openPool.files.audiences(to === undefined ? to : { from: openPool.userId, to });
+  return writeOffer(engine, openPool, file, {
     ...{ name: entry.name, type: entry.mediaType, to, preview, write },
-    once: room.isOwn && album === undefined,
+    once: openPool.isOwn && album === undefined,
     share: async () => {
       const isNew = !audiences.some((audience) => file.servedPools.has(audience));
       // What a person keeps for themselves must outlast an original that is read in place.
-      if (room.isOwn && file.use.isInPlace)
+      if (openPool.isOwn && file.use.isInPlace)
         await swarm.shareFile(audiences, await swarm.importFile(opened.value));
       else for (const audience of audiences) swarm.serve(file.id, audience);
       return isNew;

@@ -8,7 +8,7 @@ const FORWARDED = noteKind('forwarded', { read: () => true, countsUnconfirmed: t
 
 export function start(engine: FeatureContext): PartOf<typeof forwarding> {
   return {
-    pool: (room) => ({
+    pool: (openPool) => ({
       marker: {
         notes: [FORWARDED],
         fields: ['isForwarded'],
@@ -18,8 +18,8 @@ export function start(engine: FeatureContext): PartOf<typeof forwarding> {
             : {},
       },
       actions: {
-        forward: (...args) => forward(engine, room.id, ...args),
-        saveEntry: (entryId) => saveEntry(engine, room.id, entryId),
+        forward: (...args) => forward(engine, openPool.id, ...args),
+        saveEntry: (entryId) => saveEntry(engine, openPool.id, entryId),
       },
     }),
   };

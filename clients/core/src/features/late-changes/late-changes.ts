@@ -5,29 +5,29 @@ import { logOf } from '../../base/log.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { asEmoji } from '../reactions/emoji.ts';
 import type { LateChange, lateChanges } from './api.ts';
 
-type ChangesRoom = Pick<Room, 'changed' | 'entries' | 'authors'>;
+type PoolForChanges = Pick<OpenPool, 'changed' | 'entries' | 'authors'>;
 
 export function start({ platform, session }: FeatureContext): PartOf<typeof lateChanges> {
   return {
-    pool: (room) => {
+    pool: (openPool) => {
       // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.
       const sinceMs = session.nowMs();
       let unpublished: readonly LateChange[] = [];
       const report = async (record: HeldRecord) => {
-        const change = await changeIn(room, record);
+        const change = await changeIn(openPool, record);
         if (change === undefined || unpublished.length >= LATE_ENTRIES_MAX) return;
         unpublished = [...unpublished, change];
-        room.changed();
+        openPool.changed();
       };
       const add = (record: HeldRecord, isNew: boolean) => {
-        if (isNew && room.entries.window.hasOlder && shownTime(record).ms >= sinceMs)
+        if (isNew && openPool.entries.window.hasOlder && shownTime(record).ms >= sinceMs)
           logOf(platform, 'late-changes').spawn(report(record), 'An older text was not read.');
       };
       return {
@@ -42,7 +42,7 @@ export function start({ platform, session }: FeatureContext): PartOf<typeof late
 }
 
 async function changeIn(
-  { entries, authors }: ChangesRoom,
+  { entries, authors }: PoolForChanges,
   record: HeldRecord,
 ): Promise<LateChange | undefined> {
   const body = secondBodyOf(record);

@@ -2,21 +2,21 @@ import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { mailbox } from './api.ts';
 
 export function start(_: FeatureContext, { mailbox: service }: SignIn): PartOf<typeof mailbox> {
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),
-    pool: (room) => ({
-      actions: { setMailbox: (isOn) => set(room, isOn) },
-      onMadeFrom: async (other) => other.mailbox?.isOn && set(room, true),
+    pool: (openPool) => ({
+      actions: { setMailbox: (isOn) => set(openPool, isOn) },
+      onMadeFrom: async (other) => other.mailbox?.isOn && set(openPool, true),
     }),
   };
 }
 
-async function set(room: Room, isOn: boolean): Acted {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-  await boxesOf(room).mail.parts.switch.set(isOn === true);
+async function set(openPool: OpenPool, isOn: boolean): Acted {
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+  await boxesOf(openPool).mail.parts.switch.set(isOn === true);
   return succeeded();
 }

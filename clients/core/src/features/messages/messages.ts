@@ -9,7 +9,7 @@ import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import {
@@ -27,25 +27,25 @@ import { unsentIn, unsentMessages } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
 export function start(engine: FeatureContext): PartOf<typeof messages> {
-  const { rooms, pools } = engine;
+  const { openPools, pools } = engine;
   const log = logOf(engine.platform, 'messages');
   return {
     actions: {
       hasUnsent: () => {
-        const answers = [...rooms.values()]
+        const answers = [...openPools.values()]
           .filter((it) => it.isMember && !it.isPassive)
           .map(hasUnsent);
         if ([...pools.values()].some((it) => it.summary?.dueMs === 0)) answers.push(undefined);
         if (answers.includes(true)) return true;
         return engine.isStarting || answers.includes(undefined) ? undefined : false;
       },
-      showOlder: (poolId) => rooms.get(poolId)?.entries.window.showOlder(),
+      showOlder: (poolId) => openPools.get(poolId)?.entries.window.showOlder(),
       markShown: (poolId, entryIds) => {
-        const mark = () => markShown(rooms.get(poolId), entryIds);
+        const mark = () => markShown(openPools.get(poolId), entryIds);
         log.spawn(engine.sleep.whileOpen([poolId], mark), 'Messages were not marked as read.');
       },
       skipUnread: (poolId, unreadRuns) => {
-        const skip = () => skipUnread(engine, rooms.get(poolId), { unreadRuns });
+        const skip = () => skipUnread(engine, openPools.get(poolId), { unreadRuns });
         log.spawn(engine.sleep.whileOpen([poolId], skip), 'Messages were not marked as read.');
       },
       keepAwake: (poolId) => {
@@ -53,8 +53,8 @@ export function start(engine: FeatureContext): PartOf<typeof messages> {
         engine.sleep.keepOpen(poolId, KEPT_AWAKE_MS);
       },
     },
-    pool: (room) => {
-      const deletions = new UnsentDeletions(room);
+    pool: (openPool) => {
+      const deletions = new UnsentDeletions(openPool);
       return {
         readers: [deletions],
         view: () => deletions.view(),
@@ -66,96 +66,99 @@ export function start(engine: FeatureContext): PartOf<typeof messages> {
           ],
         }),
         actions: {
-          sendText: (text, options) => sendText(room, text, options),
-          editText: (entryId, text, options) => editText(room, entryId, text, options?.sendId),
-          retract: (entryId) => retract(room, entryId),
+          sendText: (text, options) => sendText(openPool, text, options),
+          editText: (entryId, text, options) => editText(openPool, entryId, text, options?.sendId),
+          retract: (entryId) => retract(openPool, entryId),
         },
       };
     },
   };
 }
 
-function markShown(room: Room | undefined, entryIds: readonly Id[] | 'all'): void {
-  if (entryIds === 'all') room?.unread.markAll();
-  else room?.unread.markShown(entryIds);
-  for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
+function markShown(openPool: OpenPool | undefined, entryIds: readonly Id[] | 'all'): void {
+  if (entryIds === 'all') openPool?.unread.markAll();
+  else openPool?.unread.markShown(entryIds);
+  for (const part of openPool?.parts.values() ?? []) part.onShown?.(entryIds);
 }
 
 function skipUnread(
   engine: FeatureContext,
-  room: Room | undefined,
+  openPool: OpenPool | undefined,
   arrived: Pick<PoolView, 'unreadRuns'>,
 ): void {
-  if (room === undefined) return;
+  if (openPool === undefined) return;
   const { pools, ownPool } = engine.view();
   // A whisper may belong to a private chat, so only the view tells in which conversation it is.
-  const { entries = [], earlier } = [ownPool, ...pools].find((it) => it?.id === room.id) ?? {};
+  const { entries = [], earlier } = [ownPool, ...pools].find((it) => it?.id === openPool.id) ?? {};
   const listed = [...(earlier?.entries ?? []), ...entries].map(({ id }) => id);
-  const important = room.entries.marks
+  const important = openPool.entries.marks
     .kept()
-    .filter(({ importance, seenBy }) => importance && !seenBy?.includes(room.userId));
+    .filter(({ importance, seenBy }) => importance && !seenBy?.includes(openPool.userId));
   const spared = new Set(important.map(({ id }) => id));
-  const ids = [...new Set([...listed, ...room.unread.idsInFirstLogs()])];
+  const ids = [...new Set([...listed, ...openPool.unread.idsInFirstLogs()])];
   markShown(
-    room,
+    openPool,
     ids.filter((id) => isUnread(arrived, id) && !spared.has(id)),
   );
 }
 
-function hasUnsent(room: Room): boolean | undefined {
-  const answers = [...room.parts.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
+function hasUnsent(openPool: OpenPool): boolean | undefined {
+  const answers = [...openPool.parts.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
   if (answers.includes(true)) return true;
   if (!answers.includes(undefined)) return false;
   // Until a server answers, only the marks tell of what an earlier run has left.
-  const { texts, files, hasDeletions } = unsentIn([room.view()]);
-  return (room.members.all().size > 1 && (texts + files.length > 0 || hasDeletions)) || undefined;
+  const { texts, files, hasDeletions } = unsentIn([openPool.view()]);
+  return (
+    (openPool.members.all().size > 1 && (texts + files.length > 0 || hasDeletions)) || undefined
+  );
 }
 
 async function sendText(
-  room: Room,
+  openPool: OpenPool,
   typed: string,
   options: SendOptions = {},
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
   const text = cleanLines(typed);
   if (isBlank(text)) return succeeded({});
   if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedFinally('PROTOCOL_TOO_LARGE');
-  const write = await prepareMessage(room, { whisperTo: undefined, ...options });
+  const write = await prepareMessage(openPool, { whisperTo: undefined, ...options });
   return write.ok ? write.value({ text }) : write;
 }
 
-function editText(room: Room, entryId: Id, typed: string, sendId?: string): Acted {
-  return withMessage(room, entryId, async (entry, of) => {
+function editText(openPool: OpenPool, entryId: Id, typed: string, sendId?: string): Acted {
+  return withMessage(openPool, entryId, async (entry, of) => {
     const text = cleanLines(typed);
     if (entry.kind !== 'text' || !entry.mine) return failed('MESSAGE_NOT_OWN');
     if (entry.isFixed) return failed('MESSAGE_FIXED');
-    const refusal = refusalToWrite(room);
+    const refusal = refusalToWrite(openPool);
     if (refusal !== undefined) return refusal;
     if (isBlank(text)) return failed('MESSAGE_EMPTY');
     if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
     const write = (rowsOf?: RecordBatch['rowsOf']) =>
-      room.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
-    if (text !== entry.text) await revising(room, entry, room.deps.sent.once(sendId, write));
+      openPool.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
+    if (text !== entry.text)
+      await revising(openPool, entry, openPool.deps.sent.once(sendId, write));
     return succeeded();
   });
 }
 
-async function retract(room: Room, entryId: Id): Acted {
-  const { entry } = await room.message(entryId);
+async function retract(openPool: OpenPool, entryId: Id): Acted {
+  const { entry } = await openPool.message(entryId);
   if (entry?.kind === 'retracted') return succeeded();
   if (!isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
   if (!entry.mine && entry.whisperTo !== undefined) return failed('MESSAGE_IS_WHISPER');
-  if (!entry.mine && !room.isOwner) return failed('MESSAGE_NOT_OWN');
+  if (!entry.mine && !openPool.isOwner) return failed('MESSAGE_NOT_OWN');
   if (entry.kind === 'file' && isImported(entry)) {
-    await room.history.read;
+    await openPool.history.read;
     // The history goes last, so that a deletion that is cut off can be repeated.
-    for (const folder of foldersDeletedWith(entry, (await room.allEntries()).fileEntries()))
-      await revising(room, folder, room.retract(folder.id));
+    for (const folder of foldersDeletedWith(entry, (await openPool.allEntries()).fileEntries()))
+      await revising(openPool, folder, openPool.retract(folder.id));
   }
-  await revising(room, entry, room.retract(entryId));
+  await revising(openPool, entry, openPool.retract(entryId));
   return succeeded();
 }
 
-function revising(room: Room, entry: Message, written: Promise<unknown>): Promise<unknown> {
-  for (const part of room.parts.values()) part.onRevising?.(entry, written);
+function revising(openPool: OpenPool, entry: Message, written: Promise<unknown>): Promise<unknown> {
+  for (const part of openPool.parts.values()) part.onRevising?.(entry, written);
   return written;
 }

@@ -1,7 +1,7 @@
 // The deletions that were made on this device, and that nobody else is known to have.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -10,27 +10,27 @@ import type { PoolView } from '../../view/pool.ts';
 import type { UnsentDeletion } from './api.ts';
 
 export class UnsentDeletions implements RecordReader {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   /** By log, the newest deletion. Whoever has it has the earlier ones too. */
   readonly #newest = new Map<string, { readonly id: Id; readonly timeMs: number }>();
   #last: readonly UnsentDeletion[] | undefined;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
   }
 
   add({ logKey, header: { kind, seq, ms } }: HeldRecord): void {
     if (kind !== 'retract') return;
-    const { members, deviceId, deps } = this.#room;
+    const { members, deviceId, deps } = this.#openPool;
     if (members.deviceInUse(deviceOf(logKey), deps.session.nowMs()) !== deviceId) return;
     const before = this.#newest.get(logKey);
     if (before !== undefined && recordPlace(before.id)[1] >= seq) return;
     this.#newest.set(logKey, { id: entryId(logKey, seq), timeMs: ms });
-    this.#room.changed();
+    this.#openPool.changed();
   }
 
   view(): Pick<PoolView, 'unsentDeletions'> {
-    const { entries, authors, userId, isOwn, logs } = this.#room;
+    const { entries, authors, userId, isOwn, logs } = this.#openPool;
     const unsent = [...this.#newest.values()].flatMap((deletion) => {
       const [logKey, seq] = recordPlace(deletion.id);
       if (seq >= (logs.log(logKey)?.length ?? 0)) return [];

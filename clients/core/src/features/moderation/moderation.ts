@@ -2,7 +2,7 @@ import { oneOf } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { moderation, Report } from './api.ts';
 import { Reports } from './reports.ts';
 
@@ -10,10 +10,10 @@ export function start(): PartOf<typeof moderation> {
   return { pool: poolPart };
 }
 
-function poolPart(room: Room): PoolPartOf<typeof moderation> {
-  const { values, review, authors } = room;
-  const reports = new Reports(room);
-  const dismissalOf = (id: string) => `${room.id}.${id}`;
+function poolPart(openPool: OpenPool): PoolPartOf<typeof moderation> {
+  const { values, review, authors } = openPool;
+  const reports = new Reports(openPool);
+  const dismissalOf = (id: string) => `${openPool.id}.${id}`;
   let shown: readonly Report[] = [];
   return {
     readers: [reports],
@@ -24,8 +24,8 @@ function poolPart(room: Room): PoolPartOf<typeof moderation> {
       const open = (role === 'owner' ? reports.current() : [])
         .filter(({ id }) => values.shared.get('report', dismissalOf(id), oneOf(0, 1)) !== 1)
         .map(({ id, kind, signer: deviceId }): Report => {
-          const deviceName = room.deviceNames.of(deviceId);
-          const person = room.people.person(authors.userOf(deviceId) ?? '');
+          const deviceName = openPool.deviceNames.of(deviceId);
+          const person = openPool.people.person(authors.userOf(deviceId) ?? '');
           return { id, kind, person, deviceId, ...(deviceName !== undefined && { deviceName }) };
         });
       shown = reuseIfEqual(shown, open);
@@ -34,7 +34,7 @@ function poolPart(room: Room): PoolPartOf<typeof moderation> {
     actions: {
       ignore: (userId, how) => values.setIgnored(userId, how).then(() => succeeded()),
       dismissReport: async (reportId) => {
-        if (room.view().reports?.some(({ id }) => id === reportId))
+        if (openPool.view().reports?.some(({ id }) => id === reportId))
           await values.shared.set('report', dismissalOf(reportId), 1);
         return succeeded();
       },

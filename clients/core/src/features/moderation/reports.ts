@@ -3,20 +3,20 @@
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-deps.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';
 
-type ReportsRoom = Pick<
-  Room,
+type PoolForReports = Pick<
+  OpenPool,
   'changed' | 'deviceId' | 'members' | 'ref' | 'scope' | 'writeSecond' | 'logs'
 >;
 
 export class Reports {
-  readonly #room: ReportsRoom;
+  readonly #openPool: PoolForReports;
   readonly #log: Log;
   readonly #proven: Claim[] = [];
   /** Claims about devices whose chains are not read yet. */
@@ -26,9 +26,9 @@ export class Reports {
   /** What this device has found and not yet reported, by the claim's id. */
   readonly #found = new Map<string, Claim>();
 
-  constructor(room: ReportsRoom) {
-    this.#room = room;
-    this.#log = logOf(room.scope.platform, 'moderation');
+  constructor(openPool: PoolForReports) {
+    this.#openPool = openPool;
+    this.#log = logOf(openPool.scope.platform, 'moderation');
   }
 
   get isPending(): boolean {
@@ -46,12 +46,12 @@ export class Reports {
     const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'report') return;
     const signer = toHex(body.signer);
-    const key = `${deviceOf(record.logKey)}/${this.#room.members.device(signer) ? signer : ''}`;
+    const key = `${deviceOf(record.logKey)}/${this.#openPool.members.device(signer) ? signer : ''}`;
     const place = `${record.logKey}/${record.header.seq}`;
     const read = this.#read.get(key) ?? new Set();
     if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
     this.#read.set(key, read.add(place));
-    const claim = claimOf(this.#room.ref[1], body);
+    const claim = claimOf(this.#openPool.ref[1], body);
     if (claim !== undefined) this.#check(claim);
   }
 
@@ -73,9 +73,9 @@ export class Reports {
   }
 
   async #reportIfProven(proof: Proof): Promise<void> {
-    const room = this.#room;
-    const [{ platform }, device] = [room.scope, room.deviceId];
-    const claim = claimOf(room.ref[1], proof);
+    const openPool = this.#openPool;
+    const [{ platform }, device] = [openPool.scope, openPool.deviceId];
+    const claim = claimOf(openPool.ref[1], proof);
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
@@ -83,17 +83,20 @@ export class Reports {
     // that found the fault report first.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
-    room.scope.after(delayMs, () => {
+    openPool.scope.after(delayMs, () => {
       this.#found.delete(claim.id);
       if (this.#isReported(claim) || !this.#counts(claim)) return;
-      this.#log.spawn(room.writeSecond('report', { v: 1, ...proof }), 'A report was not written.');
+      this.#log.spawn(
+        openPool.writeSecond('report', { v: 1, ...proof }),
+        'A report was not written.',
+      );
     });
     this.#found.set(claim.id, claim);
   }
 
   /** The reports about a device (hex) that this one has written or is about to write. */
   #written(signer: string): number {
-    const written = this.#read.get(`${this.#room.deviceId}/${signer}`)?.size ?? 0;
+    const written = this.#read.get(`${this.#openPool.deviceId}/${signer}`)?.size ?? 0;
     return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
   }
 
@@ -103,25 +106,25 @@ export class Reports {
   }
 
   #check(claim: Claim): void {
-    if (this.#room.members.device(claim.signer) === undefined) {
+    if (this.#openPool.members.device(claim.signer) === undefined) {
       this.#unchecked = [...this.#unchecked, claim];
       return;
     }
     void this.#isSigned(claim).then((isSigned) => {
       if (!isSigned) return;
       this.#proven.push(claim);
-      this.#room.changed();
+      this.#openPool.changed();
     });
   }
 
   async #isSigned(claim: Claim): Promise<boolean> {
-    const point = this.#room.members.device(claim.signer)?.sign;
-    return point !== undefined && claim.isSignedBy(this.#room.scope.platform.crypto, point);
+    const point = this.#openPool.members.device(claim.signer)?.sign;
+    return point !== undefined && claim.isSignedBy(this.#openPool.scope.platform.crypto, point);
   }
 
   /** Two records for one place do no harm once their device has moved one of them (REC-11). */
   #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
-    const { members, logs } = this.#room;
+    const { members, logs } = this.#openPool;
     const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs.isMoved(logKey, id));
     return members.mayWrite(signer) && !isRepaired;
   }

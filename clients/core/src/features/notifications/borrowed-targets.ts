@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { NotifiedPool, PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
@@ -16,7 +16,7 @@ export interface Borrowed {
 }
 
 /** The partner (hex), if the pool is a chat in which they, or one of their devices, have not been yet. */
-export function unheardPartner({ authors, members, rules, programs, userId, deps }: Room) {
+export function unheardPartner({ authors, members, rules, programs, userId, deps }: OpenPool) {
   if (members.invitee !== undefined)
     return rules.current.history === 'all' ? toHex(members.invitee.entry.user[1]) : undefined;
   const partner = authors.chatPeople?.find((it) => it !== userId);
@@ -33,34 +33,34 @@ export function unheardPartner({ authors, members, rules, programs, userId, deps
 }
 
 export function borrowTargets(
-  { pools, rooms, sleep }: FeatureContext,
-  recordsOf: (room: Room) => PushRecords | undefined,
+  { pools, openPools, sleep }: FeatureContext,
+  recordsOf: (openPool: OpenPool) => PushRecords | undefined,
   chat: NotifiedPool,
 ): Promise<Borrowed> {
-  const partner = unheardPartner(chat.room);
+  const partner = unheardPartner(chat.openPool);
   const shared = [...pools.values()].filter(
     (it) =>
       it.isMember &&
-      it.id !== chat.room.id &&
+      it.id !== chat.openPool.id &&
       it.view().members.some(({ userId }) => userId === partner),
   );
   const best = shared.find((it) => it.view().mailbox?.isOn) ?? shared[0];
   return sleep.whileOpen(best ? [best.id] : [], () => {
-    const [own] = targetsIn(chat.room, chat.records).values();
+    const [own] = targetsIn(chat.openPool, chat.records).values();
     const level = own?.wishes.level ?? 'all';
     const targets = new Map<string, Target>();
-    for (const room of shared.flatMap(({ id }) => rooms.get(id) ?? [])) {
-      const records = recordsOf(room);
-      for (const [key, target] of records ? targetsIn(room, records) : []) {
+    for (const openPool of shared.flatMap(({ id }) => openPools.get(id) ?? [])) {
+      const records = recordsOf(openPool);
+      for (const [key, target] of records ? targetsIn(openPool, records) : []) {
         const { member, wishes, deviceId } = target;
-        const hasTold = !chat.room.members.invitee && chat.records.of(deviceId);
+        const hasTold = !chat.openPool.members.invitee && chat.records.of(deviceId);
         // The newest wishes know the most blocks.
         const isNewest = wishes.version > (targets.get(key)?.wishes.version ?? -1);
         if (member.userId === partner && !hasTold && isNewest)
           targets.set(key, { ...target, wishes: { ...wishes, level } });
       }
     }
-    const read = best && rooms.get(best.id);
+    const read = best && openPools.get(best.id);
     read?.activate();
     return { targets, isBehind: read !== undefined && hasUnreadBox(read) };
   });

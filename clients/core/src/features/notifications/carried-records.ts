@@ -8,7 +8,7 @@ import {
   type PushSubject,
 } from '@rockpool/protocol/push';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
 import type { FileEntry, TextEntry } from '../../view/entries.ts';
 import {
@@ -29,7 +29,7 @@ type About = {
 
 /** Reads each record, and encodes each payload, once for all pushes of one round. */
 export class CarriedRecords {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   /** Both are by entry id. */
   readonly #read = new Map<string, Promise<readonly HeldRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
@@ -37,8 +37,8 @@ export class CarriedRecords {
   readonly #payloads = new Map<string, Bytes | undefined>();
   #retractions: Promise<readonly HeldRecord[]> | undefined;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
   }
 
   /**
@@ -46,7 +46,7 @@ export class CarriedRecords {
    * as far as they fit. A push service keeps only the newest push of a pool, so earlier pushes may never arrive.
    */
   async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
-    const { entries, keeping } = this.#room;
+    const { entries, keeping } = this.#openPool;
     const isLacking = (it: HeldRecord) => !entries.holders.has(device, ...positionOf(it));
     const groups: Group[] = [];
     for (const all of await kept(this.#groups, entry.id, () => this.#groupsOf(entry))) {
@@ -63,11 +63,11 @@ export class CarriedRecords {
     const earlier = this.#ownMessages()
       .filter((it) => it.id !== entry.id && it.whisperTo === undefined)
       // [OWN-14] A push service may keep a push for a day, and nothing deletes a copy there.
-      .filter((it) => !this.#room.isOwn || it.notifiesMe)
+      .filter((it) => !this.#openPool.isOwn || it.notifiesMe)
       .slice(-PUSH_EARLIER_MESSAGES_MAX)
       .reverse();
     // A whisper is padded to more than a push holds.
-    const isCarried = entry.whisperTo === undefined && isTextOrFile(this.#room.entry(entry.id));
+    const isCarried = entry.whisperTo === undefined && isTextOrFile(this.#openPool.entry(entry.id));
     const own = isCarried ? await this.#withNotes(entry) : [];
     return [
       own,
@@ -77,7 +77,7 @@ export class CarriedRecords {
   }
 
   #ownMessages(): readonly Message[] {
-    const { entries, deviceId } = this.#room;
+    const { entries, deviceId } = this.#openPool;
     return entries
       .newest()
       .filter(isTextOrFile)
@@ -86,10 +86,10 @@ export class CarriedRecords {
 
   /** The record of a message, and this device's notes on it. The one with the present text comes first. */
   #withNotes({ id }: Message): Promise<readonly HeldRecord[]> {
-    const { logs, deviceId } = this.#room;
+    const { logs, deviceId } = this.#openPool;
     const isOwn = ({ logKey, wire }: HeldRecord) => wire.body && deviceOf(logKey) === deviceId;
     const read = async () => {
-      const record = await this.#room.record(id);
+      const record = await this.#openPool.record(id);
       if (record === undefined) return [];
       const notes = (await logs.notesOn(record.id)).filter(isOwn);
       const edits = notes.filter(({ header }) => header.kind === 'edit');
@@ -101,7 +101,7 @@ export class CarriedRecords {
 
   /** An earlier push may have carried a message that is retracted by now. */
   #recentRetractions(): Promise<readonly HeldRecord[]> {
-    const { logs } = this.#room;
+    const { logs } = this.#openPool;
     const [, key = ''] = logs.ownKeys;
     const length = logs.log(key)?.length ?? 0;
     this.#retractions ??= logs.reader

@@ -4,7 +4,7 @@
 import { peekPoolStatement, toHex } from '@rockpool/protocol';
 import { JOIN_HOLD_MAX_MS } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { NotifyClient } from './notify-client.ts';
 import { isChat, pushToSelf } from './push-bodies.ts';
 import { type NotifiedPool, notifyLevelOf } from './push-records.ts';
@@ -22,41 +22,41 @@ export class JoinPush {
   }
 
   get isLeft(): boolean {
-    return this.#hasInvite && !isChat(this.#pool.room);
+    return this.#hasInvite && !isChat(this.#pool.openPool);
   }
 
   /** A node forgets the push when it stops, so each new connection leaves it again, like each change of the invites or the level. */
   update(): void {
-    const { room, records } = this.#pool;
-    const { session, platform } = room.deps;
-    const record = records.of(room.deviceId);
+    const { openPool, records } = this.#pool;
+    const { session, platform } = openPool.deps;
+    const record = records.of(openPool.deviceId);
     if (record?.target === undefined || !session.online) return;
-    const basis = [room.members.openInvites(session.nowMs()), session.hello, record];
+    const basis = [openPool.members.openInvites(session.nowMs()), session.hello, record];
     if (basis.every((part, at) => part === this.#leftFor[at])) return;
     this.#leftFor = basis;
     logOf(platform, 'notifications').spawn(this.#leave(), 'No push was left for a join.');
   }
 
   async #leave(): Promise<void> {
-    const { room } = this.#pool;
-    const lastsMs = Math.min(Math.floor(ownInvitesLastMs(room)), JOIN_HOLD_MAX_MS);
+    const { openPool } = this.#pool;
+    const lastsMs = Math.min(Math.floor(ownInvitesLastMs(openPool)), JOIN_HOLD_MAX_MS);
     const hadInvite = this.#hasInvite;
     this.#hasInvite = lastsMs > 0;
-    if (!(this.#hasInvite || hadInvite) || isChat(room)) return;
+    if (!(this.#hasInvite || hadInvite) || isChat(openPool)) return;
     // A push that is held for no time ends the one before.
-    const holdMs = notifyLevelOf(room) === 'none' ? 0 : lastsMs;
+    const holdMs = notifyLevelOf(openPool) === 'none' ? 0 : lastsMs;
     const keys = await this.#client.serverKeys();
     if (keys !== undefined && keys.holder === undefined) return;
     const push = await pushToSelf(this.#pool, 'join');
     if (push === undefined) return;
     const pushes = [{ ...push, holdMs, until: 'join' as const }];
-    if (!keys || !(await this.#client.post(room.ref, { pushes }, keys)))
+    if (!keys || !(await this.#client.post(openPool.ref, { pushes }, keys)))
       throw new Error('no node has taken it');
   }
 }
 
 /** How long the open invites of this person last. */
-function ownInvitesLastMs({ deps, ref, members, userId }: Room): number {
+function ownInvitesLastMs({ deps, ref, members, userId }: OpenPool): number {
   const nowMs = deps.session.nowMs();
   const open = new Map(members.openInvites(nowMs).map(({ id, expiryMs }) => [id, expiryMs]));
   let lastMs = 0;

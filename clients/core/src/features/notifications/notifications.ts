@@ -5,7 +5,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Marker } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
@@ -39,13 +39,13 @@ export function start(
   engine: FeatureContext,
   { values, scope, personKeys }: SignIn,
 ): PartOf<typeof notifications> {
-  const recordsOf = (room: Room) => pushRecordsOf.get(room);
+  const recordsOf = (openPool: OpenPool) => pushRecordsOf.get(openPool);
   const borrow = async (pool: NotifiedPool) => {
-    const { room } = pool;
+    const { openPool } = pool;
     const borrowed = await borrowTargets(engine, recordsOf, pool);
-    if (borrowed.targets.size > 0 || !hasHeardNobody(room)) return borrowed;
-    const prepared = await personKeys.preparedPushes(room.ref);
-    return { ...borrowed, targets: preparedTargets(room, prepared) };
+    if (borrowed.targets.size > 0 || !hasHeardNobody(openPool)) return borrowed;
+    const prepared = await personKeys.preparedPushes(openPool.ref);
+    return { ...borrowed, targets: preparedTargets(openPool, prepared) };
   };
   const client = new NotifyClient(engine);
   const own = new OwnPush(engine, scope, client, recordsOf);
@@ -78,12 +78,12 @@ export function start(
       const quietHours = quietHoursOf(values);
       return quietHours ? { quietHours } : {};
     },
-    pool: (room, summary) => {
-      own.onOpening(room, summary?.memos.notifications?.basis);
-      const pool = { room, records: new PushRecords(room) };
-      pushRecordsOf.set(room, pool.records);
-      const sender = senders.get(room.id) ?? new PushSender(engine, client, pool, borrow);
-      senders.set(room.id, sender);
+    pool: (openPool, summary) => {
+      own.onOpening(openPool, summary?.memos.notifications?.basis);
+      const pool = { openPool, records: new PushRecords(openPool) };
+      pushRecordsOf.set(openPool, pool.records);
+      const sender = senders.get(openPool.id) ?? new PushSender(engine, client, pool, borrow);
+      senders.set(openPool.id, sender);
       return poolPart(pool, { values, own, sender, client, tellSenders });
     },
     onAsleep: ({ id }) => {
@@ -111,11 +111,11 @@ async function sendTestPush(
 ): Acted<'gone' | 'taken' | 'noPool'> {
   const keys = await client.serverKeys();
   if (keys === undefined) return failed('OFFLINE');
-  for (const room of engine.rooms.values()) {
-    const known = room.isMember && pushRecordsOf.get(room);
-    const push = known && (await pushToSelf({ room, records: known }, 'test'));
+  for (const openPool of engine.openPools.values()) {
+    const known = openPool.isMember && pushRecordsOf.get(openPool);
+    const push = known && (await pushToSelf({ openPool, records: known }, 'test'));
     if (!push) continue;
-    const gone = await client.post(room.ref, { pushes: [push] }, keys);
+    const gone = await client.post(openPool.ref, { pushes: [push] }, keys);
     return gone ? succeeded(gone.length > 0 ? 'gone' : 'taken') : failed('OFFLINE');
   }
   return succeeded('noPool');
@@ -132,25 +132,25 @@ function poolPart(
   pool: NotifiedPool,
   { values, own, sender, client, tellSenders }: Pushing,
 ): PoolPartOf<typeof notifications> {
-  const { room } = pool;
+  const { openPool } = pool;
   const joinPush = new JoinPush(client, pool);
   let silenced = '';
   return {
-    ...(room.isOwn && { marker: OWN_POOL_MARKER }),
+    ...(openPool.isOwn && { marker: OWN_POOL_MARKER }),
     actions: {
       setNotifyLevel: async (level) => {
         if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
-        await values.set('notify', room.id, level);
+        await values.set('notify', openPool.id, level);
         return succeeded();
       },
       receivePushed: async (wires) => {
-        const wasOnline = room.deps.session.online;
-        const { needsChains } = await room.peers.sync.receive(wires);
+        const wasOnline = openPool.deps.session.online;
+        const { needsChains } = await openPool.peers.sync.receive(wires);
         return needsChains && !wasOnline ? failed('OFFLINE') : succeeded();
       },
     },
     view: () => {
-      const notifyLevel = notifyLevelOf(room);
+      const notifyLevel = notifyLevelOf(openPool);
       const { unpushed } = sender;
       return { ...(notifyLevel && { notifyLevel }), ...(unpushed.length > 0 && { unpushed }) };
     },
@@ -168,19 +168,19 @@ function poolPart(
     onActive: () => own.updateSoon(),
     hasWork: () => sender.hasWork || own.isPending,
     summary: () => ({
-      memos: { notifications: { basis: own.basisIn(room), hasJoinPush: joinPush.isLeft } },
+      memos: { notifications: { basis: own.basisIn(openPool), hasJoinPush: joinPush.isLeft } },
     }),
     onPublished: () => {
       sender.onPublished();
       tellSenders();
       joinPush.update();
       const before = silenced;
-      silenced = silencedFor(room).join();
-      if (silenced !== before && !room.isPassive) own.updateSoon();
+      silenced = silencedFor(openPool).join();
+      if (silenced !== before && !openPool.isPassive) own.updateSoon();
     },
     onMadeOwner: (userId) =>
       pushToOwner(client, pool, userId).catch(
-        logOf(room.deps.platform, 'notifications').warning('A new owner has got no push.'),
+        logOf(openPool.deps.platform, 'notifications').warning('A new owner has got no push.'),
       ),
     onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),

@@ -22,7 +22,7 @@ import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { BrowserSubscription } from './api.ts';
 import { PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from './limits.ts';
 import type { NotifyClient } from './notify-client.ts';
@@ -33,20 +33,20 @@ export class OwnPush {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #client: NotifyClient;
-  readonly #recordsOf: (room: Room) => PushRecords | undefined;
+  readonly #recordsOf: (openPool: OpenPool) => PushRecords | undefined;
   /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   readonly #turns: Turns;
   #timer: { readonly dueMs: number; cancel(): void } | undefined;
   /** By room: the subscription and the servers' key for which its record was last checked. */
-  readonly #bases = new WeakMap<Room, string | undefined>();
+  readonly #bases = new WeakMap<OpenPool, string | undefined>();
   #updates = 0;
 
   constructor(
     engine: FeatureContext,
     scope: Scope,
     client: NotifyClient,
-    recordsOf: (room: Room) => PushRecords | undefined,
+    recordsOf: (openPool: OpenPool) => PushRecords | undefined,
   ) {
     this.#recordsOf = recordsOf;
     this.#client = client;
@@ -60,12 +60,12 @@ export class OwnPush {
     return this.#update();
   }
 
-  onOpening(room: Room, basis: string | undefined): void {
-    this.#bases.set(room, basis);
+  onOpening(openPool: OpenPool, basis: string | undefined): void {
+    this.#bases.set(openPool, basis);
   }
 
-  basisIn(room: Room): string | undefined {
-    return this.#bases.get(room);
+  basisIn(openPool: OpenPool): string | undefined {
+    return this.#bases.get(openPool);
   }
 
   get isPending(): boolean {
@@ -104,47 +104,47 @@ export class OwnPush {
     await this.#engine.replacing;
     const account = this.#engine.account();
     if (account === undefined || isTemporaryDevice(this.#engine)) return;
-    const [open, own] = [[...this.#engine.rooms.values()], this.#subscription];
+    const [open, own] = [[...this.#engine.openPools.values()], this.#subscription];
     // The phone may be locked before all are written, so the pool in which the person has just chosen something comes first.
-    const rooms = open
-      .filter((room) => this.#hasToTell(room, account))
+    const openPools = open
+      .filter((openPool) => this.#hasToTell(openPool, account))
       .sort((a, b) => chosenVersionOf(b) - chosenVersionOf(a));
     if (!this.#engine.session.online) return;
-    const needsKeys = rooms.length > 0 || typeof own === 'object';
+    const needsKeys = openPools.length > 0 || typeof own === 'object';
     const keys = needsKeys ? await this.#client.serverKeys() : { seal: undefined };
     if (keys === undefined) return this.updateSoon(PUSH_RETRY_MS);
-    for (const room of rooms) {
+    for (const openPool of openPools) {
       const isCurrent = !this.#scope.isClosed && account === this.#engine.account();
-      if (keys.seal !== undefined && isCurrent) await this.#write(room, account, keys.seal);
+      if (keys.seal !== undefined && isCurrent) await this.#write(openPool, account, keys.seal);
     }
     if (own === 'unknown') return;
     const basis = own && toHex(sha256Bytes(encodeCbor({ own, point: keys.seal })));
-    for (const room of open) this.#bases.set(room, basis);
+    for (const openPool of open) this.#bases.set(openPool, basis);
     for (const { id, summary } of this.#engine.pools.values())
       if (summary && summary.memos.notifications?.basis !== basis) this.#engine.sleep.outdate(id);
   }
 
   /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */
-  #hasToTell(room: Room, { user, device }: Account): boolean {
-    if (!room.isMember || room.isSendingPaused) return false;
-    const hasTarget = (id: string) => this.#recordsOf(room)?.of(id)?.target !== undefined;
+  #hasToTell(openPool: OpenPool, { user, device }: Account): boolean {
+    if (!openPool.isMember || openPool.isSendingPaused) return false;
+    const hasTarget = (id: string) => this.#recordsOf(openPool)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
-    const devices = [...(room.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];
+    const devices = [...(openPool.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];
     // [PUSH-13] A record of former keys still holds, and one without a target would end it.
-    const isOwn = (id: string) => room.members.newestId(id) === toHex(device);
-    const newest = devices.findLast((id) => isOwn(id) && this.#recordsOf(room)?.of(id));
+    const isOwn = (id: string) => openPool.members.newestId(id) === toHex(device);
+    const newest = devices.findLast((id) => isOwn(id) && this.#recordsOf(openPool)?.of(id));
     if (newest !== undefined && hasTarget(newest)) return this.#subscription === undefined;
-    return devices.some((id) => hasTarget(id) && room.device(id) !== undefined);
+    return devices.some((id) => hasTarget(id) && openPool.device(id) !== undefined);
   }
 
-  async #write(room: Room, { user, device }: Account, point: Bytes): Promise<void> {
+  async #write(openPool: OpenPool, { user, device }: Account, point: Bytes): Promise<void> {
     const { platform, writer } = this.#engine;
-    const pool = room.ref[1];
-    const [level, version] = [notifyLevelOf(room), wishesVersionOf(room)];
-    const quiet = quietHoursOf(room.values.shared);
+    const pool = openPool.ref[1];
+    const [level, version] = [notifyLevelOf(openPool), wishesVersionOf(openPool)];
+    const quiet = quietHoursOf(openPool.values.shared);
     // Somebody who is blocked may join while this device sleeps. But there is room for only so many, so members come first.
-    const rank = (id: string) => Number(!room.authors.isMember(id));
-    const ignored = [...new Set([...room.values.ignored().keys(), ...silencedFor(room)])]
+    const rank = (id: string) => Number(!openPool.authors.isMember(id));
+    const ignored = [...new Set([...openPool.values.ignored().keys(), ...silencedFor(openPool)])]
       .sort((a, b) => rank(a) - rank(b))
       .flatMap((id) => fromHex(id)?.slice(0, IGNORED_ID_BYTES) ?? [])
       .slice(0, PUSH_IGNORED_MAX);
@@ -154,7 +154,7 @@ export class OwnPush {
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));
-    const isTold = this.#recordsOf(room)?.of(toHex(device)) !== undefined;
+    const isTold = this.#recordsOf(openPool)?.of(toHex(device)) !== undefined;
     if (written && equalBytes(written, row) && isTold) return;
     const sealAddress = ({ endpoint, zone }: PushAddress) =>
       platform.crypto.seal(
@@ -162,7 +162,7 @@ export class OwnPush {
         encodePushPart('address', { endpoint, zone }),
         pushSealInfo('address', pool, device),
       );
-    await room.writeSecond('push', {
+    await openPool.writeSecond('push', {
       v: 1,
       service: sha256Bytes(point).slice(0, 8),
       version,
@@ -179,7 +179,7 @@ export class OwnPush {
 }
 
 /** [CON-13] The members whose pushes this person does not want because they are silenced. They may still whisper to owners. */
-export function silencedFor({ rules, members, isOwner }: Room): readonly string[] {
+export function silencedFor({ rules, members, isOwner }: OpenPool): readonly string[] {
   const isMember = (id: string) => members.all().get(id)?.entry.role === 'member';
   return isOwner ? [] : (rules.current.silenced?.filter(isMember) ?? []);
 }

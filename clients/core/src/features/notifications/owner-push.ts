@@ -10,17 +10,17 @@ import { targetsIn } from './push-targets.ts';
 
 export async function pushToOwner(
   client: NotifyClient,
-  { room, records }: NotifiedPool,
+  { openPool, records }: NotifiedPool,
   userId: Id,
 ): Promise<void> {
-  if (hasUnreadBox(room)) await catchUp(room);
-  const made = [...targetsIn(room, records).values()]
+  if (hasUnreadBox(openPool)) await catchUp(openPool);
+  const made = [...targetsIn(openPool, records).values()]
     .filter(({ member }) => member.userId === userId)
     .slice(-PUSHES_PER_REQUEST_MAX)
-    .map((target) => sealedPush(room, target, payloadForOwner(room, target)));
+    .map((target) => sealedPush(openPool, target, payloadForOwner(openPool, target)));
   const pushes = (await Promise.all(made)).filter((push) => push !== undefined);
   if (pushes.length === 0) return;
   const keys = await client.serverKeys();
-  if (!keys || !(await client.post(room.ref, { pushes }, keys)))
+  if (!keys || !(await client.post(openPool.ref, { pushes }, keys)))
     throw new Error('no node has taken it');
 }

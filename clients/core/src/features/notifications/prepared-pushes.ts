@@ -5,7 +5,7 @@ import { type Bytes, POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
 import { encodePush, type Push } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Targets } from './borrowed-targets.ts';
 import { HELPING_BROWSERS_MAX } from './limits.ts';
 import { authorOfPush, isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
@@ -21,11 +21,11 @@ const SAYINGS = {
 export type Saying = keyof typeof SAYINGS;
 
 /** The records of each open pool. */
-export const pushRecordsOf = new WeakMap<Room, PushRecords>();
+export const pushRecordsOf = new WeakMap<OpenPool, PushRecords>();
 
 /** Whether the pool has other members, of whom this device has read nothing. */
-export function hasHeardNobody(room: Room): boolean {
-  const others = room.isMember ? room.view().members.filter(({ isMe }) => !isMe) : [];
+export function hasHeardNobody(openPool: OpenPool): boolean {
+  const others = openPool.isMember ? openPool.view().members.filter(({ isMe }) => !isMe) : [];
   return others.length > 0 && others.every(({ isNameUnknown }) => isNameUnknown);
 }
 
@@ -33,9 +33,9 @@ export function hasHeardNobody(room: Room): boolean {
  * `basis` is all on which the pushes depend, so that they are made only when it has changed. Undefined while this device knows no
  * subscription in the pool, and so may know less than the device that has prepared the last ones.
  */
-export function planPushes(room: Room, says: Saying, countMax: number) {
-  const records = pushRecordsOf.get(room);
-  const known = records ? [...targetsIn(room, records).values()] : [];
+export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
+  const records = pushRecordsOf.get(openPool);
+  const known = records ? [...targetsIn(openPool, records).values()] : [];
   if (known.length === 0) return undefined;
   const isAsked = ({ isExpired, wishes: { level = 'all' } }: Target) =>
     !isExpired && (says === 'written' ? level === 'all' : level !== 'none');
@@ -45,14 +45,14 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
     .filter(isAsked)
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, says === 'written' ? countMax : Math.min(countMax, HELPING_BROWSERS_MAX));
-  const author = authorOfPush(room);
-  const poolName = isChat(room) ? author : truncate(room.view().name, POOL_NAME_BYTES_MAX);
-  const place = { pool: room.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
+  const author = authorOfPush(openPool);
+  const poolName = isChat(openPool) ? author : truncate(openPool.view().name, POOL_NAME_BYTES_MAX);
+  const place = { pool: openPool.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
   const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
   const payload = encodePush({ message, says });
   const make = (target: Target) =>
-    sealedPush(room, target, payload).catch(
-      logOf(room.deps.platform, 'notifications').warning(
+    sealedPush(openPool, target, payload).catch(
+      logOf(openPool.deps.platform, 'notifications').warning(
         'A member has published an invalid key for pushes.',
       ),
     );
@@ -70,15 +70,15 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
 }
 
 /** The browsers for which these pushes tell of a message. */
-export function preparedTargets(room: Room, pushes: readonly Push[]): Targets {
+export function preparedTargets(openPool: OpenPool, pushes: readonly Push[]): Targets {
   const targets = new Map<string, Target>();
   for (const prepared of pushes) {
     const [userId, id] = [toHex(prepared.user[1]), toHex(prepared.device)];
-    const member = room.view().members.find((it) => it.userId === userId);
-    const writer = room.members.device(id);
+    const member = openPool.view().members.find((it) => it.userId === userId);
+    const writer = openPool.members.device(id);
     if (member === undefined || writer === undefined) continue;
     targets.set(`${userId}/${id}`, {
-      ...{ pool: room.ref, member, writer, deviceId: room.members.newestId(id), prepared },
+      ...{ pool: openPool.ref, member, writer, deviceId: openPool.members.newestId(id), prepared },
       ...{ record: {}, wishes: { version: 0, level: 'all', rules: prepared.rules } },
       ...{ isExpired: false, seemsOnline: false },
     });

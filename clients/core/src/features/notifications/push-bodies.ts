@@ -12,7 +12,7 @@ import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { fingerprint } from '../../view/shared-names.ts';
 import type { CarriedRecords } from './carried-records.ts';
 import { sayingOf, summaryOf } from './news.ts';
@@ -41,7 +41,7 @@ export interface Told {
 }
 
 export async function payloadFor(
-  room: Room,
+  openPool: OpenPool,
   { deviceId, isExpired }: Target,
   { entry, isDeleted, count, call }: Told,
   carried: CarriedRecords,
@@ -49,18 +49,18 @@ export async function payloadFor(
   if (isExpired) return WITHOUT_CONTENT;
   const { entryId, text, subject } = isDeleted
     ? { entryId: entry.id, ...DELETED }
-    : summaryOf(entry, room.entries.newest());
-  const author = authorOfPush(room, entry.author);
+    : summaryOf(entry, openPool.entries.newest());
+  const author = authorOfPush(openPool, entry.author);
   const says = isDeleted ? undefined : sayingOf(entry);
   // Under its author's name, a request would open the chat with them.
-  const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(room);
+  const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(openPool);
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
-    pool: room.id,
+    pool: openPool.id,
     entry: entryId,
     count,
     kind: hasCaption ? 'text' : entry.kind,
-    poolName: isPrivate ? author : truncate(room.view().name, POOL_NAME_BYTES_MAX),
+    poolName: isPrivate ? author : truncate(openPool.view().name, POOL_NAME_BYTES_MAX),
     author,
     text: beginningOf(text),
   };
@@ -78,7 +78,7 @@ export async function payloadFor(
     } as const;
     return encodePush({ message: about, subject: { is: 'added', count: 1 } });
   }
-  const log = logOf(room.deps.platform, 'notifications');
+  const log = logOf(openPool.deps.platform, 'notifications');
   const withRecords = await carried
     .payloadFor(deviceId, entry, { message, call, subject })
     .catch(log.warning('A push goes without its records.'));
@@ -89,13 +89,16 @@ export async function payloadFor(
  * The author's name, with a fingerprint if another member has the same name. For a chat, the author's other pools decide, because
  * the recipient knows the author from one of them.
  */
-export function authorOfPush(room: Room, author = room.people.person(room.userId)): string {
-  const isShared = author.distinctName !== undefined || (isChat(room) && hasNamesake(room));
+export function authorOfPush(
+  openPool: OpenPool,
+  author = openPool.people.person(openPool.userId),
+): string {
+  const isShared = author.distinctName !== undefined || (isChat(openPool) && hasNamesake(openPool));
   const end = isShared ? ` ${fingerprint(author)}` : '';
   return truncate(author.name, DISPLAY_NAME_BYTES_MAX - end.length) + end;
 }
 
-function hasNamesake({ deps }: Room): boolean {
+function hasNamesake({ deps }: OpenPool): boolean {
   return [...deps.pools.values()].some(
     (pool) => pool.isMember && pool.view().members.some((it) => it.isMe && it.distinctName),
   );
@@ -106,24 +109,27 @@ function saying(says: keyof typeof SAYINGS, about: Omit<PushPayload, 'text'>): B
 }
 
 /** [PUSH-17] */
-export function payloadForOwner(room: Room, { isExpired }: Target): Bytes {
+export function payloadForOwner(openPool: OpenPool, { isExpired }: Target): Bytes {
   if (isExpired) return WITHOUT_CONTENT;
-  const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
-  const author = authorOfPush(room);
-  const place = { pool: room.id, entry: NO_ENTRY };
+  const poolName = truncate(openPool.view().name, POOL_NAME_BYTES_MAX);
+  const author = authorOfPush(openPool);
+  const place = { pool: openPool.id, entry: NO_ENTRY };
   return saying('owner', { ...place, count: 0, kind: 'text', poolName, author });
 }
 
 /** Undefined unless this device has told the pool of a subscription. */
 export async function pushToSelf(
-  { room, records }: NotifiedPool,
+  { openPool, records }: NotifiedPool,
   is: 'join' | 'test',
 ): Promise<Push | undefined> {
-  const [writer, record] = [room.members.device(room.deviceId), records.of(room.deviceId)];
-  const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
+  const [writer, record] = [
+    openPool.members.device(openPool.deviceId),
+    records.of(openPool.deviceId),
+  ];
+  const poolName = truncate(openPool.view().name, POOL_NAME_BYTES_MAX);
   const payload = encodePush({
     message: {
-      pool: room.id,
+      pool: openPool.id,
       entry: NO_ENTRY,
       count: 0,
       kind: 'text',
@@ -133,23 +139,23 @@ export async function pushToSelf(
     },
     subject: { is, count: 1 },
   });
-  return writer && record && sealedPush(room, { writer, record, wishes: record }, payload);
+  return writer && record && sealedPush(openPool, { writer, record, wishes: record }, payload);
 }
 
-export function isChat({ deps, ref, isOwn }: Room): boolean {
+export function isChat({ deps, ref, isOwn }: OpenPool): boolean {
   const chat = chatIn(deps.chains.pool(ref)?.links ?? []);
   return !isOwn && chat !== undefined && !chat.opened;
 }
 
 /** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */
 export async function sealedPush(
-  room: Room,
+  openPool: OpenPool,
   { writer, record, wishes }: Pick<Target, 'writer' | 'record' | 'wishes'>,
   payload: Bytes,
 ): Promise<Push | undefined> {
   const { target: browser } = record;
   if (browser === undefined) return undefined;
-  const body = await encryptFor(room, browser, payload);
+  const body = await encryptFor(openPool, browser, payload);
   const { user, device } = writer;
   return body && { user, device, address: browser.address, rules: wishes.rules, body };
 }

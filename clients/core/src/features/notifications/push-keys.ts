@@ -3,7 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { PUSH_PAYLOAD_BYTES } from '@rockpool/protocol/push';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { type EncryptOnce, encryptPush, preparePush } from './encrypt-push.ts';
 import type { NotifyClient } from './notify-client.ts';
 import type { NotifiedPool, PushRecord } from './push-records.ts';
@@ -13,22 +13,22 @@ type Browser = NonNullable<PushRecord['target']>;
 
 const unusedKeys = new WeakMap<Browser, EncryptOnce>();
 /** The rooms that have their keys or are deriving them. The next push ends that. */
-const prepared = new WeakSet<Room>();
+const prepared = new WeakSet<OpenPool>();
 
 /** Derives one key at a time, so that typing stays smooth. */
 export async function prepareKeys(
-  { room, records }: NotifiedPool,
+  { openPool, records }: NotifiedPool,
   client: NotifyClient,
 ): Promise<void> {
-  if (records.size === 0 || prepared.has(room)) return;
-  prepared.add(room);
+  if (records.size === 0 || prepared.has(openPool)) return;
+  prepared.add(openPool);
   void client.serverKeys();
-  for (const { record, wishes } of targetsIn(room, records).values()) {
+  for (const { record, wishes } of targetsIn(openPool, records).values()) {
     const { target: browser } = record;
-    if (!prepared.has(room)) return;
+    if (!prepared.has(openPool)) return;
     if (browser === undefined || wishes.level === 'none' || unusedKeys.has(browser)) continue;
-    const encrypt = await room.deps.platform.crypto
-      .withSubtle?.((it) => preparePush(it, optionsFor(room, browser)))
+    const encrypt = await openPool.deps.platform.crypto
+      .withSubtle?.((it) => preparePush(it, optionsFor(openPool, browser)))
       // An invalid key fails again when its push is made, and is logged then.
       .catch(() => undefined);
     if (encrypt) unusedKeys.set(browser, encrypt);
@@ -36,18 +36,18 @@ export async function prepareKeys(
 }
 
 export function encryptFor(
-  room: Room,
+  openPool: OpenPool,
   browser: Browser,
   payload: Bytes,
 ): Promise<Bytes> | undefined {
   const encrypt = unusedKeys.get(browser);
   unusedKeys.delete(browser);
-  prepared.delete(room);
-  return room.deps.platform.crypto.withSubtle?.(
-    (it) => encrypt?.(payload) ?? encryptPush(it, payload, optionsFor(room, browser)),
+  prepared.delete(openPool);
+  return openPool.deps.platform.crypto.withSubtle?.(
+    (it) => encrypt?.(payload) ?? encryptPush(it, payload, optionsFor(openPool, browser)),
   );
 }
 
-function optionsFor({ deps }: Room, browser: Browser) {
+function optionsFor({ deps }: OpenPool, browser: Browser) {
   return { ...browser, salt: deps.platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
 }

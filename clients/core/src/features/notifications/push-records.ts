@@ -10,7 +10,7 @@ import {
   quietHoursShape,
 } from '@rockpool/protocol/push';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -20,7 +20,7 @@ import { compareKeys, keyOf } from '../../records/timeline.ts';
 export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey };
 
 export interface NotifiedPool {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly records: PushRecords;
 }
 
@@ -28,8 +28,8 @@ export class PushRecords {
   /** By device (hex). */
   readonly #targets: NewestRecords<PushRecord>;
 
-  constructor(room: Room) {
-    this.#targets = room.newestRecords({ read: pushRecordIn });
+  constructor(openPool: OpenPool) {
+    this.#targets = openPool.newestRecords({ read: pushRecordIn });
   }
 
   get size(): number {
@@ -59,12 +59,12 @@ export function quietHoursOf(values: SharedValues): QuietHours | undefined {
 }
 
 /** Undefined unless the person has chosen one. */
-export function notifyLevelOf({ values, id }: Room): NotifyLevel | undefined {
+export function notifyLevelOf({ values, id }: OpenPool): NotifyLevel | undefined {
   return values.shared.get('notify', id, notifyLevelShape);
 }
 
 /** The newest version among the wishes that the person has made in this very pool. */
-export function chosenVersionOf({ values: { shared }, id }: Room): number {
+export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
   const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
   return Math.max(
     shared.version('notify', id),
@@ -73,7 +73,7 @@ export function chosenVersionOf({ values: { shared }, id }: Room): number {
 }
 
 /** The newest version among the level, the quiet hours and the ignored people, whom any pool may have blocked. */
-export function wishesVersionOf({ values: { shared }, id }: Room): number {
+export function wishesVersionOf({ values: { shared }, id }: OpenPool): number {
   return Math.max(
     shared.version('notify', id),
     shared.version('quiet', 'hours'),

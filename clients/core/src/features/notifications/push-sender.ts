@@ -118,7 +118,7 @@ export class PushSender {
     this.#engine = engine;
     this.#client = client;
     this.#pool = pool;
-    this.#row = new DueRow(engine, pool.room.ref[1]);
+    this.#row = new DueRow(engine, pool.openPool.ref[1]);
     this.#log = logOf(engine.platform, 'notifications');
   }
 
@@ -129,12 +129,12 @@ export class PushSender {
   }
 
   async #resume(): Promise<void> {
-    const { room } = this.#pool;
+    const { openPool } = this.#pool;
     const sinceMs = await this.#row.load();
     if (sinceMs !== undefined) {
-      await room.privateMessages?.opened;
-      for (const entry of room.view().entries.filter(isTextOrFile)) {
-        const isOwn = room.members.newestId(entry.deviceId) === room.deviceId;
+      await openPool.privateMessages?.opened;
+      for (const entry of openPool.view().entries.filter(isTextOrFile)) {
+        const isOwn = openPool.members.newestId(entry.deviceId) === openPool.deviceId;
         if (isOwn && entry.timeMs >= sinceMs) this.#add(entry);
       }
     }
@@ -152,16 +152,18 @@ export class PushSender {
   }
 
   get #isBehind(): boolean {
-    const { room } = this.#pool;
-    const { members, deps } = room;
-    const parties = room.isOwn ? members.devicesInUse(deps.session.nowMs()) : members.all().size;
-    return room.isMember && parties > 1 && hasUnreadBox(room);
+    const { openPool } = this.#pool;
+    const { members, deps } = openPool;
+    const parties = openPool.isOwn
+      ? members.devicesInUse(deps.session.nowMs())
+      : members.all().size;
+    return openPool.isMember && parties > 1 && hasUnreadBox(openPool);
   }
 
   /** Whether the addresses of some recipients must come from elsewhere than this pool's records. */
   get #borrows(): boolean {
-    const { room } = this.#pool;
-    return unheardPartner(room) !== undefined || (!this.#isBehind && hasHeardNobody(room));
+    const { openPool } = this.#pool;
+    return unheardPartner(openPool) !== undefined || (!this.#isBehind && hasHeardNobody(openPool));
   }
 
   onSending(written: Promise<unknown>): void {
@@ -176,7 +178,7 @@ export class PushSender {
   }
 
   onSent(entryId: Id): void {
-    const entry = this.#pool.room.entry(entryId);
+    const entry = this.#pool.openPool.entry(entryId);
     this.#addEarlyAgain();
     if (isTextOrFile(entry)) this.#add(entry);
     this.#listUnpushed();
@@ -185,7 +187,7 @@ export class PushSender {
 
   /** [PUSH-16] Only another push can change what a closed browser shows, which is the pool's newest message. */
   onRevising(entry: Message, written: Promise<unknown>): void {
-    const { entries, deps } = this.#pool.room;
+    const { entries, deps } = this.#pool.openPool;
     const isNewest = entries.newest().findLast(isTextOrFile)?.id === entry.id;
     const isRecent = deps.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
     if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
@@ -236,14 +238,14 @@ export class PushSender {
 
   /** [PUSH-19] */
   #isSilent(entry: Message): boolean {
-    return this.#pool.room.isOwn && !entry.notifiesMe;
+    return this.#pool.openPool.isOwn && !entry.notifiesMe;
   }
 
   /** `known` has the keys of the targets for which the message was added before. */
   #add(entry: Message, known = new Set<string>()): void {
     if (this.#isSilent(entry)) return;
-    const { room, records } = this.#pool;
-    const entries = room.entries.newest();
+    const { openPool, records } = this.#pool;
+    const entries = openPool.entries.newest();
     const isEarly = this.#isBehind;
     const borrows = this.#borrows;
     if ((records.size === 0 && !isEarly && !borrows) || !isToldApart(entry, entries)) return;
@@ -258,7 +260,7 @@ export class PushSender {
   }
 
   #makeNewDue(entry: Message, known: Set<string>): void {
-    const { entryId } = summaryOf(entry, this.#pool.room.entries.newest());
+    const { entryId } = summaryOf(entry, this.#pool.openPool.entries.newest());
     this.#makeDue(entry, known, { count: entryId === entry.id ? 1 : 0 });
   }
 
@@ -267,24 +269,24 @@ export class PushSender {
     const { targets, isBehind } = await this.#borrow(this.#pool);
     this.#borrowed = targets;
     for (const [entryId, known] of this.#unborrowed) {
-      const entry = this.#pool.room.entry(entryId);
+      const entry = this.#pool.openPool.entry(entryId);
       if (isTextOrFile(entry)) this.#makeNewDue(entry, known);
     }
     if (!isBehind) this.#unborrowed.clear();
   }
 
   get #targets(): Targets {
-    return new Map([...this.#borrowed, ...targetsIn(this.#pool.room, this.#pool.records)]);
+    return new Map([...this.#borrowed, ...targetsIn(this.#pool.openPool, this.#pool.records)]);
   }
 
   #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
-    const { room } = this.#pool;
+    const { openPool } = this.#pool;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
     for (const [key, { wishes, member, isExpired, prepared }] of this.#targets) {
       if (prepared && how.revises) continue;
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
-        : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
+        : entry.timeMs >= (openPool.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWantedBy(level, entry, member) || known.has(key)) continue;
       // Its push has no content, and this device may be about to learn that the person has signed in again.
@@ -301,7 +303,7 @@ export class PushSender {
   /** [PUSH-15] A browser shows its last push, so this also comes before a newer message or an edit is added. */
   #addEarlyAgain(): void {
     for (const [entryId, known] of this.#early) {
-      const entry = this.#pool.room.entry(entryId);
+      const entry = this.#pool.openPool.entry(entryId);
       if (isTextOrFile(entry)) this.#add(entry, known);
     }
   }
@@ -312,14 +314,14 @@ export class PushSender {
       for (const it of messages) if (!held?.messages.includes(it)) ids.add(it.entryId);
     const before = this.unpushed;
     this.unpushed = reuseIfEqual(before, [...ids]);
-    if (this.unpushed !== before) this.#pool.room.changed();
+    if (this.unpushed !== before) this.#pool.openPool.changed();
   }
 
   async #round(): Promise<void> {
     const asked = this.#queued?.keys;
     this.#queued = undefined;
     const keys = await asked;
-    await this.#pool.room.privateMessages?.opened;
+    await this.#pool.openPool.privateMessages?.opened;
     if (this.#early.size > 0 && !this.#isBehind) {
       this.#addEarlyAgain();
       this.#early.clear();
@@ -346,7 +348,7 @@ export class PushSender {
 
   /** Forgets what needs no push any more, and returns what a node must be told. */
   #steps(): Step[] {
-    const targets = this.#pool.room.isMember ? this.#targets : undefined;
+    const targets = this.#pool.openPool.isMember ? this.#targets : undefined;
     const nowMs = this.#nowMs();
     const steps: Step[] = [];
     for (const [key, due] of this.#due) {
@@ -368,9 +370,9 @@ export class PushSender {
 
   #plan(target: Target, due: Due, nowMs: number): Plan | undefined {
     const { member, seemsOnline, isExpired } = target;
-    const { room } = this.#pool;
+    const { openPool } = this.#pool;
     // [RING-4] Only another push can change what a closed browser shows.
-    const state = due.ringing && callFor(room.entry(due.ringing), member.userId)?.state;
+    const state = due.ringing && callFor(openPool.entry(due.ringing), member.userId)?.state;
     if (due.ringing && state !== 'ringing') {
       const hasAnsweredThere = state === 'answered' && member.devices.length === 1;
       if (due.messages.length === 0 && !hasAnsweredThere)
@@ -378,7 +380,7 @@ export class PushSender {
       due.ringing = undefined;
     }
     const messageOf = ({ entryId, revises }: Untold) => {
-      const entry = room.entry(entryId);
+      const entry = openPool.entry(entryId);
       return isTextOrFile(entry) ? entry : revises;
     };
     due.messages = due.messages.filter((it) => messageOf(it) && !this.#isShown(target, it));
@@ -386,7 +388,7 @@ export class PushSender {
     const [first, last] = [messages[0], messages.at(-1)];
     const entry = last && messageOf(last);
     if (first === undefined || entry === undefined) return undefined;
-    const isDeleted = !isTextOrFile(room.entry(entry.id));
+    const isDeleted = !isTextOrFile(openPool.entry(entry.id));
     const call = callFor(entry, member.userId);
     const pauseMs = call ? CALL_PUSH_PAUSE_MS : PUSH_PAUSE_MS;
     // A page that a phone has put to sleep seems online for a while, but confirms no message.
@@ -406,13 +408,13 @@ export class PushSender {
 
   /** A page that is away may be stopped between confirming a message and showing it. */
   #isShown({ deviceId }: Target, { entryId }: Untold): boolean {
-    const { away, entries } = this.#pool.room;
+    const { away, entries } = this.#pool.openPool;
     return !away.has(deviceId) && entries.holders.has(deviceId, ...recordPlace(entryId));
   }
 
   /** Whether a node has taken all of it. */
   async #handOver(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
-    const carried = new CarriedRecords(this.#pool.room);
+    const carried = new CarriedRecords(this.#pool.openPool);
     const requests: Promise<boolean>[] = [];
     for (const [pool, rest] of Map.groupBy(steps, ({ target }) => target.pool))
       while (rest.length > 0)
@@ -454,9 +456,9 @@ export class PushSender {
   }
 
   async #encrypted(target: Target, plan: Plan, carried: CarriedRecords) {
-    const { room } = this.#pool;
-    const payload = await payloadFor(room, target, plan, carried);
-    return sealedPush(room, target, payload).catch(
+    const { openPool } = this.#pool;
+    const payload = await payloadFor(openPool, target, plan, carried);
+    return sealedPush(openPool, target, payload).catch(
       this.#log.warning('A member has published an invalid key for pushes.'),
     );
   }

@@ -3,7 +3,7 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
 import type { PoolDevice } from '../../pool/members/members.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { MemberView } from '../../view/pool.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
@@ -25,17 +25,17 @@ export interface Target {
 }
 
 /** By member and subscription, which stay the same when a browser gets new keys or signs in again. */
-export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string, Target> {
+export function targetsIn(openPool: OpenPool, records: PushRecords): ReadonlyMap<string, Target> {
   const targets = new Map<string, Target>();
-  for (const member of records.size > 0 ? room.view().members : []) {
-    if (member.isMe && !room.isOwn) continue;
-    const browsers = browsersOf(room, records, member.userId);
+  for (const member of records.size > 0 ? openPool.view().members : []) {
+    if (member.isMe && !openPool.isOwn) continue;
+    const browsers = browsersOf(openPool, records, member.userId);
     const all = browsers.map(({ record }) => record);
     for (const { deviceId, writer, record } of browsers) {
-      if (record.target === undefined || deviceId === room.deviceId) continue;
+      if (record.target === undefined || deviceId === openPool.deviceId) continue;
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
-      const seemsOnline = path !== 'offline' && !room.away.has(deviceId);
-      const state = { isExpired: !room.device(deviceId), seemsOnline, pool: room.ref };
+      const seemsOnline = path !== 'offline' && !openPool.away.has(deviceId);
+      const state = { isExpired: !openPool.device(deviceId), seemsOnline, pool: openPool.ref };
       const target = { deviceId, writer, record, member, wishes: newestWishes(record, all) };
       targets.set(`${member.userId}/${toHex(record.target.key)}`, { ...target, ...state });
     }
@@ -44,7 +44,7 @@ export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string,
 }
 
 /** The newest record of each device that has not ended, in the order of the person's chain. */
-function browsersOf({ members }: Room, records: PushRecords, user: string) {
+function browsersOf({ members }: OpenPool, records: PushRecords, user: string) {
   const newest = new Map<string, { deviceId: string; writer: PoolDevice; record: PushRecord }>();
   for (const [id, writer] of members.all().get(user)?.devices ?? []) {
     const record = records.of(id);

@@ -10,7 +10,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import type { Marker } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
@@ -53,17 +53,17 @@ function exactly(text: string, { crlf, bom }: Pick<Copy, 'crlf' | 'bom'>): strin
 
 export class SharedClipboard {
   readonly #engine: FeatureContext;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   /** By device (hex). */
   readonly #copies: NewestRecords<Copy>;
   readonly #turns: Turns;
   readonly #outdated = new WeakSet<Copy>();
 
-  constructor(engine: FeatureContext, room: Room) {
+  constructor(engine: FeatureContext, openPool: OpenPool) {
     this.#engine = engine;
-    this.#room = room;
-    this.#copies = room.newestRecords({ read: copyIn });
-    this.#turns = room.scope.turns();
+    this.#openPool = openPool;
+    this.#copies = openPool.newestRecords({ read: copyIn });
+    this.#turns = openPool.scope.turns();
   }
 
   async copy(exact: string): Acted<{ readonly entryId: Id }> {
@@ -74,10 +74,10 @@ export class SharedClipboard {
       bom: exact.startsWith(BOM) ? 1 : 0,
     } as const;
     if (isBlank(text) || exactly(text, form) !== exact) return failed('COPY_NOT_EXACT');
-    const write = await prepareMessage(this.#room, { whisperTo: undefined });
+    const write = await prepareMessage(this.#openPool, { whisperTo: undefined });
     if (!write.ok) return write;
     return this.#turns.run(async () => {
-      await this.#room.history.read;
+      await this.#openPool.history.read;
       // The deletion comes first, because only a device's newest copy is found again after a crash.
       for (const copy of this.#newestFirst()) await this.#delete(copy);
       return write.value({ text }, (of) => [note('clipboard', { v: 1, of, ...form })]);
@@ -85,9 +85,9 @@ export class SharedClipboard {
   }
 
   async read(): Acted<Clipboard> {
-    const room = this.#room;
-    await room.history.read;
-    if (this.#engine.session.online) await catchUp(room);
+    const openPool = this.#openPool;
+    await openPool.history.read;
+    if (this.#engine.session.online) await catchUp(openPool);
     const [copy] = this.#newestFirst();
     const entry = copy && (await this.#entryOf(copy));
     const doubt = copy && entry === undefined ? 'behind' : this.#doubt();
@@ -97,7 +97,7 @@ export class SharedClipboard {
 
   /** A device that has copied without knowing this one's copy could not delete it. */
   deleteOutdated(): void {
-    const { members, deviceId } = this.#room;
+    const { members, deviceId } = this.#openPool;
     for (const copy of this.#newestFirst().slice(1)) {
       if (members.newestId(copy.device) !== deviceId || this.#outdated.has(copy)) continue;
       this.#outdated.add(copy);
@@ -109,7 +109,7 @@ export class SharedClipboard {
   }
 
   #newestFirst(): readonly Copy[] {
-    const { members, userId } = this.#room;
+    const { members, userId } = this.#openPool;
     const devices = this.#copies.size > 0 ? members.all().get(userId)?.devices.keys() : undefined;
     return [...(devices ?? [])]
       .flatMap((device) => this.#copies.of(device) ?? [])
@@ -118,25 +118,25 @@ export class SharedClipboard {
 
   /** Undefined if only its note has arrived. */
   async #entryOf({ of }: Copy) {
-    const records = await this.#room.logs.findWithEdits(of);
+    const records = await this.#openPool.logs.findWithEdits(of);
     const text = records.find(({ header }) => header.kind === 'text');
-    return text && (await this.#room.message(entryId(text.logKey, text.header.seq))).entry;
+    return text && (await this.#openPool.message(entryId(text.logKey, text.header.seq))).entry;
   }
 
   async #delete(copy: Copy): Promise<void> {
     const entry = await this.#entryOf(copy);
-    if (entry?.kind === 'text') await this.#room.retract(entry.id);
+    if (entry?.kind === 'text') await this.#openPool.retract(entry.id);
   }
 
   #doubt(): Clipboard['doubt'] {
-    const room = this.#room;
-    const { members, mailbox, unheard } = room.view();
+    const openPool = this.#openPool;
+    const { members, mailbox, unheard } = openPool.view();
     const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
-    if (!this.#engine.hasCaughtUp || hasUnreadBox(room)) return 'behind';
+    if (!this.#engine.hasCaughtUp || hasUnreadBox(openPool)) return 'behind';
     if (mailbox?.isOn && !mailbox.trouble && !mailbox.waitsForKey) return undefined;
     const paths = others.map(({ path }) => path).filter((path) => path !== 'offline');
     const isConnected = paths.every((path) => path !== 'connecting' && path !== 'unreachable');
-    if (paths.length > 0 && !(isConnected && room.peers.hasCaughtUp)) return 'behind';
+    if (paths.length > 0 && !(isConnected && openPool.peers.hasCaughtUp)) return 'behind';
     return unheard && 'unheard';
   }
 }

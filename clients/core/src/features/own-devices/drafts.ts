@@ -7,11 +7,11 @@ import { failed, succeeded } from '../../base/result.ts';
 import { cleanLines } from '../../base/text/clean-text.ts';
 import type { Acted } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 
-type DraftsRoom = Pick<Room, 'values' | 'id' | 'deviceId'>;
+type PoolForDrafts = Pick<OpenPool, 'values' | 'id' | 'deviceId'>;
 
 const ENTRY_ID_BYTES_MAX = 200;
 /** `after`: the version of the newest draft of another device that `device` knew. */
@@ -27,7 +27,7 @@ export class Drafts {
   readonly #device: string;
   #lastDraft: Draft | undefined;
 
-  constructor({ values, id, deviceId }: DraftsRoom) {
+  constructor({ values, id, deviceId }: PoolForDrafts) {
     this.#values = values.shared;
     this.#pool = id;
     this.#device = deviceId;

@@ -5,7 +5,7 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
-import type { ListedPool, Room } from '../../pool/room.ts';
+import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import type { FirstSync } from './api.ts';
 
 const POOLS_DONE_MAX = 1024;
@@ -15,7 +15,10 @@ const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 /** In `done`: the backup has opened. Only the run that opened it is told so. */
 const RESTORED = 'restored';
 
-type Deps = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
+type Deps = Pick<
+  FeatureContext,
+  'platform' | 'writer' | 'openPools' | 'pools' | 'session' | 'changed'
+>;
 
 interface Restored {
   readonly isRestored?: true;
@@ -23,10 +26,10 @@ interface Restored {
 }
 
 /** A member has come by, and has let this device open what the servers have of the pool. */
-function wasGivenKeys(room: Room): boolean {
-  const { mailbox, backup, members } = room.view();
+function wasGivenKeys(openPool: OpenPool): boolean {
+  const { mailbox, backup, members } = openPool.view();
   const hasHeard = members.some(({ isMe, isNameUnknown }) => !isMe && !isNameUnknown);
-  const waits = mailbox?.waitsForKey || backup?.waitsForKey || hasUnreadBox(room);
+  const waits = mailbox?.waitsForKey || backup?.waitsForKey || hasUnreadBox(openPool);
   return mailbox?.isOn === true && hasHeard && !waits;
 }
 
@@ -87,8 +90,8 @@ export class FirstSyncState {
 
   /** Ends the first sync once nothing is missing. */
   check(restore: Restored): FirstSync | undefined {
-    const { rooms, pools, platform } = this.#deps;
-    const own = rooms.get(toHex(this.#account.user[1]));
+    const { openPools, pools, platform } = this.#deps;
+    const own = openPools.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
     this.#noteCaughtUp(restore);
@@ -109,10 +112,10 @@ export class FirstSyncState {
 
   #noteCaughtUp({ isRestored, isLocked }: Restored): void {
     const before = this.#done.size;
-    for (const room of this.#deps.rooms.values()) {
-      const { id, isOwn, peers } = room;
+    for (const openPool of this.#deps.openPools.values()) {
+      const { id, isOwn, peers } = openPool;
       if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
-      if (isLocked && wasGivenKeys(room)) this.#done.add(id);
+      if (isLocked && wasGivenKeys(openPool)) this.#done.add(id);
     }
     if (isRestored) this.#done.add(RESTORED);
     for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#deps.pools.values() : []) {

@@ -10,9 +10,9 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PartHandlers } from '../../pool/pool-part.ts';
 import { listedPools } from '../../pool/pool-values.ts';
-import type { Room } from '../../pool/room.ts';
 import type { Me, OwnDeviceView } from '../../view/account.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ownDevices } from './api.ts';
@@ -87,9 +87,9 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };
   }
 
-  pool(room: Room): PoolPartOf<typeof ownDevices> {
-    const drafts = new Drafts(room);
-    const clipboard = room.isOwn ? new SharedClipboard(this.#engine, room) : undefined;
+  pool(openPool: OpenPool): PoolPartOf<typeof ownDevices> {
+    const drafts = new Drafts(openPool);
+    const clipboard = openPool.isOwn ? new SharedClipboard(this.#engine, openPool) : undefined;
     /** Each change of any pool publishes all pools, mostly with the same entries. */
     let marked: PoolView['entries'] | undefined;
     return {
@@ -97,16 +97,19 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       actions: {
         copyText: async (text) => (await clipboard?.copy(text)) ?? failed('CHAIN_UNKNOWN'),
         readClipboard: async () => (await clipboard?.read()) ?? failed('CHAIN_UNKNOWN'),
-        shareDraft: (text, replyTo) => drafts.share(room.view(), text, replyTo),
+        shareDraft: (text, replyTo) => drafts.share(openPool.view(), text, replyTo),
       },
       view: ({ entries }) => drafts.view(entries),
-      isLacking: () => this.#firstSync.awaits(room.id),
-      onPeer: (peer) => (room.isOwn ? this.#addPeer(peer) : undefined),
-      onLeft: () => Promise.all([drafts.erase(), room.values.list(false)]),
+      isLacking: () => this.#firstSync.awaits(openPool.id),
+      onPeer: (peer) => (openPool.isOwn ? this.#addPeer(peer) : undefined),
+      onLeft: () => Promise.all([drafts.erase(), openPool.values.list(false)]),
       onValuesChanged: () => {
         const draft = drafts.takeOverwrittenDraft();
         if (draft !== undefined)
-          this.#log.spawn(saveDraft(this.#engine, room, draft), 'A replaced draft was not saved.');
+          this.#log.spawn(
+            saveDraft(this.#engine, openPool, draft),
+            'A replaced draft was not saved.',
+          );
       },
       onPublished: ({ draft, entries }) => {
         if (entries !== marked && this.#markWriters(entries)) marked = entries;

@@ -3,13 +3,16 @@ import type { PartOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import { compareKeys } from '../../records/timeline.ts';
 import type { MessageMarks } from '../../view/entries.ts';
 import type { Importance, pins } from './api.ts';
 
-type PinsRoom = Pick<Room, 'entries' | 'isOwner' | 'message' | 'writeSecond' | 'rules' | 'authors'>;
+type PoolForPins = Pick<
+  OpenPool,
+  'entries' | 'isOwner' | 'message' | 'writeSecond' | 'rules' | 'authors'
+>;
 
 /** A message that an owner has marked is shown, however old it is. */
 const fetchesMessage = ({ isByOwner, value }: Note<boolean>) => isByOwner && value;
@@ -23,23 +26,23 @@ const keeps = ({ isPinned, importance }: MessageMarks) =>
 
 export function start(): PartOf<typeof pins> {
   return {
-    pool: (room) => ({
+    pool: (openPool) => ({
       marker: {
         notes: [PIN, IMPORTANT, CONFIRM],
         fields: ['isPinned', 'importance'],
-        mark: (message) => mark(room, message),
+        mark: (message) => mark(openPool, message),
         keeps,
       },
       view: () => {
-        const marked = room.entries.marks.kept(keeps);
+        const marked = openPool.entries.marks.kept(keeps);
         return marked.length > 0 ? { marked } : {};
       },
       summary: () => ({ shorten: ({ marked: _, ...view }) => view }),
       actions: {
         markEntry: (entryId, kind, isOn) =>
-          withMessage(room, entryId, async (_, of) => {
-            if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-            await room.writeSecond(kind, { v: 1, of, on: isOn ? 1 : 0 });
+          withMessage(openPool, entryId, async (_, of) => {
+            if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+            await openPool.writeSecond(kind, { v: 1, of, on: isOn ? 1 : 0 });
             return succeeded();
           }),
       },
@@ -47,10 +50,10 @@ export function start(): PartOf<typeof pins> {
   };
 }
 
-function mark(room: PinsRoom, message: NotedMessage): MessageMarks {
+function mark(openPool: PoolForPins, message: NotedMessage): MessageMarks {
   const byOwners = message.notes.filter(({ isByOwner }) => isByOwner);
   if (byOwners.length === 0) return {};
-  const importance = importanceOf(room, byOwners, message);
+  const importance = importanceOf(openPool, byOwners, message);
   return {
     ...(byOwners.findLast(PIN.has)?.value && { isPinned: true }),
     ...(importance && { importance }),
@@ -59,7 +62,7 @@ function mark(room: PinsRoom, message: NotedMessage): MessageMarks {
 
 /** [CON-2] */
 function importanceOf(
-  { rules, authors }: PinsRoom,
+  { rules, authors }: PoolForPins,
   byOwners: readonly Note[],
   { entry, lastEdit }: NotedMessage,
 ): Importance | undefined {

@@ -6,15 +6,15 @@ import type { poolList } from './api.ts';
 /** [OWN-12] */
 export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof poolList> {
   return {
-    pool: (room) => ({
+    pool: (openPool) => ({
       actions: {
         setListPlace: async (place) => {
-          await values.set('list', room.id, place === 'usual' ? undefined : { v: 1, place });
+          await values.set('list', openPool.id, place === 'usual' ? undefined : { v: 1, place });
           return succeeded();
         },
       },
       view: () => {
-        const { listPlace } = room.values;
+        const { listPlace } = openPool.values;
         return listPlace === undefined ? {} : { listPlace };
       },
     }),

@@ -21,7 +21,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed, type InviteView } from './api.ts';
@@ -50,8 +50,8 @@ export async function createPool(
       const time = 'time' in answer.value ? answer.value.time : undefined;
       const logTime = time ?? engine.session.nowMs();
       await engine.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
-      const room = await engine.openPool(pool);
-      if (name !== '') await room.write('pool', { v: 1, name });
+      const openPool = await engine.openPool(pool);
+      if (name !== '') await openPool.write('pool', { v: 1, name });
       naming.delete(poolId);
       return succeeded({ poolId });
     }
@@ -70,17 +70,17 @@ type Admitted =
 /** [CHAT-7] */
 export async function createInvite(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   admitted: Admitted = {},
 ): Promise<ActionResult<InviteView>> {
-  if (room.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
-  return signInvite(engine, room, admitted, 'member');
+  if (openPool.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
+  return signInvite(engine, openPool, admitted, 'member');
 }
 
 /** Unlike `createInvite`, it also invites into a private chat, so there only the partner may get the link. */
 export async function signInvite(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   admitted: Admitted,
   role: 'member' | 'owner',
 ): Promise<ActionResult<InviteView>> {
@@ -90,14 +90,14 @@ export async function signInvite(
   if (terms === undefined) return failed('INVITE_DAYS_REFUSED');
   const { priv, pub } = await engine.platform.crypto.createInviteKey();
   let [id, expiry] = ['', 0];
-  const submitted = await submitPoolLink(engine, room.ref, async (chain) => {
+  const submitted = await submitPoolLink(engine, openPool.ref, async (chain) => {
     const state = newestState(chain);
     const time = engine.session.nowMs();
     expiry = time + terms.lifeMs - EXPIRY_MARGIN_MS;
     const statement = encodeCbor({
       v: 1,
       kind: 'pool.invite',
-      pool: room.ref,
+      pool: openPool.ref,
       seq: state.seq + 1,
       prev: state.head,
       time,
@@ -107,20 +107,20 @@ export async function signInvite(
       ...terms.fields,
       expiry,
       approval: 0,
-      ...(room.rules.current.history !== 'all' && { hides: 1 }),
+      ...(openPool.rules.current.history !== 'all' && { hides: 1 }),
     });
     id = toHex(linkHash(statement));
     return { ok: true, value: await signStatement(engine, statement) };
   });
   if (submitted === 'offline') return failed('OFFLINE');
   if (!submitted.ok) return failedBy(submitted);
-  const secret = { realm: account.realm, pool: room.ref, priv, pub };
+  const secret = { realm: account.realm, pool: openPool.ref, priv, pub };
   const urlOf = (link: InviteLink) =>
     `${engine.platform.sockets.origin}/#${encodeInviteLink(link)}`;
   return succeeded({
     id,
     link: urlOf({ v: 1, ...secret }),
-    namedLink: urlOf({ v: 2, ...secret, ...namesIn(room) }),
+    namedLink: urlOf({ v: 2, ...secret, ...namesIn(openPool) }),
     expiryMs: expiry,
   });
 }
@@ -136,8 +136,8 @@ function termsOf(admitted: Admitted) {
 }
 
 /** A name for this pool alone may be too long for a link. The usual name must not stand in, because it may be a secret. */
-function namesIn(room: Room): Pick<InviteLink, 'name' | 'by'> {
-  const [pool, me] = [room.view(), room.people.person(room.userId)];
+function namesIn(openPool: OpenPool): Pick<InviteLink, 'name' | 'by'> {
+  const [pool, me] = [openPool.view(), openPool.people.person(openPool.userId)];
   const fits = utf8(me.name).length <= DISPLAY_NAME_BYTES_MAX;
   return {
     ...(!pool.hasInventedName && { name: pool.name }),

@@ -5,7 +5,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { parseRule } from '../../pool/rules/rules.ts';
 import type { PoolRules } from '../../view/pool.ts';
 import type { pools } from './api.ts';
@@ -67,30 +67,30 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
     onAsleep: ({ id, summary }) => {
       if (summary?.memos.pools?.hasLeft) left.add(id);
     },
-    pool: (room, summary) => {
-      let wasMember = summary?.isMember ?? room.isMember;
-      let wasOwner = summary ? summary.view.role === 'owner' : room.isOwner;
+    pool: (openPool, summary) => {
+      let wasMember = summary?.isMember ?? openPool.isMember;
+      let wasOwner = summary ? summary.view.role === 'owner' : openPool.isOwner;
       const asksForOwner = () =>
-        room.isOwner &&
-        room.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
-        values.get(SOLE, room.id, soleShape) === undefined &&
-        isOnlyOwner(engine, room, room.userId);
+        openPool.isOwner &&
+        openPool.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
+        values.get(SOLE, openPool.id, soleShape) === undefined &&
+        isOnlyOwner(engine, openPool, openPool.userId);
       return {
-        summary: () => ({ memos: { pools: { hasLeft: left.has(room.id) } } }),
+        summary: () => ({ memos: { pools: { hasLeft: left.has(openPool.id) } } }),
         actions: {
-          renamePool: (name) => renamePool(room, name),
-          invite: (uses, days) => createInvite(engine, room, { uses, days }),
-          withdrawInvite: (inviteId) => withdrawInvite(engine, room, inviteId),
-          endMembership: (userId) => endMembership(engine, room, userId),
-          removeWithMessages: (userId) => removeWithMessages(engine, room, userId),
-          setSilenced: (userId, isSilenced) => setSilenced(room, userId, isSilenced),
-          setRole: (userId, role) => setRole(engine, room, userId, role),
-          setRules: (rules) => setRules(room, rules),
-          setKeptDaysHere: (days) => setKeptDaysHere(room, days),
+          renamePool: (name) => renamePool(openPool, name),
+          invite: (uses, days) => createInvite(engine, openPool, { uses, days }),
+          withdrawInvite: (inviteId) => withdrawInvite(engine, openPool, inviteId),
+          endMembership: (userId) => endMembership(engine, openPool, userId),
+          removeWithMessages: (userId) => removeWithMessages(engine, openPool, userId),
+          setSilenced: (userId, isSilenced) => setSilenced(openPool, userId, isSilenced),
+          setRole: (userId, role) => setRole(engine, openPool, userId, role),
+          setRules: (rules) => setRules(openPool, rules),
+          setKeptDaysHere: (days) => setKeptDaysHere(openPool, days),
         },
         view: ({ hasInventedName }) => {
           const [name, invitedAs] = hasInventedName
-            ? [naming.get(room.id), invited.of(room.id)]
+            ? [naming.get(openPool.id), invited.of(openPool.id)]
             : [];
           return {
             ...(name ? { name, hasInventedName: false } : invitedAs && { invitedAs }),
@@ -98,19 +98,19 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
           };
         },
         onPublished: ({ hasInventedName }) => {
-          if (!hasInventedName) invited.forget(room.id);
+          if (!hasInventedName) invited.forget(openPool.id);
         },
         onMembersChanged: () => {
-          if (leftAtMs(room) === undefined) left.delete(room.id);
-          else left.add(room.id);
-          if (room.isOwner && !wasOwner) tellOfOwnership(engine, room);
-          wasOwner = room.isOwner;
-          if (wasMember === room.isMember) return;
-          wasMember = room.isMember;
-          if (room.isMember) notes.dismiss(room.id);
+          if (leftAtMs(openPool) === undefined) left.delete(openPool.id);
+          else left.add(openPool.id);
+          if (openPool.isOwner && !wasOwner) tellOfOwnership(engine, openPool);
+          wasOwner = openPool.isOwner;
+          if (wasMember === openPool.isMember) return;
+          wasMember = openPool.isMember;
+          if (openPool.isMember) notes.dismiss(openPool.id);
           else {
-            invited.forget(room.id);
-            tellOfRemoval(engine, room, notes);
+            invited.forget(openPool.id);
+            tellOfRemoval(engine, openPool, notes);
           }
         },
       };
@@ -118,66 +118,72 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
   };
 }
 
-async function renamePool(room: Room, typed: string): Acted {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+async function renamePool(openPool: OpenPool, typed: string): Acted {
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   const name = toCleanLine(typed);
   const failure = nameFailure(name, POOL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
-  if (name !== room.rules.name)
-    await room.writeSecond('setting', { v: 1, key: 'name', value: name });
+  if (name !== openPool.rules.name)
+    await openPool.writeSecond('setting', { v: 1, key: 'name', value: name });
   return succeeded();
 }
 
-async function setSilenced(room: Room, userId: string, isSilenced: boolean): Acted {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-  const role = room.members.all().get(userId)?.entry.role;
+async function setSilenced(openPool: OpenPool, userId: string, isSilenced: boolean): Acted {
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+  const role = openPool.members.all().get(userId)?.entry.role;
   if (role === undefined) return failed('CHAIN_UNKNOWN');
   if (role === 'owner' && isSilenced) return failed('MEMBER_IS_OWNER');
-  if (isSilenced === (room.rules.current.silenced?.includes(userId) ?? false)) return succeeded();
+  if (isSilenced === (openPool.rules.current.silenced?.includes(userId) ?? false))
+    return succeeded();
   const value = `${userId} ${isSilenced ? 'on' : 'off'}`;
-  await room.writeSecond('setting', { v: 1, key: 'silence', value });
+  await openPool.writeSecond('setting', { v: 1, key: 'silence', value });
   return succeeded();
 }
 
-async function setRules(room: Room, rules: Partial<PoolRules>): Acted {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-  const current = new Map(Object.entries(room.rules.current));
+async function setRules(openPool: OpenPool, rules: Partial<PoolRules>): Acted {
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+  const current = new Map(Object.entries(openPool.rules.current));
   const changes = Object.entries(rules).filter(([key, value]) => value !== current.get(key));
   if (!changes.every(([key, value]) => parseRule(key, `${value}`))) return failed('RULE_REFUSED');
   for (const [key, value] of changes) {
-    await room.writeSecond('setting', { v: 1, key, value: `${value}` });
+    await openPool.writeSecond('setting', { v: 1, key, value: `${value}` });
   }
   return succeeded();
 }
 
-async function setKeptDaysHere(room: Room, days: number): Acted {
+async function setKeptDaysHere(openPool: OpenPool, days: number): Acted {
   if (parseRule('keptDays', `${days}`) === undefined) return failed('RULE_REFUSED');
-  await room.keeping.setDaysHere(days);
+  await openPool.keeping.setDaysHere(days);
   return succeeded();
 }
 
 /** The newest change of this person's membership, if somebody else has made it. */
-function changeByOther(engine: FeatureContext, room: Room) {
-  const [, user] = room.self.user;
-  const chain = engine.chains.pool(room.ref);
+function changeByOther(engine: FeatureContext, openPool: OpenPool) {
+  const [, user] = openPool.self.user;
+  const chain = engine.chains.pool(openPool.ref);
   const last = chain?.links
     .map((_, seq) => membershipChange(chain, seq))
     .findLast((change) => change !== undefined && equalBytes(change.user, user));
   if (last === undefined || equalBytes(last.author, user)) return undefined;
-  const { name } = room.people.person(toHex(last.author));
-  return { name, pool: room.view().name, seq: last.seq, timeMs: chain?.links[last.seq]?.time ?? 0 };
+  const { name } = openPool.people.person(toHex(last.author));
+  return {
+    name,
+    pool: openPool.view().name,
+    seq: last.seq,
+    timeMs: chain?.links[last.seq]?.time ?? 0,
+  };
 }
 
-function tellOfOwnership(engine: FeatureContext, room: Room): void {
-  const change = changeByOther(engine, room);
+function tellOfOwnership(engine: FeatureContext, openPool: OpenPool): void {
+  const change = changeByOther(engine, openPool);
   if (change) engine.notify('info', say('madeOwner', { name: change.name, pool: change.pool }));
 }
 
 /** Tells the person if somebody else has removed them, because the pool disappears. */
-function tellOfRemoval(engine: FeatureContext, room: Room, notes: RemovalNotes): void {
-  const end = changeByOther(engine, room);
+function tellOfRemoval(engine: FeatureContext, openPool: OpenPool, notes: RemovalNotes): void {
+  const end = changeByOther(engine, openPool);
   if (end === undefined) return;
   const { name, pool, seq, timeMs } = end;
   engine.notify('info', say('removed', { name, pool }));
-  notes.add({ poolId: room.id, pool, by: name, timeMs }, seq);
+  notes.add({ poolId: openPool.id, pool, by: name, timeMs }, seq);
 }

@@ -6,8 +6,8 @@ import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
 import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
-import type { Room } from '../../pool/room.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
@@ -17,40 +17,40 @@ import { failed } from './api.ts';
 /** The member's logs end at the lengths that are stored here. Devices that hold more records report them afterwards. */
 export async function endMembership(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   userId: Id,
   keepsLateMessages = true,
 ): Promise<ActionResult> {
-  if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
-  if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
-  await catchUp(room);
-  if (userId !== room.userId && keepsLateMessages) boxesOf(room).mail.onRemoving(userId);
-  const leavesOthers = userId === room.userId && room.members.all().size > 1;
-  const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(room) : [];
-  if (rulings.length > 0) await untilUploaded(room);
-  const submitted = await changePool(engine, room.ref, () => {
-    const member = room.members.all().get(userId);
+  if (!openPool.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
+  if (isOnlyOwner(engine, openPool, userId)) return failed('POOL_ONLY_OWNER');
+  await catchUp(openPool);
+  if (userId !== openPool.userId && keepsLateMessages) boxesOf(openPool).mail.onRemoving(userId);
+  const leavesOthers = userId === openPool.userId && openPool.members.all().size > 1;
+  const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(openPool) : [];
+  if (rulings.length > 0) await untilUploaded(openPool);
+  const submitted = await changePool(engine, openPool.ref, () => {
+    const member = openPool.members.all().get(userId);
     if (member === undefined) return undefined;
-    const entries = entriesOfMember(room, userId, rulings);
+    const entries = entriesOfMember(openPool, userId, rulings);
     return { v: 2, kind: 'pool.end', user: member.entry.user, ...entries };
   });
-  const isDone = submitted !== 'offline' && !room.members.all().has(userId);
+  const isDone = submitted !== 'offline' && !openPool.members.all().has(userId);
   return isDone ? succeeded() : resultOf(submitted);
 }
 
 /** [CON-16] The removal comes first, so that the member can add nothing meanwhile. */
 export async function removeWithMessages(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   userId: Id,
 ): Promise<ActionResult> {
-  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-  if (userId === room.userId) return failed('ACTION_INPUT');
-  if (room.members.all().has(userId)) {
-    const removed = await endMembership(engine, room, userId, false);
+  if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
+  if (userId === openPool.userId) return failed('ACTION_INPUT');
+  if (openPool.members.all().has(userId)) {
+    const removed = await endMembership(engine, openPool, userId, false);
     if (!removed.ok) return removed;
   }
-  const { logs, authors, rules } = room;
+  const { logs, authors, rules } = openPool;
   const isTheirs = (logKey: string) => authors.userOf(deviceOf(logKey)) === userId;
   const expiredMs = rules.expiredBeforeMs(engine.session.nowMs());
   // Headers decide, because a body may be hidden here. Other kinds stay, because some hold the secrets of a folder.
@@ -60,7 +60,7 @@ export async function removeWithMessages(
     Promise.all(
       records
         .filter((it) => isMessage(it) && !logs.showsRetraction(it))
-        .map(({ logKey, header }) => room.retract(entryId(logKey, header.seq))),
+        .map(({ logKey, header }) => openPool.retract(entryId(logKey, header.seq))),
     );
   for (const key of logs.logsWithLoose().filter(isTheirs)) await retract(logs.looseOf(key));
   for (const { key, length } of [...logs.logs()].filter((it) => isTheirs(it.key))) {
@@ -72,59 +72,59 @@ export async function removeWithMessages(
 
 export async function setRole(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   userId: Id,
   role: 'owner' | 'member',
 ): Promise<ActionResult> {
-  const member = room.members.all().get(userId);
+  const member = openPool.members.all().get(userId);
   if (member === undefined) return failed('CHAIN_UNKNOWN');
-  if (role === 'member' && isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
+  if (role === 'member' && isOnlyOwner(engine, openPool, userId)) return failed('POOL_ONLY_OWNER');
   const { user } = member.entry;
   if (role === 'owner') {
     // In a large pool, nothing else asks about this member. If no node answers, the change fails too.
     if (engine.session.online) await engine.chains.refreshUser(user);
     if (engine.chains.isDeleted(user)) return failed('MEMBER_DELETED');
   }
-  const submitted = await changePool(engine, room.ref, { kind: 'pool.role', user, role });
+  const submitted = await changePool(engine, openPool.ref, { kind: 'pool.role', user, role });
   // The person may leave the pool next, and nodes then take no push of theirs.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok)
-    for (const part of room.parts.values()) await part.onMadeOwner?.(userId);
+    for (const part of openPool.parts.values()) await part.onMadeOwner?.(userId);
   return unlessDone(
     engine,
-    room,
+    openPool,
     submitted,
-    () => room.members.all().get(userId)?.entry.role === role,
+    () => openPool.members.all().get(userId)?.entry.role === role,
   );
 }
 
 export async function withdrawInvite(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   id: Id,
 ): Promise<ActionResult> {
   const invite = fromHex(id);
   if (invite === undefined) return failed('CHAIN_UNKNOWN');
-  const submitted = await changePool(engine, room.ref, { kind: 'pool.withdraw', invite });
-  const isOpen = () => room.view().invites.some((open) => open.id === id);
-  return unlessDone(engine, room, submitted, () => !isOpen());
+  const submitted = await changePool(engine, openPool.ref, { kind: 'pool.withdraw', invite });
+  const isOpen = () => openPool.view().invites.some((open) => open.id === id);
+  return unlessDone(engine, openPool, submitted, () => !isOpen());
 }
 
 /** Another owner may have made the same change at the same moment. */
 async function unlessDone(
   engine: FeatureContext,
-  room: Room,
+  openPool: OpenPool,
   submitted: Submitted,
   isDone: () => boolean,
 ): Promise<ActionResult> {
   if (submitted === 'offline' || submitted.ok) return resultOf(submitted);
-  await engine.chains.refreshPool(room.ref);
+  await engine.chains.refreshPool(openPool.ref);
   return isDone() ? succeeded() : resultOf(submitted);
 }
 
 /** This person is an owner, and the other members would have none without them. A deleted one is of no use to anybody. */
-export function isOnlyOwner({ chains }: FeatureContext, room: Room, userId: Id): boolean {
-  const all = room.members.all();
-  if (userId !== room.userId || all.get(userId)?.entry.role !== 'owner') return false;
+export function isOnlyOwner({ chains }: FeatureContext, openPool: OpenPool, userId: Id): boolean {
+  const all = openPool.members.all();
+  if (userId !== openPool.userId || all.get(userId)?.entry.role !== 'owner') return false;
   const others = [...all].flatMap(([id, { entry }]) => (id === userId ? [] : entry));
   const living = others.filter(({ user }) => !chains.isDeleted(user));
   // The chain demands an owner even for members who are all deleted.

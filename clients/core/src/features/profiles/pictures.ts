@@ -2,11 +2,11 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { toBase64url } from '@rockpool/protocol';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 
-type PicturesRoom = Pick<Room, 'authors' | 'memberChanged' | 'newestRecords'>;
+type PoolForPictures = Pick<OpenPool, 'authors' | 'memberChanged' | 'newestRecords'>;
 
 interface Picture {
   /** Who has set it (hex). */
@@ -22,17 +22,17 @@ export class Pictures {
   /** By user (hex), `aliasName` or POOL. */
   readonly #pictures: NewestRecords<Picture>;
 
-  constructor(room: PicturesRoom) {
-    this.#pictures = room.newestRecords<Picture>({
+  constructor(openPool: PoolForPictures) {
+    this.#pictures = openPool.newestRecords<Picture>({
       read: (record) => {
         const body = record.header.kind === 'picture' ? secondBodyOf(record) : undefined;
-        const user = body && room.authors.authorOf(record);
+        const user = body && openPool.authors.authorOf(record);
         if (body?.kind !== 'picture' || user === undefined) return undefined;
-        if (body.of === 'pool' && !room.authors.isByOwner(record)) return undefined;
+        if (body.of === 'pool' && !openPool.authors.isByOwner(record)) return undefined;
         const name = body.of === 'pool' ? POOL : body.of === 'alias' ? aliasName(user) : user;
         return [name, { user, image: body.image }];
       },
-      changed: ({ user }) => room.memberChanged(user),
+      changed: ({ user }) => openPool.memberChanged(user),
       breaksTiesById: true,
     });
   }

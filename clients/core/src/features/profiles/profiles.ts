@@ -9,7 +9,7 @@ import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { profiles } from './api.ts';
 import { failed } from './api.ts';
 import { Pictures } from './pictures.ts';
@@ -19,12 +19,12 @@ const JPEG_START = [0xff, 0xd8, 0xff];
 
 export function start({ names }: FeatureContext, { account }: SignIn): PartOf<typeof profiles> {
   const userId = toHex(account.user[1]);
-  const picturesIn = new WeakMap<Room, Pictures>();
+  const picturesIn = new WeakMap<OpenPool, Pictures>();
   /** The pictures of the first pool that has the person's usual picture, or a record that removes it. */
   const newest = () =>
     names
-      .writtenRooms()
-      .map((room) => picturesIn.get(room))
+      .writtenPools()
+      .map((openPool) => picturesIn.get(openPool))
       .find((it) => it?.image(userId));
   return {
     actions: {
@@ -42,32 +42,32 @@ export function start({ names }: FeatureContext, { account }: SignIn): PartOf<ty
           nameFailure(name, FULL_NAME_BYTES_MAX) ?? names.renameDevice(name).then(() => succeeded())
         );
       },
-      setPicture: (image) => setPicture(names.writtenRooms(), image),
+      setPicture: (image) => setPicture(names.writtenPools(), image),
     },
     me: () => {
       const picture = newest()?.url(userId);
       return picture === undefined ? {} : { picture };
     },
-    introduce: async (room) => {
+    introduce: async (openPool) => {
       const image = newest()?.image(userId);
-      if (image !== undefined && picturesIn.get(room)?.image(userId) === undefined)
-        await room.writeSecond('picture', { v: 1, image });
+      if (image !== undefined && picturesIn.get(openPool)?.image(userId) === undefined)
+        await openPool.writeSecond('picture', { v: 1, image });
     },
-    pool: (room) => {
-      const pictures = new Pictures(room);
-      picturesIn.set(room, pictures);
-      return poolPart(room, pictures);
+    pool: (openPool) => {
+      const pictures = new Pictures(openPool);
+      picturesIn.set(openPool, pictures);
+      return poolPart(openPool, pictures);
     },
   };
 }
 
-function poolPart(room: Room, pictures: Pictures): PoolPartOf<typeof profiles> {
+function poolPart(openPool: OpenPool, pictures: Pictures): PoolPartOf<typeof profiles> {
   return {
     actions: {
-      setAlias: (name) => setAlias(room, name),
-      setAliasPicture: (image) => setPicture([room], image, 'alias'),
+      setAlias: (name) => setAlias(openPool, name),
+      setAliasPicture: (image) => setPicture([openPool], image, 'alias'),
       setPoolPicture: (image) =>
-        room.isOwner ? setPicture([room], image, 'pool') : failed('POOL_OWNERS_ONLY'),
+        openPool.isOwner ? setPicture([openPool], image, 'pool') : failed('POOL_OWNERS_ONLY'),
     },
     view: () => (pictures.poolUrl === undefined ? {} : { picture: pictures.poolUrl }),
     // Only a chat shows a member's picture in the list of pools.
@@ -87,24 +87,24 @@ function poolPart(room: Room, pictures: Pictures): PoolPartOf<typeof profiles> {
   };
 }
 
-async function setAlias(room: Room, typed: string | undefined): Acted {
+async function setAlias(openPool: OpenPool, typed: string | undefined): Acted {
   const name = toCleanLine(typed ?? '');
   const failure = typed === undefined ? undefined : nameFailure(name, FULL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
-  if (name !== (room.people.aliases.of(room.userId) ?? ''))
-    await room.writeSecond('alias', { v: 1, name });
+  if (name !== (openPool.people.aliases.of(openPool.userId) ?? ''))
+    await openPool.writeSecond('alias', { v: 1, name });
   return succeeded();
 }
 
 /** Without an image, the picture is removed. */
 async function setPicture(
-  rooms: readonly Room[],
+  openPools: readonly OpenPool[],
   image: Uint8Array | undefined,
   of?: 'alias' | 'pool',
 ): Acted {
   const isJpeg = JPEG_START.every((byte, at) => image?.[at] === byte);
   if (image && (!isJpeg || image.length > PICTURE_BYTES_MAX)) return failed('PICTURE_REFUSED');
   const body = { v: 1, image: image ?? new Uint8Array(0), ...(of && { of }) } as const;
-  for (const room of rooms) await room.writeSecond('picture', body);
+  for (const openPool of openPools) await openPool.writeSecond('picture', body);
   return succeeded();
 }

@@ -2,15 +2,15 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { TopicDeps } from '../../pool/live/topic.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PlatformWithTopics, ProgramTopicDeps, programTopics } from './api.ts';
 
 export function start({ platform }: FeatureContext): PartOf<typeof programTopics> {
   const { topics = {} }: PlatformWithTopics = platform;
   return {
-    pool: (room) => {
+    pool: (openPool) => {
       const all = Object.entries(topics).map(([name, create]) =>
-        room.topics.add(name, (deps) => create(depsOf(room, deps))),
+        openPool.topics.add(name, (deps) => create(depsOf(openPool, deps))),
       );
       const onBulkReady = (peer: Peer) => () => {
         for (const topic of all) topic.onBulkReady(peer);
@@ -29,25 +29,25 @@ export function start({ platform }: FeatureContext): PartOf<typeof programTopics
   };
 }
 
-export function depsOf(room: Room, deps: TopicDeps): ProgramTopicDeps {
-  const { members, authors, deviceNames } = room;
-  const { mesh, session } = room.deps;
+export function depsOf(openPool: OpenPool, deps: TopicDeps): ProgramTopicDeps {
+  const { members, authors, deviceNames } = openPool;
+  const { mesh, session } = openPool.deps;
   return {
     ...deps,
     // The cast is safe, because the pool passes complete `Peer` objects to its topics.
     files: (peer) => peer as Peer,
-    isOnline: (device) => mesh.isOnline(room.id, device),
+    isOnline: (device) => mesh.isOnline(openPool.id, device),
     knownDevice: (device) => members.device(device),
     describe: (device) => {
       const id = members.newestId(device);
       return {
         id,
         name: deviceNames.of(id) ?? deviceNames.of(device),
-        person: room.people.person(authors.userOf(device) ?? '').name,
+        person: openPool.people.person(authors.userOf(device) ?? '').name,
         isRemoved: members.isRemoved(device),
       };
     },
-    isNewToChat: (device) => room.keeping.chatClosedTo(authors.userOf(device)) !== undefined,
+    isNewToChat: (device) => openPool.keeping.chatClosedTo(authors.userOf(device)) !== undefined,
     isClockRight: () => session.isClockRight,
   };
 }

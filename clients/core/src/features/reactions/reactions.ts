@@ -2,7 +2,7 @@ import { succeeded } from '../../base/result.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { Reaction, reactions } from './api.ts';
@@ -10,8 +10,8 @@ import { failed } from './api.ts';
 import { asEmoji } from './emoji.ts';
 import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from './limits.ts';
 
-type ReactionsRoom = Pick<
-  Room,
+type PoolForReactions = Pick<
+  OpenPool,
   'userId' | 'message' | 'writeSecond' | 'rules' | 'authors' | 'isOwner'
 >;
 
@@ -27,32 +27,33 @@ const REACTION = noteKind('reaction', {
 
 export function start(): PartOf<typeof reactions> {
   return {
-    pool: (room) => ({
+    pool: (openPool) => ({
       marker: {
         notes: [REACTION],
         fields: ['reactions', 'moreReactions'],
-        mark: (message) => mark(room, message),
+        mark: (message) => mark(openPool, message),
       },
-      actions: { react: (entryId, emoji, isOn) => react(room, entryId, emoji, isOn) },
+      actions: { react: (entryId, emoji, isOn) => react(openPool, entryId, emoji, isOn) },
     }),
   };
 }
 
-function react(room: ReactionsRoom, entryId: Id, typed: string, isOn: boolean): Acted {
-  return withMessage(room, entryId, async ({ reactions = [] }, of) => {
+function react(openPool: PoolForReactions, entryId: Id, typed: string, isOn: boolean): Acted {
+  return withMessage(openPool, entryId, async ({ reactions = [] }, of) => {
     const emoji = asEmoji(typed);
     if (emoji === undefined) return failed('REACTION_NO_EMOJI');
-    const isSilenced = !room.isOwner && room.rules.current.silenced?.includes(room.userId);
+    const isSilenced =
+      !openPool.isOwner && openPool.rules.current.silenced?.includes(openPool.userId);
     if (isOn && isSilenced) return failed('POOL_SILENCED');
-    const own = reactions.filter(({ userIds }) => userIds.includes(room.userId));
+    const own = reactions.filter(({ userIds }) => userIds.includes(openPool.userId));
     if (isOn && own.some((reaction) => reaction.emoji === emoji)) return succeeded();
     if (isOn && own.length >= REACTIONS_PER_PERSON_MAX) return failed('REACTION_TOO_MANY');
-    await room.writeSecond('reaction', { v: 1, of, emoji, on: isOn ? 1 : 0 });
+    await openPool.writeSecond('reaction', { v: 1, of, emoji, on: isOn ? 1 : 0 });
     return succeeded();
   });
 }
 
-function mark({ rules, authors }: ReactionsRoom, { notes }: NotedMessage): MessageMarks {
+function mark({ rules, authors }: PoolForReactions, { notes }: NotedMessage): MessageMarks {
   if (notes.length === 0) return {};
   const byEmoji = new Map<string, Set<string>>();
   for (const { value, user, key } of notes.filter(REACTION.has)) {

@@ -6,7 +6,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Lengths } from '../../pool/unread/read-marks.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
@@ -27,7 +27,7 @@ export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof rece
         values.set('privacy', 'seen', isShared ? 1 : 0).then(() => succeeded()),
     },
     me: () => (sharesSeen() ? { sharesSeen: true } : {}),
-    pool: (room) => new Receipts(room, sharesSeen),
+    pool: (openPool) => new Receipts(openPool, sharesSeen),
   };
 }
 
@@ -39,25 +39,25 @@ class Receipts implements PoolPartOf<typeof receipts> {
     mark: (message) => this.#mark(message),
   };
   readonly actions = { markSeen: (entryId: Id) => this.#acknowledge(entryId) };
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
   /** For each log, how far the person has read, until that is announced to the pool. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 
-  constructor(room: Room, sharesSeen: () => boolean) {
-    const { platform } = room.deps;
-    this.#room = room;
+  constructor(openPool: OpenPool, sharesSeen: () => boolean) {
+    const { platform } = openPool.deps;
+    this.#openPool = openPool;
     this.#sharesSeen = sharesSeen;
     // If this fails or is stopped, the next message that the person sees makes up for it.
-    this.#telling = new Soon(room.scope, SEEN_DELAY_MS, () =>
+    this.#telling = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
       logOf(platform, 'receipts').spawn(this.#tell(), 'A read receipt was not written.'),
     );
   }
 
   #add(record: HeldRecord): void {
-    const { authors, entries, userId } = this.#room;
+    const { authors, entries, userId } = this.#openPool;
     this.#seen.add(record, authors.authorOf, (logKey, from, to) => {
       const isOwn = authors.userOf(deviceOf(logKey)) === userId;
       entries.marks.outdateRange(logKey, [from, to], isOwn ? 'all' : 'kept');
@@ -68,7 +68,7 @@ class Receipts implements PoolPartOf<typeof receipts> {
   #mark({ entry, origin, notes, lastEdit, marks }: NotedMessage): MessageMarks {
     const isImportant = marks.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
-    const { authors, keeping } = this.#room;
+    const { authors, keeping } = this.#openPool;
     // History counts as read without having been on a screen.
     const hasText = (user: string) => {
       const device = authors.deviceOf(user) ?? '';
@@ -86,22 +86,23 @@ class Receipts implements PoolPartOf<typeof receipts> {
   }
 
   #acknowledge(entryId: Id): Acted {
-    const room = this.#room;
-    return withMessage(room, entryId, async ({ seenBy = [] }, of) => {
-      if (!seenBy.includes(room.userId)) await room.writeSecond('acknowledge', { v: 1, of });
+    const openPool = this.#openPool;
+    return withMessage(openPool, entryId, async ({ seenBy = [] }, of) => {
+      if (!seenBy.includes(openPool.userId))
+        await openPool.writeSecond('acknowledge', { v: 1, of });
       return succeeded();
     });
   }
 
   onRead(lengths: Lengths): void {
-    if (!this.#sharesSeen() || this.#room.isOwn) return;
+    if (!this.#sharesSeen() || this.#openPool.isOwn) return;
     for (const [logKey, length] of lengths) if (this.#isTold(logKey)) this.#due.set(logKey, length);
     if (this.#due.size > 0) this.#telling.request();
   }
 
   /** [CON-3] Each `seen` goes to every device, so in a large pool it is written for important messages only. */
   #isTold(logKey: string): boolean {
-    const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#room;
+    const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#openPool;
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
     if (members.all().size <= SEEN_MEMBERS_MAX) return true;
@@ -115,10 +116,10 @@ class Receipts implements PoolPartOf<typeof receipts> {
   }
 
   async #tell(): Promise<void> {
-    const room = this.#room;
+    const openPool = this.#openPool;
     const due = this.#sharesSeen() ? [...this.#due] : [];
     this.#due.clear();
-    const news = due.filter(([key, length]) => length > this.#seen.lengthOf(key, room.userId));
-    for (const body of seenBodies(news)) await room.writeSecond('seen', body);
+    const news = due.filter(([key, length]) => length > this.#seen.lengthOf(key, openPool.userId));
+    for (const body of seenBodies(news)) await openPool.writeSecond('seen', body);
   }
 }

@@ -9,25 +9,25 @@ import type { UserChain } from '../../identity/chains/held-chain.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from './api.ts';
 import { askForOpener } from './trials.ts';
 import type { Visits } from './visits.ts';
 
-export async function switchOwnPool(room: Room, isOn: boolean): Promise<void> {
-  const view = room.view();
+export async function switchOwnPool(openPool: OpenPool, isOn: boolean): Promise<void> {
+  const view = openPool.view();
   for (const key of [BACKUP_SETTING, MAILBOX_SETTING] as const) {
     if (isOn !== (view[key]?.isOn === true))
-      await room.writeSecond('setting', { v: 1, key, value: isOn ? 'on' : 'off' });
+      await openPool.writeSecond('setting', { v: 1, key, value: isOn ? 'on' : 'off' });
   }
 }
 
 export async function setRestorable(engine: FeatureContext, visits: Visits, isOn: boolean): Acted {
-  const { ownRoom: room, rings, trials } = visits;
-  const chain = room && engine.chains.user(room.ref);
-  if (room === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
-  if (!isOn) return switchOwnPool(room, false).then(() => succeeded());
+  const { ownPool: openPool, rings, trials } = visits;
+  const chain = openPool && engine.chains.user(openPool.ref);
+  if (openPool === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
+  if (!isOn) return switchOwnPool(openPool, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
   // An account that was made a moment ago has not asked the servers yet.
@@ -37,7 +37,7 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
       .catch(logOf(engine.platform, 'restore').warning('The mailbox has not described itself.'));
   if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
   // The paper key needs no opener.
-  if (passkeysOf(chain).length === 0) return switchOwnPool(room, true).then(() => succeeded());
+  if (passkeysOf(chain).length === 0) return switchOwnPool(openPool, true).then(() => succeeded());
   const asked = await askForOpener(engine, rpId, passkeysToAsk(visits, chain));
   if (typeof asked === 'string') return failed(PASSKEY_FAILURES[asked]);
   const { trial, secret } = asked;
@@ -46,7 +46,7 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
     trials.forget(credential);
   else trials.note(trial);
   await visits.takeOpeners(chain);
-  await switchOwnPool(await room.current(), true);
+  await switchOwnPool(await openPool.current(), true);
   return secret
     ? openWith(visits, { passkey: { credential, secret } })
     : failed('RESTORE_NO_SECRET');

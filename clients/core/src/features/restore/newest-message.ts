@@ -13,10 +13,10 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { Box, endOf, type Part } from '../../mailbox/box.ts';
 import { recordsIn } from '../../mailbox/fetch-records.ts';
-import { KeyReader, type KeyRoom } from '../../mailbox/key-reader.ts';
+import { KeyReader, type PoolForKeys } from '../../mailbox/key-reader.ts';
 import { StreamIndex } from '../../mailbox/stream-index.ts';
 import { Members } from '../../pool/members/members.ts';
-import type { ListedPool } from '../../pool/room.ts';
+import type { ListedPool } from '../../pool/open-pool.ts';
 import { isSigned } from '../../records/logs/is-signed.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
@@ -37,9 +37,9 @@ export async function readNewestMessage(
   const chain = chains.pool(ref);
   if (chain === undefined) return undefined;
   const members = new Members(chains, newestState(chain));
-  const room = { id, ref, members, scope, personKeys, self: account, deps: engine };
-  const box = new Box(mailbox, room, () => {}, ['key', 'records']);
-  const records = (await readEnds(room, box)).flatMap((wire) => {
+  const openPool = { id, ref, members, scope, personKeys, self: account, deps: engine };
+  const box = new Box(mailbox, openPool, () => {}, ['key', 'records']);
+  const records = (await readEnds(openPool, box)).flatMap((wire) => {
     const signed = decodeAnyRecord(wire.record);
     return signed.ok ? [{ ...signed.value, wire }] : [];
   });
@@ -73,7 +73,7 @@ export async function readNewestMessage(
 }
 
 /** The last records of the logs that were written to last. Their request also asks for the keys, which spares a round trip. */
-async function readEnds(room: KeyRoom, box: Box): Promise<readonly WireRecord[]> {
+async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireRecord[]> {
   await box.look();
   const ends = box
     .ofKind('records')
@@ -85,7 +85,7 @@ async function readEnds(room: KeyRoom, box: Box): Promise<readonly WireRecord[]>
     });
   if (ends.length === 0) return [];
   await box.readAhead(NOTHING_STORED, ends);
-  const keys = new KeyReader({ room, box });
+  const keys = new KeyReader({ openPool, box });
   const index = new StreamIndex(box, keys);
   await keys.read();
   await index.update();

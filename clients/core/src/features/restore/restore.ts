@@ -4,9 +4,9 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isJustMade, passkeysOf } from '../../identity/chains/placeholder.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
 import { ORDER_SECTION } from '../../pool/pool-values.ts';
-import type { Room } from '../../pool/room.ts';
 import { isStanding } from '../../pool/standing-records.ts';
 import { restoreWithPaperKey, setRestorable, switchOwnPool } from './actions.ts';
 import type { RestoreView, restore } from './api.ts';
@@ -28,9 +28,9 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
     load: async () => {
       await Promise.all([visits.rings.load(), visits.trials.load()]);
     },
-    pool: (room, summary) => {
-      if (summary?.isUnopened) visits.list.onFirstOpening(room);
-      return { ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) };
+    pool: (openPool, summary) => {
+      if (summary?.isUnopened) visits.list.onFirstOpening(openPool);
+      return { ...inPool(visits, openPool), ...(openPool.isOwn && inOwnPool(visits)) };
     },
     me: () => {
       const chain = engine.chains.user(user);
@@ -47,13 +47,13 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
     },
     onPoolsRead: () => visits.list.onPoolsRead(),
     onNewDevice: (secrets) => {
-      const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
-      if (room === undefined || chain === undefined) return;
+      const [openPool, chain] = [visits.ownPool, engine.chains.user(user)];
+      if (openPool === undefined || chain === undefined) return;
       if (!isJustMade(chain)) return visits.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
       const work = [
         visits.rings.add(chain, { openers: secrets.firstOpeners }),
-        switchOwnPool(room, true),
+        switchOwnPool(openPool, true),
       ];
       logOf(engine.platform, 'restore').spawn(
         Promise.all(work),
@@ -70,16 +70,16 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
       visits.list.onValuesChanged();
       // The order is changed only by a visit, which also saves it.
       if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !visits.isWorking) return;
-      if (visits.ownRoom?.isHidden) return void visits.task.run();
+      if (visits.ownPool?.isHidden) return void visits.task.run();
       visits.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);
     },
   };
 }
 
-function inPool(visits: Visits, room: Room): PoolPart {
+function inPool(visits: Visits, openPool: OpenPool): PoolPart {
   const mark = (delayMs: number) => {
-    if (room.isPassive) return;
-    visits.due.add(room);
+    if (openPool.isPassive) return;
+    visits.due.add(openPool);
     if (visits.isWorking) visits.task.runAfter(delayMs);
   };
   return {
@@ -88,8 +88,8 @@ function inPool(visits: Visits, room: Room): PoolPart {
     ],
     onActive: () => mark(0),
     onMembersChanged: () => mark(0),
-    hasWork: () => visits.due.has(room) && visits.isWorking && visits.state !== 'failed',
-    stop: () => visits.onClosed(room),
+    hasWork: () => visits.due.has(openPool) && visits.isWorking && visits.state !== 'failed',
+    stop: () => visits.onClosed(openPool),
   };
 }
 

@@ -18,7 +18,7 @@ import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import type { Box, Item, Stream } from '../../mailbox/box.ts';
 import { decoded } from '../../mailbox/forms.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { pairsShape, type Ring, type Row, ringInfo, ringShape, rowShape } from './forms.ts';
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
@@ -34,7 +34,7 @@ import {
 
 /** One pass over the backup of the own pool. */
 export interface Visit {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly box: Box;
   readonly chain: UserChain;
   /** What the person has just shown to open the rings. */
@@ -188,11 +188,11 @@ export class Rings {
       ...(visit.secrets && { isRestoring: 1 }),
     });
     if (this.#row.pairs.length < PAIRS_MAX) this.#merged.add(toHex(stream.name));
-    this.hasOpened ||= !equalBytes(statement.device, visit.room.self.device);
+    this.hasOpened ||= !equalBytes(statement.device, visit.openPool.self.device);
     return [];
   }
 
-  async #openSlot({ room, secrets = {} }: Visit, ring: Ring): Promise<Bytes | undefined> {
+  async #openSlot({ openPool, secrets = {} }: Visit, ring: Ring): Promise<Bytes | undefined> {
     const { crypto, keys, store } = this.#engine.platform;
     const slots = new Map(ring.slots.map(([id, sealed]) => [toHex(id), sealed]));
     const slotOf = (point: Bytes | undefined) => point && slots.get(toHex(pointId(point)));
@@ -203,7 +203,7 @@ export class Rings {
       const priv = pair && slot && (await crypto.open?.(pair, slot, this.#info));
       if (priv !== undefined) return priv;
     }
-    for (const holder of [room.self, await loadRetiredKeys(store)]) {
+    for (const holder of [openPool.self, await loadRetiredKeys(store)]) {
       const slot = holder && slotOf((await keys.load(holder.keys))?.ecdh);
       if (holder && slot) return keys.open(holder.keys, slot, this.#info);
     }
@@ -211,10 +211,10 @@ export class Rings {
   }
 
   /** The points to which this device would seal its ring, and that ring's name. */
-  #plan({ room, chain }: Visit) {
+  #plan({ openPool, chain }: Visit) {
     const openers = this.openers(chain);
     const holders = [
-      ...newestState(chain).devices.map(({ id }) => room.device(toHex(id))?.ecdh),
+      ...newestState(chain).devices.map(({ id }) => openPool.device(toHex(id))?.ecdh),
       ...openers.map(({ point }) => point),
       paperPoint(chain),
     ].filter((it) => it !== undefined);
@@ -229,7 +229,7 @@ export class Rings {
 
   /** Resolves with the streams that are not needed any more. */
   async write(visit: Visit): Promise<readonly Stream[]> {
-    const [{ crypto }, { box, chain, room }] = [this.#engine.platform, visit];
+    const [{ crypto }, { box, chain, openPool }] = [this.#engine.platform, visit];
     const head = headOf(newestState(chain));
     const pair = this.pair(chain) ?? (await crypto.createInviteKey());
     if (this.pair(chain) === undefined)
@@ -253,7 +253,7 @@ export class Rings {
         openers,
       });
       const statement = encodeCbor({
-        ...{ v: 1, user: chain.ref[1], device: room.self.device, head, point: pair.pub },
+        ...{ v: 1, user: chain.ref[1], device: openPool.self.device, head, point: pair.pub },
         since: this.#row.own?.since,
         ring: taggedHash('person', ring),
       });

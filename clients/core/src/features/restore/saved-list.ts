@@ -15,8 +15,8 @@ import { FIRST_FILL_MS } from '../../engine/limits.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
-import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -32,7 +32,7 @@ export class SavedList {
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
   /** The rooms that are open for the first time, each with whether it has just opened. */
-  readonly #firstRooms = new WeakMap<Room, boolean>();
+  readonly #firstPools = new WeakMap<OpenPool, boolean>();
   readonly #newest = new Map<Id, NewestMessage>();
   #rows: readonly AwaitedPool[] | undefined;
 
@@ -89,10 +89,10 @@ export class SavedList {
     if (!this.#signIn.scope.isClosed) this.#engine.sleep.deferUnopened(false);
   }
 
-  onFirstOpening(room: Room): void {
-    this.#firstRooms.set(room, true);
-    room.scope.after(FIRST_FILL_MS, () => {
-      this.#firstRooms.set(room, false);
+  onFirstOpening(openPool: OpenPool): void {
+    this.#firstPools.set(openPool, true);
+    openPool.scope.after(FIRST_FILL_MS, () => {
+      this.#firstPools.set(openPool, false);
       this.#engine.changed();
     });
   }
@@ -105,11 +105,11 @@ export class SavedList {
   }
 
   #isAwaited(id: Id): boolean {
-    const [pool, room] = [this.#engine.pools.get(id), this.#engine.rooms.get(id)];
-    if (room === undefined) return pool ? pool.summary?.isUnopened === true : this.lacksPools;
-    const isYoung = this.#firstRooms.get(room);
-    if (isYoung === undefined || !(isYoung || hasUnreadBox(room))) return false;
-    return room.isMember && !room.view().entries.some(isTextOrFile);
+    const [pool, openPool] = [this.#engine.pools.get(id), this.#engine.openPools.get(id)];
+    if (openPool === undefined) return pool ? pool.summary?.isUnopened === true : this.lacksPools;
+    const isYoung = this.#firstPools.get(openPool);
+    if (isYoung === undefined || !(isYoung || hasUnreadBox(openPool))) return false;
+    return openPool.isMember && !openPool.view().entries.some(isTextOrFile);
   }
 
   #read(): readonly AwaitedPool[] {

@@ -16,7 +16,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { UserChain } from '../../identity/chains/held-chain.ts';
 import type { Box, Stream } from '../../mailbox/box.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { NotifyClient } from '../notifications/notify-client.ts';
 import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
@@ -55,20 +55,20 @@ export class SavedPushes {
   }
 
   /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
-  async wakeMembers({ chain, box }: Visit, rooms: readonly Room[]): Promise<void> {
-    const prepared = rooms.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
+  async wakeMembers({ chain, box }: Visit, openPools: readonly OpenPool[]): Promise<void> {
+    const prepared = openPools.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
     // The list of a pool's online devices names this one too.
     if (prepared.some(({ deps, id, deviceId }) => !deps.mesh.isOnline(id, deviceId)))
       await new Promise<void>((resolve) =>
         this.#engine.platform.clock.after(ONLINE_LIST_WAIT_MS, resolve),
       );
-    for (const room of prepared) {
-      if (!hasHeardNobody(room) || isAnybodyOnline(room)) continue;
-      const streams = this.#streams('newDevice', room.ref);
-      const pushes = await this.read(chain, 'newDevice', room.ref);
+    for (const openPool of prepared) {
+      if (!hasHeardNobody(openPool) || isAnybodyOnline(openPool)) continue;
+      const streams = this.#streams('newDevice', openPool.ref);
+      const pushes = await this.read(chain, 'newDevice', openPool.ref);
       const keys = await this.#client.serverKeys();
       const isTaken =
-        pushes.length === 0 || (keys && (await this.#client.post(room.ref, { pushes }, keys)));
+        pushes.length === 0 || (keys && (await this.#client.post(openPool.ref, { pushes }, keys)));
       if (isTaken) await box.dropStreams(streams);
       else
         logOf(this.#engine.platform, 'restore').warn(
@@ -79,17 +79,23 @@ export class SavedPushes {
   }
 
   /** Resolves with the streams that are not needed any more. */
-  async write(visit: Visit, pair: KeyPair, rooms: readonly Room[]): Promise<readonly Stream[]> {
+  async write(
+    visit: Visit,
+    pair: KeyPair,
+    openPools: readonly OpenPool[],
+  ): Promise<readonly Stream[]> {
     const unneeded: Stream[] = [];
-    for (const room of rooms) {
-      if (room.isOwn || room.scope.isClosed || !room.view().mailbox?.isOn) continue;
+    for (const openPool of openPools) {
+      if (openPool.isOwn || openPool.scope.isClosed || !openPool.view().mailbox?.isOn) continue;
       for (const says of SAYINGS) {
-        const plan = planPushes(room, says, this.#shareOf(room));
+        const plan = planPushes(openPool, says, this.#shareOf(openPool));
         if (plan === undefined) continue;
         const digest = taggedMac('person', pair.priv, ...plan.basis).subarray(0, SHORT_ID_BYTES);
-        const name = concatBytes(PREFIXES[says], digest, room.ref[1]);
+        const name = concatBytes(PREFIXES[says], digest, openPool.ref[1]);
         if (!visit.box.own('values', name)) await this.#put(visit, name, await plan.make());
-        unneeded.push(...this.#streams(says, room.ref).filter((it) => !equalBytes(it.name, name)));
+        unneeded.push(
+          ...this.#streams(says, openPool.ref).filter((it) => !equalBytes(it.name, name)),
+        );
       }
     }
     return unneeded;
@@ -99,18 +105,18 @@ export class SavedPushes {
     return SAYINGS.flatMap((says) => this.#streams(says));
   }
 
-  async #put({ box, room }: Visit, name: Bytes, pushes: readonly Push[]): Promise<void> {
-    const encoded = encodeCbor({ v: 1, device: room.self.device, pushes });
+  async #put({ box, openPool }: Visit, name: Bytes, pushes: readonly Push[]): Promise<void> {
+    const encoded = encodeCbor({ v: 1, device: openPool.self.device, pushes });
     const data = encodeCbor([encoded, await this.#engine.sign(signInput('personvalues', encoded))]);
     await box.put([{ kind: 'values', name, from: 0, to: 1, data }]);
   }
 
-  #shareOf(room: Room): number {
+  #shareOf(openPool: OpenPool): number {
     // The view of a pool that has not opened yet has no members.
-    const membersOf = ({ ref }: Pick<Room, 'ref'>) =>
+    const membersOf = ({ ref }: Pick<OpenPool, 'ref'>) =>
       this.#engine.chains.pool(ref)?.states.at(-1)?.members.length ?? 0;
     const all = [...this.#engine.pools.values()].reduce((sum, it) => sum + membersOf(it), 0);
-    return Math.min(POOL_PUSHES_MAX, Math.floor((ALL_PUSHES_MAX * membersOf(room)) / all));
+    return Math.min(POOL_PUSHES_MAX, Math.floor((ALL_PUSHES_MAX * membersOf(openPool)) / all));
   }
 
   #streams(says: Saying, pool?: Ref): readonly Stream[] {
@@ -121,8 +127,9 @@ export class SavedPushes {
   }
 }
 
-function isAnybodyOnline(room: Room): boolean {
-  const isOnline = (id: string) => room.deps.mesh.isOnline(room.id, id) && !room.away.has(id);
-  const devices = room.view().members.flatMap((it) => it.devices);
+function isAnybodyOnline(openPool: OpenPool): boolean {
+  const isOnline = (id: string) =>
+    openPool.deps.mesh.isOnline(openPool.id, id) && !openPool.away.has(id);
+  const devices = openPool.view().members.flatMap((it) => it.devices);
   return devices.some(({ isThis, deviceId }) => !isThis && isOnline(deviceId));
 }

@@ -27,7 +27,7 @@ import { Section } from '../../identity/values/section.ts';
 import type { Item, Stream } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { standingRecords } from '../../pool/standing-records.ts';
 import type { Saved } from './forms.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
@@ -57,20 +57,20 @@ export class SavedValues {
   }
 
   /** Merges the sections, and the records of these rooms. */
-  async read(visit: Visit, rings: Rings, rooms: readonly Room[]): Promise<void> {
+  async read(visit: Visit, rings: Rings, openPools: readonly OpenPool[]): Promise<void> {
     const [{ box }, pair] = [visit, rings.pair(visit.chain)];
-    const wanted = pair && (await this.#wanted(pair, rooms));
+    const wanted = pair && (await this.#wanted(pair, openPools));
     const listed = visit.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
-    const unread = streamsOf(visit, rooms).filter(
+    const unread = streamsOf(visit, openPools).filter(
       (it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name),
     );
     const read: (readonly [Stream, Item])[] = [];
     for await (const [stream, [item]] of box.readAll(unread)) if (item) read.push([stream, item]);
     await Promise.all(
       read.map(async ([stream, item]) => {
-        const room = rooms.find(({ id }) => id === poolOf(stream));
-        if (await this.#merge(visit, rings, item, room)) this.#merged.add(toHex(stream.name));
+        const openPool = openPools.find(({ id }) => id === poolOf(stream));
+        if (await this.#merge(visit, rings, item, openPool)) this.#merged.add(toHex(stream.name));
       }),
     );
   }
@@ -79,13 +79,13 @@ export class SavedValues {
     { chain }: Visit,
     { isRestoring }: Rings,
     item: Item,
-    room: Room | undefined,
+    openPool: OpenPool | undefined,
   ): Promise<boolean> {
     const opened = await this.#cipherOf(item.name)?.open(item, item.data);
     const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', opened);
-    if (saved === undefined || room?.scope.isClosed) return false;
-    if (room !== undefined)
-      return !(await room.peers.sync.receive(saved.records ?? [])).needsChains;
+    if (saved === undefined || openPool?.scope.isClosed) return false;
+    if (openPool !== undefined)
+      return !(await openPool.peers.sync.receive(saved.records ?? [])).needsChains;
     const [device, [section = '', values = []] = []] = [toHex(saved.device), saved.section];
     const ending = deviceEndings(chain).ended.get(device);
     const { expiry = 0 } = findDevice(newestState(chain), saved.device) ?? {};
@@ -101,15 +101,19 @@ export class SavedValues {
   }
 
   /** Resolves with the streams that are not needed any more. */
-  async write(visit: Visit, pair: KeyPair, rooms: readonly Room[]): Promise<readonly Stream[]> {
+  async write(
+    visit: Visit,
+    pair: KeyPair,
+    openPools: readonly OpenPool[],
+  ): Promise<readonly Stream[]> {
     const { box } = visit;
-    const wanted = await this.#wanted(pair, rooms);
+    const wanted = await this.#wanted(pair, openPools);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
     // The sections go first, in case there is no room for all.
     const due = [...wanted.values()].filter(({ name }) => !this.#merged.has(toHex(name))).reverse();
     const contents = due.map(({ name, content }) => ({
       name,
-      saved: { v: 1, device: visit.room.self.device, ...content() },
+      saved: { v: 1, device: visit.openPool.self.device, ...content() },
     }));
     let [items, bytes]: [Item[], number] = [[], 0];
     for (const [at, { name, saved }] of contents.entries()) {
@@ -121,10 +125,10 @@ export class SavedValues {
       const data = await cipher.seal(place, [encodeCbor([encoded, sig])]);
       items.push({ ...place, data });
       bytes += data.length;
-      const hasRoom =
+      const hasSpace =
         bytes + MAILBOX_ITEM_BYTES_MAX <= MAILBOX_PUT_BYTES_MAX &&
         items.length < MAILBOX_ITEMS_PER_PUT_MAX;
-      if (hasRoom && at + 1 < contents.length) continue;
+      if (hasSpace && at + 1 < contents.length) continue;
       visit.checkSealing();
       await box.put(items);
       for (const item of items) this.#merged.add(toHex(item.name));
@@ -133,22 +137,22 @@ export class SavedValues {
     const isReplaced = ({ name }: Stream) =>
       this.#merged.has(toHex(name)) && !wanted.has(toHex(name));
     const isLeft = (it: Stream) => this.#engine.pools.get(poolOf(it))?.isMember === false;
-    const open = rooms.filter(({ scope }) => !scope.isClosed);
+    const open = openPools.filter(({ scope }) => !scope.isClosed);
     return [...streamsOf(visit, open).filter(isReplaced), ...box.ofKind('values').filter(isLeft)];
   }
 
   /** The sections come last, so that none changes between its name and its content. */
-  async #wanted({ priv, pub }: KeyPair, rooms: readonly Room[]): Promise<Wanted> {
+  async #wanted({ priv, pub }: KeyPair, openPools: readonly OpenPool[]): Promise<Wanted> {
     const [wanted, id]: [Wanted, Bytes] = [new Map(), pointId(pub)];
     const nameOf = (...content: Bytes[]) =>
       concatBytes(
         id,
         taggedMac('person', priv, utf8('name'), ...content).subarray(0, SHORT_ID_BYTES),
       );
-    for (const room of rooms) {
-      if (room.scope.isClosed || !(room.isOwn || room.view().mailbox?.isOn)) continue;
-      const records = fitting(await standingRecords(room), this.#engine.pools.size);
-      const name = concatBytes(nameOf(...records.map(({ record }) => record)), room.ref[1]);
+    for (const openPool of openPools) {
+      if (openPool.scope.isClosed || !(openPool.isOwn || openPool.view().mailbox?.isOn)) continue;
+      const records = fitting(await standingRecords(openPool), this.#engine.pools.size);
+      const name = concatBytes(nameOf(...records.map(({ record }) => record)), openPool.ref[1]);
       wanted.set(toHex(name), { name, content: () => ({ records }) });
     }
     for (const [section, held] of this.#signIn.values.sections) {
@@ -176,8 +180,8 @@ function poolOf({ name }: Stream): string {
 }
 
 /** Those of the sections and of these rooms. */
-function streamsOf({ box }: Visit, rooms: readonly Room[]): readonly Stream[] {
-  const pools = new Set([NO_POOL, ...rooms.map(({ id }) => id)]);
+function streamsOf({ box }: Visit, openPools: readonly OpenPool[]): readonly Stream[] {
+  const pools = new Set([NO_POOL, ...openPools.map(({ id }) => id)]);
   return box.ofKind('values').filter((it) => pools.has(poolOf(it)));
 }
 

@@ -10,7 +10,7 @@ import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';
 import type { MailboxService } from '../../mailbox/service.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RestoreView } from './api.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
@@ -27,7 +27,7 @@ export class Visits {
   readonly service: MailboxService;
   readonly task: Task;
   /** The rooms whose standing records may differ from the saved ones. */
-  readonly due = new Set<Room>();
+  readonly due = new Set<OpenPool>();
   state: RestoreView['state'] = 'checking';
   isRestored = false;
   readonly #engine: FeatureContext;
@@ -68,8 +68,8 @@ export class Visits {
     this.service.scheduler.join(scope, { urgent: [this.task], onServiceChanged });
   }
 
-  get ownRoom(): Room | undefined {
-    return this.#engine.rooms.get(toHex(this.#signIn.account.user[1]));
+  get ownPool(): OpenPool | undefined {
+    return this.#engine.openPools.get(toHex(this.#signIn.account.user[1]));
   }
 
   get isOn(): boolean {
@@ -164,27 +164,28 @@ export class Visits {
   }
 
   async #run(): Promise<void> {
-    const [room, { service }] = [this.ownRoom, this];
+    const [openPool, { service }] = [this.ownPool, this];
     const chain = this.#engine.chains.user(this.#signIn.account.user);
-    if (room === undefined || chain === undefined) return;
+    if (openPool === undefined || chain === undefined) return;
     if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
     if (this.#switch === false) await this.rings.forget('own');
     await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.links;
     const checkSealing = () => {
-      const isSure = this.#mayWrite && !room.isSendingPaused && !new KeyRules(room).mayMissRemoval;
-      if (!isSure || chain.links.length !== length || room.scope.isClosed)
+      const isSure =
+        this.#mayWrite && !openPool.isSendingPaused && !new KeyRules(openPool).mayMissRemoval;
+      if (!isSure || chain.links.length !== length || openPool.scope.isClosed)
         throw new NotNow('later');
     };
-    const rooms = [...this.due].filter(({ isMember }) => isMember);
+    const openPools = [...this.due].filter(({ isMember }) => isMember);
     this.due.clear();
     const isThorough = this.#mayWrite && this.rings.isCheckDue;
     let isSaved = false;
     try {
       isSaved = await this.#visit(
-        { room, chain, box: this.#box, secrets: this.#secrets, checkSealing, isThorough },
-        rooms,
+        { openPool, chain, box: this.#box, secrets: this.#secrets, checkSealing, isThorough },
+        openPools,
       );
       if (isSaved) this.#onSaved();
     } catch (cause) {
@@ -193,7 +194,7 @@ export class Visits {
       this.state = !isPassing && this.#engine.session.online ? 'failed' : 'checking';
       throw cause;
     } finally {
-      for (const it of isSaved ? [] : rooms) {
+      for (const it of isSaved ? [] : openPools) {
         this.due.add(it);
         if (it.scope.isClosed) this.onClosed(it);
       }
@@ -209,8 +210,8 @@ export class Visits {
     this.#missed.clear();
   }
 
-  onClosed(room: Room): void {
-    if (this.due.delete(room) && this.isOn) this.#missed.add(room.id);
+  onClosed(openPool: OpenPool): void {
+    if (this.due.delete(openPool) && this.isOn) this.#missed.add(openPool.id);
   }
 
   get #mayWrite(): boolean {
@@ -224,33 +225,33 @@ export class Visits {
   }
 
   /** Resolves with false if it could only read. */
-  async #visit(visit: Visit, rooms: readonly Room[]): Promise<boolean> {
-    const [{ box, chain }, { rings }, hasAllRooms] = [visit, this, this.service.isUsable];
+  async #visit(visit: Visit, openPools: readonly OpenPool[]): Promise<boolean> {
+    const [{ box, chain }, { rings }, areAllPoolsOpen] = [visit, this, this.service.isUsable];
     if (this.#isStale) {
       this.#isStale = false;
       await box.look();
     }
     await rings.read(visit);
     this.#onRingsRead();
-    await this.#values.read(visit, rings, rooms);
+    await this.#values.read(visit, rings, openPools);
     await rings.forget('isRestoring');
     if (visit.secrets === this.#secrets) this.#forgetSecrets();
     this.isRestored = rings.hasOpened && !rings.isLocked;
-    this.#isNew &&= !hasAllRooms;
+    this.#isNew &&= !areAllPoolsOpen;
     const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
-    if (rings.isLocked) await this.#pushes.wakeMembers(visit, rooms);
+    if (rings.isLocked) await this.#pushes.wakeMembers(visit, openPools);
     if (!this.#mayWrite) return false;
     visit.checkSealing();
-    for (const it of rooms) if (!it.isOwn) await it.values.list(true, it.name);
+    for (const it of openPools) if (!it.isOwn) await it.values.list(true, it.name);
     await this.list.save();
     const replaced = await rings.write(visit);
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
-    const unneeded = [...replaced, ...(await this.#values.write(visit, pair, rooms))];
+    const unneeded = [...replaced, ...(await this.#values.write(visit, pair, openPools))];
     const mayBeLocked = passkeysOf(chain).some(({ id }) => !rings.hasOpener(chain, id));
     unneeded.push(
-      ...(mayBeLocked ? await this.#pushes.write(visit, pair, rooms) : this.#pushes.all),
+      ...(mayBeLocked ? await this.#pushes.write(visit, pair, openPools) : this.#pushes.all),
     );
     await box.dropStreams(unneeded);
     if (visit.isThorough) await rings.noteCheck();

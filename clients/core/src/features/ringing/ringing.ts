@@ -10,7 +10,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message, type NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import { note } from '../../records/logs/record-batch.ts';
@@ -58,8 +58,8 @@ type Rung = Map<Id, readonly number[]>;
 export function start(engine: FeatureContext): PartOf<typeof ringing> {
   const rung: Rung = new Map();
   return {
-    pool: (room) => {
-      const calls = new PoolRinging(engine, room, rung);
+    pool: (openPool) => {
+      const calls = new PoolRinging(engine, openPool, rung);
       return {
         marker: {
           notes: [RING, RING_TIME],
@@ -71,15 +71,15 @@ export function start(engine: FeatureContext): PartOf<typeof ringing> {
         onPublished: () => calls.updateSoon(),
         actions: {
           ring: () => calls.ring(),
-          declineCall: (entryId) => write(room, entryId, 'declined'),
+          declineCall: (entryId) => write(openPool, entryId, 'declined'),
         },
       };
     },
     // The servers' time is known now. With a wrong clock of its own, this device may have mistaken a recent call for an old one.
     onOnline: () => {
-      for (const room of engine.rooms.values())
-        for (const { id, timeMs } of room.entries.newest())
-          if (isRecent(timeMs, engine.session.nowMs())) markAgain(room, id);
+      for (const openPool of engine.openPools.values())
+        for (const { id, timeMs } of openPool.entries.newest())
+          if (isRecent(timeMs, engine.session.nowMs())) markAgain(openPool, id);
     },
   };
 }
@@ -87,18 +87,18 @@ export function start(engine: FeatureContext): PartOf<typeof ringing> {
 class PoolRinging {
   shown: Shown = {};
   readonly #engine: FeatureContext;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #rung: Rung;
   /** By caller. */
   readonly #heard = new Map<Id, Heard>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
 
-  constructor(engine: FeatureContext, room: Room, rung: Rung) {
+  constructor(engine: FeatureContext, openPool: OpenPool, rung: Rung) {
     this.#engine = engine;
-    this.#room = room;
+    this.#openPool = openPool;
     this.#rung = rung;
-    this.#soon = new Soon(room.scope, 0, () => this.#update());
+    this.#soon = new Soon(openPool.scope, 0, () => this.#update());
   }
 
   updateSoon(): void {
@@ -108,11 +108,11 @@ class PoolRinging {
   mark({ entry, origin, notes }: NotedMessage): MessageMarks {
     const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
-    const { members, userId, authors } = this.#room;
+    const { members, userId, authors } = this.#openPool;
     // A newcomer has not missed the calls from before they joined. The time counts too, because first logs that releases up to
     // 0.5.0 wrote may cite an old link. The partner of a chat is called before they join.
     const { poolSeq, ms } = origin.written;
-    const states = this.#engine.chains.pool(this.#room.ref)?.states;
+    const states = this.#engine.chains.pool(this.#openPool.ref)?.states;
     const present = [...members.all()].filter(
       ([user, { entry: it }]) =>
         authors.chatPeople?.includes(user) ||
@@ -135,16 +135,16 @@ class PoolRinging {
 
   /** [RING-2] Whoever joins a call that still rings, as when two people call at once, accepts it instead. */
   async ring(): Acted {
-    const room = this.#room;
-    const { callers = [] } = room.view();
+    const openPool = this.#openPool;
+    const { callers = [] } = openPool.view();
     const called = this.#others().length;
-    const isAlone = callers.length === 1 && callers[0]?.deviceId === room.deviceId;
+    const isAlone = callers.length === 1 && callers[0]?.deviceId === openPool.deviceId;
     const isSmall = called > 0 && called < NOTIFY_ALL_MEMBERS_MAX;
     const isCalled = this.#calls().some(
       ({ entry, ring }) => !entry.mine && ring.untilMs !== undefined,
     );
     if (!isAlone || !isSmall || isCalled) return succeeded();
-    const prepared = await prepareMessage(room, { whisperTo: undefined });
+    const prepared = await prepareMessage(openPool, { whisperTo: undefined });
     if (!prepared.ok) return prepared;
     const sent = await prepared.value({ text: CALL_TEXT }, (of) => [
       note('ring', { v: 1, of, step: 'started' }),
@@ -154,7 +154,7 @@ class PoolRinging {
 
   /** [RING-2] Whom a call is for: the other members, or the partner of a chat whose devices will join by themselves. */
   #others(): readonly Id[] {
-    const { id, members, userId } = this.#room;
+    const { id, members, userId } = this.#openPool;
     const others = [...members.all().keys()].filter((it) => it !== userId);
     if (others.length > 0) return others;
     const chat = this.#engine.view().pools.find((it) => it.id === id)?.chat;
@@ -168,7 +168,7 @@ class PoolRinging {
     const heardMs = this.#engine.platform.clock.nowMs();
     const heard: Heard = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
     this.#heard.set(author.userId, heard);
-    if (before !== undefined) markAgain(this.#room, before.entryId);
+    if (before !== undefined) markAgain(this.#openPool, before.entryId);
     this.#soon.request();
   }
 
@@ -184,21 +184,21 @@ class PoolRinging {
 
   #calls(): { readonly heard: Heard; readonly entry: Message; readonly ring: Ring }[] {
     return [...this.#heard.values()].flatMap((heard) => {
-      const entry = this.#room.entry(heard.entryId);
+      const entry = this.#openPool.entry(heard.entryId);
       return isTextOrFile(entry) && entry.ring ? [{ heard, entry, ring: entry.ring }] : [];
     });
   }
 
   #update(): void {
-    const room = this.#room;
-    const { callers = [] } = room.view();
+    const openPool = this.#openPool;
+    const { callers = [] } = openPool.view();
     for (const { heard, entry, ring } of this.#calls()) {
       // Once the caller has gone, a later call of theirs is another one.
       if (!callers.some(({ deviceId }) => deviceId === entry.deviceId)) {
-        if (heard.caller === 'there' || entry.deviceId === room.deviceId) heard.caller = 'gone';
+        if (heard.caller === 'there' || entry.deviceId === openPool.deviceId) heard.caller = 'gone';
       } else if (heard.caller === 'unknown') heard.caller = 'there';
       if (ring.untilMs !== undefined && this.#untilMs(entry) === undefined)
-        markAgain(room, entry.id);
+        markAgain(openPool, entry.id);
     }
     const calls = this.#calls();
     for (const { heard, ring } of calls) this.#time(heard, ring);
@@ -208,19 +208,19 @@ class PoolRinging {
     const awaited = calls.flatMap(({ heard, entry, ring }) => this.#awaited(heard, entry, ring));
     if (awaited.length > 0) parts.push({ awaitedInCall: awaited });
     const shown = reuseIfEqual<Shown>(this.shown, Object.assign({}, ...parts));
-    if (shown !== this.shown) room.changed();
+    if (shown !== this.shown) openPool.changed();
     this.shown = shown;
     this.#cancelEnd?.();
     const endsMs = calls.flatMap(({ ring }) => ring.untilMs ?? []);
     if (endsMs.length === 0) return;
     const waitMs = Math.min(...endsMs) - this.#engine.session.nowMs();
-    this.#cancelEnd = room.scope.after(Math.ceil(waitMs), this.#soon.request);
+    this.#cancelEnd = openPool.scope.after(Math.ceil(waitMs), this.#soon.request);
   }
 
   /** [RING-6] A ring and its answer can travel through the mailbox, while announcements need a connection. */
   #awaited(heard: Heard, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
-    const { deviceId, userId: me } = this.#room;
-    const { callers = [], members } = this.#room.view();
+    const { deviceId, userId: me } = this.#openPool;
+    const { callers = [], members } = this.#openPool.view();
     const takesPart = entry.mine
       ? entry.deviceId === deviceId && heard.caller === 'there'
       : heard.written.has('accepted');
@@ -246,14 +246,14 @@ class PoolRinging {
 
   /** [RING-5] */
   #time(heard: Heard, ring: Ring): void {
-    const room = this.#room;
+    const openPool = this.#openPool;
     const { talk } = heard;
     if (talk === 'written') return;
-    const { callers = [] } = room.view();
+    const { callers = [] } = openPool.view();
     const { platform } = this.#engine;
     const nowMs = platform.clock.nowMs();
-    const isInCall = callers.some(({ deviceId }) => deviceId === room.deviceId);
-    const talks = isInCall && callers.some(({ userId }) => userId !== room.userId);
+    const isInCall = callers.some(({ deviceId }) => deviceId === openPool.deviceId);
+    const talks = isInCall && callers.some(({ userId }) => userId !== openPool.userId);
     if (talk === undefined) {
       if (talks && ring.state === 'accepted' && heard.caller === 'there')
         heard.talk = { fromMs: nowMs };
@@ -261,19 +261,19 @@ class PoolRinging {
     }
     const { fromMs, untilMs = nowMs } = talk;
     heard.talk = talks ? { fromMs } : isInCall ? { fromMs, untilMs } : 'written';
-    if (isInCall || !room.isMember || room.isSendingPaused) return;
+    if (isInCall || !openPool.isMember || openPool.isSendingPaused) return;
     const seconds = Math.min(CALL_SECONDS_MAX, Math.max(1, Math.round((untilMs - fromMs) / 1000)));
-    const writing = withMessage(room, heard.entryId, async (_entry, of) => {
-      await room.writeSecond('ringTime', { v: 1, of, seconds });
+    const writing = withMessage(openPool, heard.entryId, async (_entry, of) => {
+      await openPool.writeSecond('ringTime', { v: 1, of, seconds });
       return succeeded();
     });
     logOf(platform, 'ringing').spawn(writing, 'The duration of a call was not written.');
   }
 
   #asCaller(heard: Heard, entry: Message, ring: Ring): Shown {
-    const { deviceId, userId } = this.#room;
+    const { deviceId, userId } = this.#openPool;
     if (entry.deviceId !== deviceId) return {};
-    const { callers = [] } = this.#room.view();
+    const { callers = [] } = this.#openPool.view();
     const othersInCall = callers.map((it) => it.userId).filter((id) => id !== userId);
     const isInCall = heard.caller === 'there';
     const scene = { others: this.#others(), othersInCall, isInCall };
@@ -283,15 +283,15 @@ class PoolRinging {
 
   /** [RING-3] */
   #asCalled(heard: Heard, entry: Message, { state }: Ring): Shown {
-    const room = this.#room;
-    const pool = room.view();
+    const openPool = this.#openPool;
+    const pool = openPool.view();
     const { id: entryId, author: caller } = entry;
-    const own = pool.callers?.filter(({ userId }) => userId === room.userId) ?? [];
+    const own = pool.callers?.filter(({ userId }) => userId === openPool.userId) ?? [];
     const isOpen = state === 'ringing' || (state !== 'accepted' && heard.caller === 'there');
-    if (isOpen && own.some(({ deviceId }) => deviceId === room.deviceId))
+    if (isOpen && own.some(({ deviceId }) => deviceId === openPool.deviceId))
       this.#writeOnce(heard, 'accepted');
     if (state === 'accepted') this.#rung.delete(caller.userId);
-    if (state === 'accepted' || state === 'declined') room.unread.markShown([entryId]);
+    if (state === 'accepted' || state === 'declined') openPool.unread.markShown([entryId]);
     if (state !== 'ringing' || own.length > 0 || !this.#isWanted(pool, entry)) return {};
     if (heard.mayRing === undefined) {
       const timesMs = withRing(this.#rung.get(caller.userId) ?? [], this.#engine.session.nowMs());
@@ -304,8 +304,8 @@ class PoolRinging {
   #isWanted(pool: PoolView, entry: Message): boolean {
     const { platform } = this.#engine;
     return (
-      this.#room.isMember &&
-      this.#room.ignored.isNews(entry) &&
+      this.#openPool.isMember &&
+      this.#openPool.ignored.isNews(entry) &&
       pool.members.length <= NOTIFY_ALL_MEMBERS_MAX &&
       levelOf(pool) === 'all' &&
       !isQuietNow(this.#engine.view(), platform.clock.nowMs())
@@ -313,24 +313,25 @@ class PoolRinging {
   }
 
   #writeOnce({ entryId, written }: Heard, step: Step | undefined): void {
-    const room = this.#room;
-    if (step === undefined || written.has(step) || !room.isMember || room.isSendingPaused) return;
+    const openPool = this.#openPool;
+    if (step === undefined || written.has(step) || !openPool.isMember || openPool.isSendingPaused)
+      return;
     written.add(step);
     const log = logOf(this.#engine.platform, 'ringing');
-    log.spawn(write(room, entryId, step), 'A note about a call was not written.');
+    log.spawn(write(openPool, entryId, step), 'A note about a call was not written.');
   }
 }
 
-function write(room: Room, entryId: Id, step: Step): Acted {
-  return withMessage(room, entryId, async (_entry, of) => {
-    await room.writeSecond('ring', { v: 1, of, step });
+function write(openPool: OpenPool, entryId: Id, step: Step): Acted {
+  return withMessage(openPool, entryId, async (_entry, of) => {
+    await openPool.writeSecond('ring', { v: 1, of, step });
     return succeeded();
   });
 }
 
 /** The mark of a call depends on the time and on who is in the call, and no note says that those have changed. */
-function markAgain(room: Room, entryId: Id): void {
+function markAgain(openPool: OpenPool, entryId: Id): void {
   const [logKey, seq] = recordPlace(entryId);
-  room.entries.marks.outdateRange(logKey, [seq, seq + 1], 'all');
-  room.changed();
+  openPool.entries.marks.outdateRange(logKey, [seq, seq + 1], 'all');
+  openPool.changed();
 }

@@ -2,7 +2,7 @@
 
 import { countBefore } from '../../base/sorted-index.ts';
 import type { TimeSpan } from '../../pool/entries/earlier-entries.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -10,8 +10,8 @@ import type { JumpTarget } from './api.ts';
 import { ENTRIES_PER_JUMP } from './limits.ts';
 import type { SearchIndex } from './search-index.ts';
 
-type JumpRoom = Pick<
-  Room,
+type PoolForJump = Pick<
+  OpenPool,
   'entries' | 'entry' | 'logs' | 'message' | 'unread' | 'view' | 'keeping'
 >;
 
@@ -25,32 +25,36 @@ export interface JumpDeps {
 
 /** Resolves with the entry, or the first one from that time on. */
 export async function jump(
-  room: JumpRoom,
+  openPool: PoolForJump,
   to: JumpTarget,
   deps: JumpDeps,
 ): Promise<Id | undefined> {
-  const entry = await entryOf(room, to);
+  const entry = await entryOf(openPool, to);
   const wanted = entry?.id;
   const timeMs = 'timeMs' in to ? to.timeMs : entry?.timeMs;
   if (timeMs === undefined) return undefined;
-  const { window } = room.entries;
+  const { window } = openPool.entries;
   const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
   // A page that opens where it was left mostly wants one of the newest entries, and those need no index.
   if (!isInView() && wanted !== undefined && !deps.hasIndex()) await window.filled;
-  if (!isInView() && !deps.isReplaced()) await showAround(room, deps.index(), timeMs);
-  const { earlier, entries } = room.view();
+  if (!isInView() && !deps.isReplaced()) await showAround(openPool, deps.index(), timeMs);
+  const { earlier, entries } = openPool.view();
   const isWanted = (it: Entry) => (wanted ? it.id === wanted : it.timeMs >= timeMs);
   return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;
 }
 
-async function entryOf(room: JumpRoom, to: JumpTarget): Promise<Entry | undefined> {
-  const entryAt = async (id: Id) => room.entry(id) ?? (await room.message(id)).entry;
-  if ('firstUnread' in to) return room.unread.first(entryAt);
+async function entryOf(openPool: PoolForJump, to: JumpTarget): Promise<Entry | undefined> {
+  const entryAt = async (id: Id) => openPool.entry(id) ?? (await openPool.message(id)).entry;
+  if ('firstUnread' in to) return openPool.unread.first(entryAt);
   return 'entryId' in to ? entryAt(to.entryId) : undefined;
 }
 
-async function showAround(room: JumpRoom, index: SearchIndex, timeMs: number): Promise<void> {
-  const { entries, keeping } = room;
+async function showAround(
+  openPool: PoolForJump,
+  index: SearchIndex,
+  timeMs: number,
+): Promise<void> {
+  const { entries, keeping } = openPool;
   const { window, marks } = entries;
   do await index.read(1, keeping.deletedBeforeMs);
   while (index.progress.read < index.progress.stored && !window.isClosed);
@@ -58,7 +62,7 @@ async function showAround(room: JumpRoom, index: SearchIndex, timeMs: number): P
   const all = index.candidates().filter((it) => it.about === '' && it.timeMs >= startMs);
   const { span, messages } = spanAround(all, timeMs);
   await window.earlier.show(span, async () => {
-    await room.logs.reader.showAt(messages.map(({ logKey, seq }) => [logKey, seq]));
+    await openPool.logs.reader.showAt(messages.map(({ logKey, seq }) => [logKey, seq]));
     const ids = messages.map(({ logKey, seq }) => entryId(logKey, seq));
     await index.readNotes(ids.flatMap((id) => marks.idsWithUnreadNotes(id)));
   });

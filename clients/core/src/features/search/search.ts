@@ -6,7 +6,7 @@ import { foldText } from '../../base/text/fold-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
@@ -44,17 +44,20 @@ export function start(engine: FeatureContext): PartOf<typeof search> {
       possibleIds: async (ids) =>
         succeeded(await Promise.all(ids.map((id) => possibleIds(engine, id)))),
     },
-    pool: (room) => ({ actions: { showFrom: (from) => finder.showFrom(room, from) } }),
+    pool: (openPool) => ({ actions: { showFrom: (from) => finder.showFrom(openPool, from) } }),
     stop: () => finder.stop(),
   };
 }
 
-async function possibleIds({ pools, rooms, sleep }: FeatureContext, id: Id): Promise<PossibleIds> {
-  const room = pools.get(id)?.isMember
-    ? await sleep.whileOpen([id], () => rooms.get(id))
+async function possibleIds(
+  { pools, openPools, sleep }: FeatureContext,
+  id: Id,
+): Promise<PossibleIds> {
+  const openPool = pools.get(id)?.isMember
+    ? await sleep.whileOpen([id], () => openPools.get(id))
     : undefined;
-  if (room === undefined) return { runs: [], others: [] };
-  const { logs } = room;
+  if (openPool === undefined) return { runs: [], others: [] };
+  const { logs } = openPool;
   const beyondGaps = [
     ...logs.logsWithLoose().flatMap((key) => logs.looseOf(key)),
     ...logs.early.all(),
@@ -69,12 +72,12 @@ async function possibleIds({ pools, rooms, sleep }: FeatureContext, id: Id): Pro
 }
 
 class Search {
-  readonly #engine: Pick<FeatureContext, 'rooms' | 'pools' | 'sleep' | 'platform'>;
-  #indexes = new WeakMap<Room, SearchIndex>();
-  readonly #newestJump = new WeakMap<Room, JumpTarget>();
+  readonly #engine: Pick<FeatureContext, 'openPools' | 'pools' | 'sleep' | 'platform'>;
+  #indexes = new WeakMap<OpenPool, SearchIndex>();
+  readonly #newestJump = new WeakMap<OpenPool, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
-  constructor(engine: Pick<FeatureContext, 'rooms' | 'pools' | 'sleep' | 'platform'>) {
+  constructor(engine: Pick<FeatureContext, 'openPools' | 'pools' | 'sleep' | 'platform'>) {
     this.#engine = engine;
   }
 
@@ -84,20 +87,23 @@ class Search {
     this.#indexes = new WeakMap();
   }
 
-  #indexOf(room: Room): SearchIndex {
+  #indexOf(openPool: OpenPool): SearchIndex {
     this.#cancelDrop?.();
     this.#cancelDrop = this.#engine.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
-    const index = this.#indexes.get(room) ?? new SearchIndex(room.logs);
-    this.#indexes.set(room, index);
+    const index = this.#indexes.get(openPool) ?? new SearchIndex(openPool.logs);
+    this.#indexes.set(openPool, index);
     return index;
   }
 
-  async showFrom(room: Room, to: JumpTarget): Promise<ActionResult<{ readonly entryId?: Id }>> {
-    this.#newestJump.set(room, to);
-    const entryId = await jump(room, to, {
-      hasIndex: () => this.#indexes.has(room),
-      index: () => this.#indexOf(room),
-      isReplaced: () => this.#newestJump.get(room) !== to,
+  async showFrom(
+    openPool: OpenPool,
+    to: JumpTarget,
+  ): Promise<ActionResult<{ readonly entryId?: Id }>> {
+    this.#newestJump.set(openPool, to);
+    const entryId = await jump(openPool, to, {
+      hasIndex: () => this.#indexes.has(openPool),
+      index: () => this.#indexOf(openPool),
+      isReplaced: () => this.#newestJump.get(openPool) !== to,
     });
     return succeeded(entryId === undefined ? {} : { entryId });
   }
@@ -109,31 +115,31 @@ class Search {
       ({ id, isMember }) => isMember && id === (query.poolId ?? id),
     );
     const next = searched.filter((it) => it.summary).slice(0, SEARCH_WAKES_MAX);
-    const rooms = await sleep.whileOpen(
+    const openPools = await sleep.whileOpen(
       next.map(({ id }) => id),
-      () => searched.flatMap(({ id }) => this.#engine.rooms.get(id) ?? []),
+      () => searched.flatMap(({ id }) => this.#engine.openPools.get(id) ?? []),
     );
-    for (const { id } of rooms) sleep.keepOpen(id, SEARCH_KEEPS_OPEN_MS);
+    for (const { id } of openPools) sleep.keepOpen(id, SEARCH_KEEPS_OPEN_MS);
     const hits: SearchHit[] = [];
     let [read, stored, left] = [0, 0, 1];
-    for (const room of rooms) {
-      const index = this.#indexOf(room);
-      const { deletedBeforeMs } = room.keeping;
+    for (const openPool of openPools) {
+      const index = this.#indexOf(openPool);
+      const { deletedBeforeMs } = openPool.keeping;
       if (query.kind !== 'file' && query.entryIds === undefined) {
         left = await index.read(left, deletedBeforeMs);
         read += index.progress.read;
         stored += index.progress.stored;
       }
       const sinceMs = Math.max(filter.sinceMs, deletedBeforeMs);
-      for (const entry of await findIn(room, index, { ...filter, sinceMs })) {
-        hits.push({ poolId: room.id, entry });
+      for (const entry of await findIn(openPool, index, { ...filter, sinceMs })) {
+        hits.push({ poolId: openPool.id, entry });
       }
     }
     const seqOf = ({ entry }: SearchHit) => recordPlace(entry.id)[1];
     hits.sort((a, b) => b.entry.timeMs - a.entry.timeMs || seqOf(b) - seqOf(a));
     const { limit } = filter;
     const progress =
-      (stored === 0 ? 1 : read / stored) * ((rooms.length + 1) / (searched.length + 1));
+      (stored === 0 ? 1 : read / stored) * ((openPools.length + 1) / (searched.length + 1));
     return { hits: hits.slice(0, limit), hasMore: hits.length > limit, progress };
   }
 }
@@ -147,9 +153,13 @@ function filterOf(query: SearchQuery): Filter {
 }
 
 /** Returns more hits than the limit if there are more, so that the caller can tell. */
-async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<readonly Message[]> {
-  const entries = await (filter.entryIds ? room.allEntries() : room.allFiles());
-  const { ignored } = room.view();
+async function findIn(
+  openPool: OpenPool,
+  index: SearchIndex,
+  filter: Filter,
+): Promise<readonly Message[]> {
+  const entries = await (filter.entryIds ? openPool.allEntries() : openPool.allFiles());
+  const { ignored } = openPool.view();
   const isHit = (entry: Message) =>
     matches(entry, filter) &&
     !entry.isChatInvite &&
@@ -161,7 +171,7 @@ async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<r
     return (await stored.at(ids, stored.readNotes)).filter(isTextOrFile).filter(isHit);
   }
   const found = new Map<string, Message>();
-  for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), room, filter)) {
+  for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), openPool, filter)) {
     const texts = page.filter(({ about }) => about === '');
     const edited = page.flatMap(({ about }) => (about === '' ? [] : [about]));
     const read = await Promise.all([
@@ -186,7 +196,7 @@ async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<r
 /** The records that may match, in pages of one more than the limit. Most searches need the first page only. */
 function* pagesOf(
   candidates: readonly Summary[],
-  { authors }: Room,
+  { authors }: OpenPool,
   filter: Filter,
 ): Iterable<readonly Summary[]> {
   const page: Summary[] = [];

@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
 import { Soon } from '../../base/soon.ts';
 import type { ToldChange } from '../../pool/entries/setting-lines.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -22,15 +22,18 @@ type Step = FolderStep & Omit<ToldChange, 'setting' | 'wasStored'>;
 
 const GATHER_MS = 100;
 
-export function showLines(room: Room, stepIn: (record: HeldRecord) => FolderStep | undefined) {
-  const { members, deps, authors } = room;
+export function showLines(
+  openPool: OpenPool,
+  stepIn: (record: HeldRecord) => FolderStep | undefined,
+) {
+  const { members, deps, authors } = openPool;
   const arrived = new WeakSet<Step>();
   const isInUse = (device: string) => !!members.deviceInUse(device, deps.session.nowMs());
-  const showing = new Soon(room.scope, GATHER_MS, () => {
+  const showing = new Soon(openPool.scope, GATHER_MS, () => {
     const all = steps.all().toSorted((a, b) => compareKeys(a.key, b.key));
     const byFolder = [...Map.groupBy(all, ({ id }) => id).values()];
     const turns = byFolder.flatMap((ofFolder) => turnsIn(ofFolder, isInUse));
-    room.entries.settingLines.showFolders(
+    openPool.entries.settingLines.showFolders(
       turns.map(([step, value]) => ({
         ...step,
         setting: { key: 'folder', value, folder: step.definition.name },
@@ -38,7 +41,7 @@ export function showLines(room: Room, stepIn: (record: HeldRecord) => FolderStep
       })),
     );
   });
-  const steps: NewestRecords<Step> = room.newestRecords({
+  const steps: NewestRecords<Step> = openPool.newestRecords({
     read: (record) => {
       const step = stepIn(record);
       const author = step && authors.authorOf(record);

@@ -5,7 +5,7 @@ import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
 import { type Failure, succeeded } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { refusalIfSilenced } from '../../pool/write-message.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -59,7 +59,7 @@ interface Kept {
 }
 
 export class FolderRecords {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #told: NewestRecords<Told>;
   /** By folder and user, because only the definition says whose word counts, and it may come later. */
   readonly #kept: NewestRecords<Kept>;
@@ -68,36 +68,39 @@ export class FolderRecords {
   readonly #onceBackedUp: NewestRecords<true>;
   #view: Partial<PoolView> = {};
 
-  constructor(room: Room, changed: () => void) {
-    this.#room = room;
-    this.#told = room.newestRecords({ read: (record) => this.#readTold(record), changed });
-    this.#kept = room.newestRecords({ read: (record) => this.#readKept(record), changed });
-    this.#backedUp = room.newestRecords({ read: (record) => this.#readBackedUp(record), changed });
-    this.#onceBackedUp = room.newestRecords({
+  constructor(openPool: OpenPool, changed: () => void) {
+    this.#openPool = openPool;
+    this.#told = openPool.newestRecords({ read: (record) => this.#readTold(record), changed });
+    this.#kept = openPool.newestRecords({ read: (record) => this.#readKept(record), changed });
+    this.#backedUp = openPool.newestRecords({
+      read: (record) => this.#readBackedUp(record),
+      changed,
+    });
+    this.#onceBackedUp = openPool.newestRecords({
       read: (record) => {
         const [, word] = this.#readBackedUp(record) ?? [];
         return word?.isOn ? [word.id, true] : undefined;
       },
       changed,
     });
-    showLines(room, (record) => this.#readStep(record));
+    showLines(openPool, (record) => this.#readStep(record));
   }
 
   /** [CHAT-7] False in a pool that is or was this person's private chat, because later members would get the records. */
   get mayWrite(): boolean {
-    const { authors, userId, isMember, isSendingPaused } = this.#room;
+    const { authors, userId, isMember, isSendingPaused } = this.#openPool;
     const isChat = authors.chatPeople !== undefined || authors.openedChat?.people.includes(userId);
     return isMember && !isSendingPaused && !isChat;
   }
 
   /** [CON-13] A new folder would show its name to everybody. */
   refusalToStart(): Failure | undefined {
-    return refusalIfSilenced(this.#room);
+    return refusalIfSilenced(this.#openPool);
   }
 
   /** The folders that some device in use or the backup keeps, by id. */
   folders(): ReadonlyMap<string, RecordedFolder> {
-    const { members, deps, ignored, authors } = this.#room;
+    const { members, deps, ignored, authors } = this.#openPool;
     const folders = new Map<string, RecordedFolder>();
     const newest = new Map<string, Told>();
     // A device's word replaces what it said with its former keys.
@@ -128,11 +131,11 @@ export class FolderRecords {
 
   /** The names of the folders that only this device (hex) and silent ones keep, unless it has reported that the backup has all of them. */
   async onlyOn(device: string): Promise<readonly string[]> {
-    await this.#room.allEntries();
-    const newest = this.#room.members.newestId(device);
+    await this.#openPool.allEntries();
+    const newest = this.#openPool.members.newestId(device);
     return [...this.folders()].flatMap(([id, { definition, computers }]) => {
       const [only, other] = computers.filter(
-        (it) => it.device === newest || this.#room.entries.holders.counted(it.device),
+        (it) => it.device === newest || this.#openPool.entries.holders.counted(it.device),
       );
       const isSafe = this.isBackedUp(id) && only?.isAllBackedUp;
       return only?.device === newest && other === undefined && !isSafe ? definition.name : [];
@@ -146,7 +149,7 @@ export class FolderRecords {
     isAllBackedUp = false,
   ): Promise<void> {
     const body = { v: 1, definition, ...(copy && { copy }) } as const;
-    await this.#room.writeSecond('folder', { ...body, ...(isAllBackedUp && { backedUp: 1 }) });
+    await this.#openPool.writeSecond('folder', { ...body, ...(isAllBackedUp && { backedUp: 1 }) });
   }
 
   /** Whether the newest word of a writer lets always-on devices keep the folder. */
@@ -156,7 +159,7 @@ export class FolderRecords {
   }
 
   async setKept(id: string, isOn: boolean): Promise<void> {
-    await this.#room.writeSecond('folderKept', { v: 1, folder: bytesOf(id), on: isOn ? 1 : 0 });
+    await this.#openPool.writeSecond('folderKept', { v: 1, folder: bytesOf(id), on: isOn ? 1 : 0 });
   }
 
   /** [FOLD-23] The newest word that counts on whether the backup keeps the folder. Undefined if nobody has chosen. */
@@ -166,7 +169,7 @@ export class FolderRecords {
 
   /** That, and the pool has a backup. */
   isBackedUp(id: string): boolean {
-    return this.backupOf(id) === true && boxesOf(this.#room).backup.parts.setting.isOn;
+    return this.backupOf(id) === true && boxesOf(this.#openPool).backup.parts.setting.isOn;
   }
 
   /** When somebody took the folder out of the backup. Undefined unless that is the newest word. */
@@ -178,12 +181,12 @@ export class FolderRecords {
   /** The user (hex) whose computer has written in the folder for the longest time. */
   sharerOf(id: string): string | undefined {
     const [first] = this.computersOf(id).toSorted((a, b) => b.writes - a.writes || a.ms - b.ms);
-    return first && this.#room.authors.userOf(first.device);
+    return first && this.#openPool.authors.userOf(first.device);
   }
 
   /** Whether this person may put the folder into the backup: its sharer, or whoever has taken it out. An owner overrules all but the sharer. */
   mayBackUp(id: string): boolean {
-    const [{ userId, isOwner }, word] = [this.#room, this.#backedUp.of(id)];
+    const [{ userId, isOwner }, word] = [this.#openPool, this.#backedUp.of(id)];
     const sharer = this.sharerOf(id);
     if (word?.isOn) return true;
     if (word === undefined) return (sharer ?? userId) === userId;
@@ -193,17 +196,17 @@ export class FolderRecords {
 
   /** [FOLD-23] Whether this person may take the folder out of the backup, which ends it unless a computer has it. */
   mayEnd(id: string, { starter }: FolderDefinition): boolean {
-    const { userId, isOwner } = this.#room;
+    const { userId, isOwner } = this.#openPool;
     return isOwner || (starter ? toHex(starter) : this.sharerOf(id)) === userId;
   }
 
   /** The ended folders whose files are still in the backup, and that this person can bring back. */
   ended(): readonly EndedFolder[] {
-    const nowMs = this.#room.deps.session.nowMs();
+    const nowMs = this.#openPool.deps.session.nowMs();
     return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
       const untilMs = timeMs + IN_BACKUP.endedMs;
       if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];
-      const isKept = boxesOf(this.#room).backup.parts.setting.isOn && !this.folders().has(id);
+      const isKept = boxesOf(this.#openPool).backup.parts.setting.isOn && !this.folders().has(id);
       const isTheirs = this.mayWrite && this.mayEnd(id, definition);
       return isKept && isTheirs ? { id, name: definition.name, untilMs } : [];
     });
@@ -218,14 +221,14 @@ export class FolderRecords {
 
   /** Does what a person asks for, if they may. A repeated request writes nothing. */
   async changeBackup(id: string, isOn: boolean, joined?: FolderDefinition): Acted {
-    await this.#room.allEntries();
+    await this.#openPool.allEntries();
     const listed = joined ?? this.folders().get(id)?.definition;
     const definition = listed ?? this.#backedUp.of(id)?.definition;
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
-    const { userId, isOwner } = this.#room;
+    const { userId, isOwner } = this.#openPool;
     if (!this.mayWrite || !(isOwner || isWriter(definition, userId)))
       return failed('FOLDER_READ_ONLY');
-    if (isOn && !boxesOf(this.#room).backup.parts.setting.isOn)
+    if (isOn && !boxesOf(this.#openPool).backup.parts.setting.isOn)
       return failed('FOLDER_NEEDS_BACKUP');
     if (!(isOn ? this.mayBackUp(id) : this.mayEnd(id, definition)))
       return failed('FOLDER_NOT_YOURS');
@@ -236,7 +239,7 @@ export class FolderRecords {
   }
 
   async setBackup(definition: FolderDefinition, isOn: boolean): Promise<void> {
-    await this.#room.writeSecond('folderBackup', { v: 1, definition, on: isOn ? 1 : 0 });
+    await this.#openPool.writeSecond('folderBackup', { v: 1, definition, on: isOn ? 1 : 0 });
   }
 
   #readStep(record: HeldRecord): FolderStep | undefined {
@@ -246,20 +249,20 @@ export class FolderRecords {
     return {
       id,
       definition,
-      device: this.#room.members.newestId(device),
+      device: this.#openPool.members.newestId(device),
       isOn: copy !== undefined,
     };
   }
 
   #readBackedUp(record: HeldRecord): readonly [string, BackedUp] | undefined {
     const body = record.header.kind === 'folderBackup' ? secondBodyOf(record) : undefined;
-    const user = body && this.#room.authors.authorOf(record);
+    const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderBackup' || !user) return undefined;
     const { definition, on } = body;
     const { starter } = definition;
     const isTheirs = starter && on === 0 ? toHex(starter) === user : isWriter(definition, user);
-    if (!isTheirs && !this.#room.authors.isByOwner(record)) return undefined;
-    const id = toHex(folderIdOf(this.#room.ref[1], definition));
+    if (!isTheirs && !this.#openPool.authors.isByOwner(record)) return undefined;
+    const id = toHex(folderIdOf(this.#openPool.ref[1], definition));
     return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }
 
@@ -268,7 +271,7 @@ export class FolderRecords {
     if (body?.kind !== 'folder') return undefined;
     const { definition, copy } = body;
     const [id, device] = [
-      toHex(folderIdOf(this.#room.ref[1], definition)),
+      toHex(folderIdOf(this.#openPool.ref[1], definition)),
       deviceOf(record.logKey),
     ];
     const [isAllBackedUp, timeMs] = [body.backedUp === 1, record.header.ms];
@@ -277,7 +280,7 @@ export class FolderRecords {
 
   #readKept(record: HeldRecord): readonly [string, Kept] | undefined {
     const body = record.header.kind === 'folderKept' ? secondBodyOf(record) : undefined;
-    const user = body && this.#room.authors.authorOf(record);
+    const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderKept' || user === undefined) return undefined;
     const id = toHex(body.folder);
     return [`${id} ${user}`, { id, user, isOn: body.on === 1, timeMs: record.header.ms }];

@@ -6,7 +6,7 @@ import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { fileId } from '../../blocks/files/shared-file.ts';
 import { FREE_BYTES_RESERVED } from '../../blocks/limits.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -47,7 +47,7 @@ export interface Parcel {
 }
 
 export class Parcels implements RecordReader {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
   isGuest = false;
@@ -57,14 +57,14 @@ export class Parcels implements RecordReader {
   readonly #known = new Map<string, Parcel>();
   readonly #ready = new Set<Parcel>();
 
-  constructor(room: Room, records: FolderRecords, changed: () => void) {
-    this.#room = room;
+  constructor(openPool: OpenPool, records: FolderRecords, changed: () => void) {
+    this.#openPool = openPool;
     this.#records = records;
     this.#changed = changed;
   }
 
   get isRead(): boolean {
-    return this.#room.isRead && this.#ready.size === this.#known.size;
+    return this.#openPool.isRead && this.#ready.size === this.#known.size;
   }
 
   /** The oldest first. Without `folder`, those of all folders. */
@@ -78,12 +78,12 @@ export class Parcels implements RecordReader {
     const found = this.all(folder).filter(({ to }) => to?.length === 0);
     const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
     const isFromComputer = ({ device }: Parcel) =>
-      senders.some((it) => it.device === this.#room.members.newestId(device));
+      senders.some((it) => it.device === this.#openPool.members.newestId(device));
     return found.filter((it) => isFromComputer(it) && it.size <= FOR_GUESTS.bytesMax).reverse();
   }
 
   isOwn({ device, to, root, size }: Parcel): boolean {
-    const { members, deviceId, authors, userId, deps } = this.#room;
+    const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
     // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
     const mayBeOwn = this.isGuest && to === undefined && authors.userOf(device) === userId;
@@ -94,7 +94,7 @@ export class Parcels implements RecordReader {
   receiptsOf({ folder, to, claims }: Parcel): ReadonlyMap<number, Receipt> {
     const computers = claims.size === 0 ? [] : this.#records.computersOf(folder);
     const counted = [...claims.values()].filter(({ device, copy }) => {
-      const id = this.#room.members.newestId(device);
+      const id = this.#openPool.members.newestId(device);
       return computers.some((it) => it.device === id && it.number === copy && (to || it.writes));
     });
     return new Map(counted.map((it) => [it.copy, it]));
@@ -108,24 +108,24 @@ export class Parcels implements RecordReader {
   /** [POOL-15] Whether its sender is out of the pool, and the statement that ends the log includes the parcel. */
   isBeforeEnd({ id }: Parcel): boolean {
     const [log, seq] = recordPlace(id);
-    const { chainEnds, logs } = this.#room;
+    const { chainEnds, logs } = this.#openPool;
     return seq < (chainEnds.endOf(log)?.count ?? 0) && !logs.isUnconfirmed([log, seq]);
   }
 
   /** Whether a member has joined since who gets no history, and so no key for it. */
   isHiddenFromSomebody({ timeMs }: Parcel): boolean {
-    const { members, keeping } = this.#room;
+    const { members, keeping } = this.#openPool;
     return [...members.all().keys()].some((user) => timeMs < (keeping.hiddenBeforeMs(user) ?? 0));
   }
 
   /** Whether `open` has begun its download. It does not while the device lacks room. */
   isRequested({ id }: Parcel): boolean {
-    return this.#room.files.ofEntry(id) !== undefined;
+    return this.#openPool.files.ofEntry(id) !== undefined;
   }
 
   /** Whether the mailbox is about to delete it for its age. */
   isOld({ timeMs }: Parcel, lifeShare = PARCEL_LIFE_SHARE): boolean {
-    const { rules, deps } = this.#room;
+    const { rules, deps } = this.#openPool;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, rules.current.keptDays * DAY_MS || Infinity);
     return deps.session.nowMs() > timeMs + lifeMs * lifeShare;
   }
@@ -149,21 +149,21 @@ export class Parcels implements RecordReader {
     this.#known.set(toHex(record.id), parcel);
     if (this.isOwn(parcel)) this.#offer(parcel);
     const read = async () => {
-      for (const note of await this.#room.logs.notesOn(record.id)) this.#addReceipt(note);
+      for (const note of await this.#openPool.logs.notesOn(record.id)) this.#addReceipt(note);
       if (this.#known.get(toHex(record.id)) === parcel) this.#ready.add(parcel);
       this.#changed();
     };
-    read().catch(this.#room.onReadFailed);
+    read().catch(this.#openPool.onReadFailed);
   }
 
   remove(record: HeldRecord): void {
     const body = record.header.kind === 'parcel' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'parcel') return;
     this.#forget(toHex(record.id));
-    if (!this.#room.logs.isDeleted(record)) return;
+    if (!this.#openPool.logs.isDeleted(record)) return;
     // Another parcel may have the same file, and may not be read yet.
-    const deleting = this.#room.allEntries().then(() => this.#deleteFile(body));
-    logOf(this.#room.deps.platform, 'folders').spawn(deleting, 'A parcel was not deleted.');
+    const deleting = this.#openPool.allEntries().then(() => this.#deleteFile(body));
+    logOf(this.#openPool.deps.platform, 'folders').spawn(deleting, 'A parcel was not deleted.');
   }
 
   cut(logKey: string, length: number): void {
@@ -179,7 +179,7 @@ export class Parcels implements RecordReader {
     content: ParcelContent,
     address?: { readonly to: readonly number[]; readonly thin?: 1 },
   ): Promise<void> {
-    const { deps, id: pool } = this.#room;
+    const { deps, id: pool } = this.#openPool;
     const file = await deps.swarm.importFile(packParcel(content));
     const { root, size } = file;
     const batches = content.batches.map((batch) => sha256Bytes(batch));
@@ -188,7 +188,7 @@ export class Parcels implements RecordReader {
         await deps.swarm.shareFile([pool], file);
         await deps.swarm.setKept(file.id, true);
         const body = { v: 1, folder: bytesOf(folder), root, size, batches } as const;
-        await this.#room.writeSecond('parcel', { ...body, ...address });
+        await this.#openPool.writeSecond('parcel', { ...body, ...address });
       });
     } catch (cause) {
       await this.#deleteFile(file);
@@ -198,12 +198,12 @@ export class Parcels implements RecordReader {
 
   /** Begins to download the parcel. Undefined unless it is here. One that cannot be read is empty. */
   async open(parcel: Parcel): Promise<ParcelContent | undefined> {
-    const { files, deps } = this.#room;
+    const { files, deps } = this.#openPool;
     const { size } = parcel;
     const id = fileId(parcel.root, size);
     if (files.ofEntry(parcel.id) === undefined) {
       // [FILE-8] Nobody here has asked for it.
-      if (((await deps.platform.blobs.room()) ?? Infinity) < size + FREE_BYTES_RESERVED)
+      if (((await deps.platform.blobs.freeBytes()) ?? Infinity) < size + FREE_BYTES_RESERVED)
         return undefined;
       this.#offer(parcel);
       await files.fetch(parcel.id);
@@ -224,40 +224,45 @@ export class Parcels implements RecordReader {
 
   /** Whether its sender is online, or the mailbox has it. */
   canCome({ id, device }: Parcel): boolean {
-    return !this.isAway(device) || this.#room.view().mailbox?.listed?.includes(id) === true;
+    return !this.isAway(device) || this.#openPool.view().mailbox?.listed?.includes(id) === true;
   }
 
   /** Whether the mailbox has the record and the file of an own parcel. Guests that were online got the record directly. */
-  isLeft({ id, to }: Parcel, { mailbox }: PoolView = this.#room.view()): boolean {
+  isLeft({ id, to }: Parcel, { mailbox }: PoolView = this.#openPool.view()): boolean {
     const [log, seq] = recordPlace(id);
     const hasRecord = mailbox?.left[log]?.some(([from, to]) => from <= seq && seq < to) === true;
     return (hasRecord || to?.length === 0) && mailbox?.files[id]?.state === 'left';
   }
 
   isAway(device: string): boolean {
-    const { deps, id, members } = this.#room;
+    const { deps, id, members } = this.#openPool;
     return ['offline', 'unreachable'].includes(deps.mesh.path(id, members.newestId(device)).path);
   }
 
   /** Writes the receipt, and deletes this device's copy. */
   async confirm(parcel: Parcel, copy: number, receipt: Receipt): Promise<void> {
-    await this.#room.writeSecond('parcelTaken', { v: 1, of: parcel.recordId, copy, ...receipt });
+    await this.#openPool.writeSecond('parcelTaken', {
+      v: 1,
+      of: parcel.recordId,
+      copy,
+      ...receipt,
+    });
     await this.discard(parcel);
   }
 
   /** Deletes this device's copy of somebody else's parcel. */
   async discard(parcel: Parcel): Promise<void> {
-    this.#room.files.remove(parcel.id);
+    this.#openPool.files.remove(parcel.id);
     await this.#deleteFile(parcel);
   }
 
   /** Deletes an own parcel on all devices and in the mailbox. */
   withdraw({ id }: Parcel): Promise<void> {
-    return this.#room.retract(id);
+    return this.#openPool.retract(id);
   }
 
   #offer(parcel: Parcel): void {
-    const { files, authors, people, userId } = this.#room;
+    const { files, authors, people, userId } = this.#openPool;
     const { id, root, size, timeMs, device: deviceId } = parcel;
     const user = authors.userOf(deviceId) ?? '';
     const entry = { id, deviceId, timeMs, mine: user === userId, author: people.person(user) };
@@ -290,11 +295,11 @@ export class Parcels implements RecordReader {
     if (parcel === undefined) return;
     this.#known.delete(key);
     this.#ready.delete(parcel);
-    this.#room.files.remove(parcel.id);
+    this.#openPool.files.remove(parcel.id);
     this.#changed();
   }
 
   #deleteFile({ root, size }: Pick<Parcel, 'root' | 'size'>): Promise<void> {
-    return this.#room.files.withdraw(fileId(root, size), undefined);
+    return this.#openPool.files.withdraw(fileId(root, size), undefined);
   }
 }

@@ -3,7 +3,7 @@ import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
@@ -47,13 +47,15 @@ const MAILBOX_USED_PERCENT_MAX = 80;
 export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
   // A topic has one listener, and in an agent that is the code that keeps the folders.
   const { topics }: PlatformWithTopics = engine.platform;
-  return { pool: (room) => (topics?.['folders'] ? forAgent(engine, room) : new Guest(room)) };
+  return {
+    pool: (openPool) => (topics?.['folders'] ? forAgent(engine, openPool) : new Guest(openPool)),
+  };
 }
 
-function mailboxFacts(engine: FeatureContext, room: Room): MailboxFacts {
+function mailboxFacts(engine: FeatureContext, openPool: OpenPool): MailboxFacts {
   const offer = engine.view().me?.mailbox;
-  const { files = {}, isFetching, trouble } = room.view().mailbox ?? {};
-  const isReached = room.deps.session.online && trouble !== 'down' && !offer?.isDown;
+  const { files = {}, isFetching, trouble } = openPool.view().mailbox ?? {};
+  const isReached = openPool.deps.session.online && trouble !== 'down' && !offer?.isDown;
   const isFull = (offer?.usedPercent ?? 0) >= MAILBOX_USED_PERCENT_MAX;
   return {
     files,
@@ -63,26 +65,35 @@ function mailboxFacts(engine: FeatureContext, room: Room): MailboxFacts {
   };
 }
 
-function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedFolders> {
+function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPartOf<typeof sharedFolders> {
   const platform: PlatformWithFolders = engine.platform;
-  const changing = new Soon(room.scope, GATHER_MS, () => {
+  const changing = new Soon(openPool.scope, GATHER_MS, () => {
     backup.check();
     onChanged?.();
   });
-  const records = new FolderRecords(room, changing.request);
-  const parcels = new Parcels(room, records, changing.request);
-  const backup = new BackupParcels(room, records, changing.request);
+  const records = new FolderRecords(openPool, changing.request);
+  const parcels = new Parcels(openPool, records, changing.request);
+  const backup = new BackupParcels(openPool, records, changing.request);
   const fileBytesMax = () => {
     const offer = engine.view().me?.mailbox;
-    if (!room.view().mailbox?.isOn) return undefined;
+    if (!openPool.view().mailbox?.isOn) return undefined;
     return offer && offer.usedPercent < MAILBOX_USED_PERCENT_MAX ? offer.fileBytesMax : 0;
   };
   const guests = () =>
-    [...room.members.all().values()].flatMap(({ devices }) =>
+    [...openPool.members.all().values()].flatMap(({ devices }) =>
       [...devices].flatMap(([id, { kind }]) => (kind === 'browser' || kind === 'phone' ? id : [])),
     );
-  const mailbox = () => mailboxFacts(engine, room);
-  const mail = { pool: room.id, room, records, parcels, backup, fileBytesMax, guests, mailbox };
+  const mailbox = () => mailboxFacts(engine, openPool);
+  const mail = {
+    pool: openPool.id,
+    openPool,
+    records,
+    parcels,
+    backup,
+    fileBytesMax,
+    guests,
+    mailbox,
+  };
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {

@@ -180,8 +180,8 @@ async function openJoinedPool(
   for (let tries = 0; tries < triesMax; tries++) {
     last = await engine.chains.refreshPool(pool);
     if (last === 'ok') {
-      const room = await engine.openPool(pool);
-      if (room.isMember) return succeeded({ poolId: toHex(pool[1]) });
+      const openPool = await engine.openPool(pool);
+      if (openPool.isMember) return succeeded({ poolId: toHex(pool[1]) });
     }
     await engine.session.backOff(tries);
   }

@@ -86,8 +86,8 @@ async function applyChoices(
   engine: FeatureContext,
   { account, isRestorable }: UnfinishedAccount,
 ): Promise<ActionResult> {
-  const room = await engine.openPool(account.user);
-  if (isRestorable) await (await import('../restore/actions.ts')).switchOwnPool(room, true);
+  const openPool = await engine.openPool(account.user);
+  if (isRestorable) await (await import('../restore/actions.ts')).switchOwnPool(openPool, true);
   await engine.writer.put(rowKeys.unfinishedAccount, undefined);
   return succeeded();
 }

@@ -4,40 +4,41 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Topic, TopicDeps } from '../../pool/live/topic.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import type { typing } from './api.ts';
 import { TYPING_IDLE_MS, TYPING_MEMBERS_MAX } from './limits.ts';
 
-type TypingRoom = Pick<Room, 'changed' | 'isOwn' | 'members' | 'authors' | 'userId'>;
+type PoolForTyping = Pick<OpenPool, 'changed' | 'isOwn' | 'members' | 'authors' | 'userId'>;
 
 const BODY_BYTES_MAX = 16;
 const bodyShape = map({ v: oneOf(1) });
 
 export function start(
-  { rooms, session }: FeatureContext,
+  { openPools, session }: FeatureContext,
   { values }: SignIn,
 ): PartOf<typeof typing> {
   const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
-  const topics = new WeakMap<TypingRoom, Typing>();
+  const topics = new WeakMap<PoolForTyping, Typing>();
   return {
     actions: {
       setTyping: (poolId, isTyping) => {
         session.endRest();
-        const room = rooms.get(poolId);
-        if (room !== undefined) topics.get(room)?.set(isTyping);
-        if (isTyping) for (const part of room?.parts.values() ?? []) part.onTyping?.();
+        const openPool = openPools.get(poolId);
+        if (openPool !== undefined) topics.get(openPool)?.set(isTyping);
+        if (isTyping) for (const part of openPool?.parts.values() ?? []) part.onTyping?.();
       },
       shareTyping: (isOn) => values.set('privacy', 'typing', isOn ? 1 : 0).then(() => succeeded()),
     },
     me: () => (isShared() ? {} : { hidesTyping: true }),
     onValuesChanged: (section) => {
-      if (section === 'privacy') for (const room of rooms.values()) room.changed();
+      if (section === 'privacy') for (const openPool of openPools.values()) openPool.changed();
     },
-    pool: (room) => {
-      const isOn = () => isShared() && !room.isOwn && room.members.all().size <= TYPING_MEMBERS_MAX;
-      const topic = room.topics.add('typing', (deps) => new Typing(deps, room, isOn));
-      topics.set(room, topic);
+    pool: (openPool) => {
+      const isOn = () =>
+        isShared() && !openPool.isOwn && openPool.members.all().size <= TYPING_MEMBERS_MAX;
+      const topic = openPool.topics.add('typing', (deps) => new Typing(deps, openPool, isOn));
+      topics.set(openPool, topic);
       return { view: () => topic.view(), onSent: () => topic.stop() };
     },
   };
@@ -46,15 +47,15 @@ export function start(
 /** [LIVE-3] */
 class Typing implements Topic {
   readonly #deps: TopicDeps;
-  readonly #room: TypingRoom;
+  readonly #openPool: PoolForTyping;
   readonly #isOn: () => boolean;
   #users: readonly Id[] = [];
   /** Set while this device announces that its person is typing. */
   #cancelEnd: (() => void) | undefined;
 
-  constructor(deps: TopicDeps, room: TypingRoom, isOn: () => boolean) {
+  constructor(deps: TopicDeps, openPool: PoolForTyping, isOn: () => boolean) {
     this.#deps = deps;
-    this.#room = room;
+    this.#openPool = openPool;
     this.#isOn = isOn;
   }
 
@@ -76,7 +77,7 @@ class Typing implements Topic {
 
   view(): { readonly typing?: readonly Id[] } {
     const { announced, mayWrite, isBlocked } = this.#deps;
-    const { authors, userId } = this.#room;
+    const { authors, userId } = this.#openPool;
     const users = [...announced()]
       .filter(([device]) => mayWrite(device) && !isBlocked(device))
       .filter(([, body]) => decodeCbor(body, bodyShape, BODY_BYTES_MAX).ok)

@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import {
   heldStandingRecords,
   isStanding,
@@ -26,7 +26,7 @@ export interface Content {
 }
 
 export class Contents {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   #standing: readonly Content[] | undefined;
   /** By entry: the notes on a message, and then the message, which must not be shown without its edits. */
   #messages = new Map<string, readonly HeldRecord[]>();
@@ -34,8 +34,8 @@ export class Contents {
   /** The messages (record ids in hex) that have got notes since they were read. Undefined if all must be read. */
   #noted: Set<string> | undefined;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
   }
 
   outdate(): void {
@@ -55,7 +55,7 @@ export class Contents {
   async standing(): Promise<readonly Content[]> {
     if (this.#isStandingOutdated) this.#standing = undefined;
     this.#isStandingOutdated = false;
-    this.#standing ??= (await heldStandingRecords(this.#room)).map((record) => ({
+    this.#standing ??= (await heldStandingRecords(this.#openPool)).map((record) => ({
       layer: record.wire.body ? 'standing' : 'headers',
       record,
     }));
@@ -64,7 +64,7 @@ export class Contents {
 
   /** The most important first: old pins and running events, the messages from the newest on, and then answers. */
   async recent(): Promise<readonly Content[]> {
-    const { entries } = this.#room;
+    const { entries } = this.#openPool;
     entries.marks.refresh();
     const newest = newestForAll(entries.newest());
     const older = newestForAll(
@@ -98,7 +98,7 @@ export class Contents {
     );
     const left = Math.max(0, Math.min(ANSWERS_MAX, MESSAGE_ITEMS_MAX - messages.size));
     for (const { record, message } of answers.slice(0, left)) messages.set(record, message);
-    return (await withLinkingHeaders(this.#room, [...messages.keys()])).map((record) => ({
+    return (await withLinkingHeaders(this.#openPool, [...messages.keys()])).map((record) => ({
       layer: record.wire.body ? 'messages' : 'headers',
       record,
       message: messages.get(record),
@@ -106,8 +106,8 @@ export class Contents {
   }
 
   async #read(entry: Message): Promise<readonly HeldRecord[]> {
-    const { logs, keeping } = this.#room;
-    const message = await recordToPassOn(this.#room, recordPlace(entry.id));
+    const { logs, keeping } = this.#openPool;
+    const message = await recordToPassOn(this.#openPool, recordPlace(entry.id));
     if (message?.wire.body === undefined || keeping.isPrivate(message.header)) return [];
     const counts = (note: HeldRecord) =>
       toHex(messageOf(note) ?? note.id) === toHex(message.id) &&

@@ -31,7 +31,7 @@ export class WelcomeDrops {
   }
 
   async carryOut(): Promise<void> {
-    const { box, room } = this.#parts;
+    const { box, openPool } = this.#parts;
     const welcomes = this.#welcomes();
     const open = welcomes.filter(([invite]) => !isOver(this.#parts, invite));
     const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
@@ -44,7 +44,7 @@ export class WelcomeDrops {
       const due = welcomes
         .flatMap(([invite, listing]) => this.#dueIn(invite, listing))
         .concat(...old)
-        .filter(({ stream }) => room.isOwner || toHex(stream.account) === room.userId);
+        .filter(({ stream }) => openPool.isOwner || toHex(stream.account) === openPool.userId);
       // Each drop brings a look, and so another run. That must end even if the box goes on listing the same.
       const named = due
         .map(({ stream, range }) => `${stream.id} ${stream.version} ${range}`)
@@ -57,14 +57,14 @@ export class WelcomeDrops {
   /** It leaves out those whose invites are not in the chain here, which may be behind. */
   #welcomes(): readonly (readonly [Invite, Listing])[] {
     return [...welcomesIn(this.#parts.box)].flatMap(([seq, listing]) => {
-      const invite = inviteAt(this.#parts.room, seq);
+      const invite = inviteAt(this.#parts.openPool, seq);
       return invite === undefined ? [] : [[invite, listing] as const];
     });
   }
 
   #dueIn(invite: Invite, listing: Listing): readonly Part[] {
     if (isOver(this.#parts, invite)) return listing.streams.map(({ stream }) => allItemsOf(stream));
-    const isHidden = !givesHistory(this.#parts.room, invite);
+    const isHidden = !givesHistory(this.#parts.openPool, invite);
     return listing.of('messages').flatMap((it): readonly Part[] => {
       if (isHidden) return [allItemsOf(it.stream)];
       const seqs = seqsIn(it).filter((seq) => listing.isDeleted(it, seq));
@@ -86,7 +86,7 @@ export class WelcomeDrops {
       const logKey = byTag.get(toHex(it.log));
       // Another account may keep the message, which must not be shown without its edits.
       if (!oldest || logKey === undefined || (it.of && listing.has('messages', ...it.of))) continue;
-      const held = await this.#parts.room.logs.reader.readAt(
+      const held = await this.#parts.openPool.logs.reader.readAt(
         seqsIn(it).map((seq) => [logKey, seq]),
       );
       for (const { header } of held.filter(
@@ -102,13 +102,13 @@ export class WelcomeDrops {
   }
 
   #logKeysByTag({ tagOf }: Invite): ReadonlyMap<string, string> {
-    const { logs } = this.#parts.room;
+    const { logs } = this.#parts.openPool;
     const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
     return new Map(logKeys.map((key) => [toHex(tagOf(key)), key]));
   }
 
   async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
-    const { logs, deps } = this.#parts.room;
+    const { logs, deps } = this.#parts.openPool;
     const kept = this.#kept;
     const byTag = this.#logKeysByTag(invite);
     const unchecked = new Map<string, Position>();
@@ -145,7 +145,7 @@ export class WelcomeDrops {
   }
 
   async #lacksEdit({ tagOf }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
-    const { logs, authors } = this.#parts.room;
+    const { logs, authors } = this.#parts.openPool;
     const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
     return edits
       .filter((edit) => authors.authorOf(edit) === authors.authorOf(message))

@@ -33,12 +33,12 @@ interface Opened {
 
 /** Resolves with false if some records must be tried again once the chains have grown. */
 export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolean> {
-  const { room, box } = parts;
+  const { openPool, box } = parts;
   // The room of somebody who has joined again may have a listing from their earlier membership.
-  if (findFormerMember(room.members.state, room.self.user)) await box.look();
-  const invite = inviteWithKey(room, link.pub);
+  if (findFormerMember(openPool.members.state, openPool.self.user)) await box.look();
+  const invite = inviteWithKey(openPool, link.pub);
   if (invite === undefined) return true;
-  const { platform } = room.deps;
+  const { platform } = openPool.deps;
   const secrets: Secrets[number][] = [];
   const open = openerOf(platform, invite, async (sealed) => {
     const secret = await platform.crypto.open?.(link, sealed, secretInfo(invite));
@@ -46,32 +46,32 @@ export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolea
     return secret;
   });
   const isTaken = await read(parts, invite, open);
-  if (secrets.length > 0) await shareSecrets(room, invite.seq, secrets);
+  if (secrets.length > 0) await shareSecrets(openPool, invite.seq, secrets);
   return isTaken;
 }
 
 /** [WEL-8] Like `fetchWelcome`, with the secrets that another device of the person has found. */
 export async function fetchSharedWelcome(parts: Parts, isLastTry: boolean): Promise<boolean> {
-  const { room, box } = parts;
-  const shared = sharedSecrets(room);
-  const invite = shared && inviteAt(room, shared.invite);
+  const { openPool, box } = parts;
+  const shared = sharedSecrets(openPool);
+  const invite = shared && inviteAt(openPool, shared.invite);
   if (shared === undefined) return true;
   if (invite === undefined) return false;
   const isListed = () => welcomesIn(box).has(invite.seq);
   // The listing may be older than the join.
   if (!isListed()) await box.look();
-  if (!isListed()) await forgetSecrets(room);
+  if (!isListed()) await forgetSecrets(openPool);
   if (!isListed() || shared.isRead) return true;
   const find = async (sealed: Bytes) =>
     shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
-  const isTaken = await read(parts, invite, openerOf(room.deps.platform, invite, find));
+  const isTaken = await read(parts, invite, openerOf(openPool.deps.platform, invite, find));
   // A room that is closing takes no records.
-  if ((isTaken || isLastTry) && !room.scope.isClosed)
-    await shareSecrets(room, invite.seq, shared.secrets);
+  if ((isTaken || isLastTry) && !openPool.scope.isClosed)
+    await shareSecrets(openPool, invite.seq, shared.secrets);
   return isTaken;
 }
 
-async function read({ room, box }: Parts, invite: Invite, open: Opener): Promise<boolean> {
+async function read({ openPool, box }: Parts, invite: Invite, open: Opener): Promise<boolean> {
   const listing = welcomesIn(box).get(invite.seq);
   if (listing === undefined) return true;
   const labels = new Map(
@@ -90,16 +90,16 @@ async function read({ room, box }: Parts, invite: Invite, open: Opener): Promise
   const receive = async (layer: Layer) => {
     const wires = distinct([...wiresOf(opened, 'headers'), ...wiresOf(opened, layer)]);
     // Second logs say how to read the others.
-    const second = await room.peers.sync.receive(
+    const second = await openPool.peers.sync.receive(
       wires.filter(({ record }) => isOfSecondLog(record)),
     );
-    const first = await room.peers.sync.receive(
+    const first = await openPool.peers.sync.receive(
       wires.filter(({ record }) => !isOfSecondLog(record)),
     );
     return !second.needsChains && !first.needsChains;
   };
   const hasStanding = await receive('standing');
-  return (!givesHistory(room, invite) || (await receive('messages'))) && hasStanding;
+  return (!givesHistory(openPool, invite) || (await receive('messages'))) && hasStanding;
 }
 
 /** Resolves with undefined for an item that was not sealed to the link for its place. */

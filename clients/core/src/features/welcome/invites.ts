@@ -14,7 +14,7 @@ import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
 import { tagOf } from '../../mailbox/statuses.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { hidesHistory } from '../../pool/rules/hiding-invite.ts';
 import type { Id } from '../../view/entries.ts';
 import { USED_UP_WAIT_MS, WELCOMES_MAX } from './limits.ts';
@@ -35,9 +35,9 @@ export interface Invite {
 /** By their links. Each message makes a pass over all welcomes, which would otherwise cost an HMAC for each log and invite. */
 const readInvites = new WeakMap<object, Invite>();
 
-const statesOf = ({ deps, ref }: Room) => deps.chains.pool(ref)?.states ?? [];
+const statesOf = ({ deps, ref }: OpenPool) => deps.chains.pool(ref)?.states ?? [];
 
-export function inviteAt({ deps, ref }: Room, seq: number): Invite | undefined {
+export function inviteAt({ deps, ref }: OpenPool, seq: number): Invite | undefined {
   const link = deps.chains.pool(ref)?.links[seq];
   if (link === undefined) return undefined;
   if (readInvites.has(link)) return readInvites.get(link);
@@ -61,67 +61,72 @@ function tags(secret: Bytes): Invite['tagOf'] {
   };
 }
 
-function inviteWithId(room: Room, id: string): Invite | undefined {
-  const seq = statesOf(room).findLastIndex(({ head }) => toHex(head) === id);
-  return inviteAt(room, seq);
+function inviteWithId(openPool: OpenPool, id: string): Invite | undefined {
+  const seq = statesOf(openPool).findLastIndex(({ head }) => toHex(head) === id);
+  return inviteAt(openPool, seq);
 }
 
-export function inviteWithKey(room: Room, key: Bytes): Invite | undefined {
-  const entry = room.members.state.invites.find((it) => equalBytes(it.key, key));
-  return entry && inviteWithId(room, toHex(entry.hash));
+export function inviteWithKey(openPool: OpenPool, key: Bytes): Invite | undefined {
+  const entry = openPool.members.state.invites.find((it) => equalBytes(it.key, key));
+  return entry && inviteWithId(openPool, toHex(entry.hash));
 }
 
 function invitesWithWelcome(parts: Parts) {
-  const { room } = parts;
-  if (!parts.switch.isOn || room.authors.chatPeople !== undefined) return [];
-  return room.members.openInvites(room.deps.session.nowMs());
+  const { openPool } = parts;
+  if (!parts.switch.isOn || openPool.authors.chatPeople !== undefined) return [];
+  return openPool.members.openInvites(openPool.deps.session.nowMs());
 }
 
 /** The invites to whose welcomes records may be added now. Adding people one by one must not displace a link that is posted. */
 export function invitesToFill(parts: Parts): readonly Invite[] {
-  const { room } = parts;
+  const { openPool } = parts;
   return invitesWithWelcome(parts)
     .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
-    .flatMap(({ id }) => inviteWithId(room, id) ?? [])
-    .filter((it) => it.expiry > room.deps.session.nowMs() && !hasAnybodyEndedSince(room, it))
+    .flatMap(({ id }) => inviteWithId(openPool, id) ?? [])
+    .filter(
+      (it) => it.expiry > openPool.deps.session.nowMs() && !hasAnybodyEndedSince(openPool, it),
+    )
     .reverse();
 }
 
 /** [WEL-5] The open invites for several people whose welcomes have stopped. */
 export function staleInviteIds(parts: Parts): readonly Id[] {
-  const { room } = parts;
+  const { openPool } = parts;
   return invitesWithWelcome(parts).flatMap(({ id, usesLeft }) => {
-    const invite = usesLeft > 1 ? inviteWithId(room, id) : undefined;
-    return invite && hasAnybodyEndedSince(room, invite) ? id : [];
+    const invite = usesLeft > 1 ? inviteWithId(openPool, id) : undefined;
+    return invite && hasAnybodyEndedSince(openPool, invite) ? id : [];
   });
 }
 
-function endedSince({ members }: Room, invite: Invite) {
+function endedSince({ members }: OpenPool, invite: Invite) {
   return members.state.former?.filter(({ endedSeq }) => endedSeq > invite.seq) ?? [];
 }
 
 /** The people whose membership has ended since the invite. */
-export function leaversSince(room: Room, invite: Invite): readonly Ref[] {
-  return endedSince(room, invite).map(({ user }) => user);
+export function leaversSince(openPool: OpenPool, invite: Invite): readonly Ref[] {
+  return endedSince(openPool, invite).map(({ user }) => user);
 }
 
 /** Whoever has left by themselves could join again with the link, so its welcome tells them nothing that is kept from them. */
-function wasAnybodyRemovedSince(room: Room, invite: Invite): boolean {
-  const { chains } = room.deps;
-  const chain = chains.pool(room.ref);
-  return endedSince(room, invite).some(({ user, endedSeq }) => {
+function wasAnybodyRemovedSince(openPool: OpenPool, invite: Invite): boolean {
+  const { chains } = openPool.deps;
+  const chain = chains.pool(openPool.ref);
+  return endedSince(openPool, invite).some(({ user, endedSeq }) => {
     const end = chain && membershipChange(chain, endedSeq);
     const mayHideEnding = chains.isForked('user', user) || chains.isNewer('user', user);
     return end === undefined || mayHideEnding || !equalBytes(end.author, end.user);
   });
 }
 
-function hasAnybodyEndedSince(room: Room, invite: Invite): boolean {
-  const { members, deps } = room;
-  const then = statesOf(room)[invite.seq];
-  if (then === undefined || wasAnybodyRemovedSince(room, invite)) return true;
-  const people = [...members.state.members.map(({ user }) => user), ...leaversSince(room, invite)];
+function hasAnybodyEndedSince(openPool: OpenPool, invite: Invite): boolean {
+  const { members, deps } = openPool;
+  const then = statesOf(openPool)[invite.seq];
+  if (then === undefined || wasAnybodyRemovedSince(openPool, invite)) return true;
+  const people = [
+    ...members.state.members.map(({ user }) => user),
+    ...leaversSince(openPool, invite),
+  ];
   return people.some((user) => {
     const chain = deps.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
@@ -134,17 +139,17 @@ function hasAnybodyEndedSince(room: Room, invite: Invite): boolean {
   });
 }
 
-export function givesHistory({ rules, keeping }: Room, { hides }: Invite): boolean {
+export function givesHistory({ rules, keeping }: OpenPool, { hides }: Invite): boolean {
   // A device from which messages are hidden may not have the setting yet.
   const isHidden = rules.current.history !== 'all' || keeping.isWithholding;
   return !isHidden && !hides;
 }
 
 /** Whether nobody will read the welcome any more. */
-export function isOver({ room, box }: Parts, { hash, seq, expiry }: Invite): boolean {
-  const { invites, members } = room.members.state;
+export function isOver({ openPool, box }: Parts, { hash, seq, expiry }: Invite): boolean {
+  const { invites, members } = openPool.members.state;
   const entry = invites.find((it) => equalBytes(it.hash, hash));
-  const nowMs = room.deps.session.nowMs();
+  const nowMs = openPool.deps.session.nowMs();
   if (entry === undefined || expiry <= nowMs) return true;
   if (entry.usesLeft > 0) return false;
   const withStatus = new Set(box.ofKind('status').map(({ account }) => toHex(account)));
@@ -152,6 +157,6 @@ export function isOver({ room, box }: Parts, { hash, seq, expiry }: Invite): boo
     ({ user, joinedSeq }) =>
       joinedSeq < seq ||
       withStatus.has(toHex(user[1])) ||
-      nowMs > (statesOf(room)[joinedSeq]?.timeMs ?? 0) + USED_UP_WAIT_MS,
+      nowMs > (statesOf(openPool)[joinedSeq]?.timeMs ?? 0) + USED_UP_WAIT_MS,
   );
 }

@@ -2,7 +2,7 @@
 // key, because a thief could join with that.
 
 import { array, type Bytes, bytes, equalBytes, map, oneOf, tuple, uint } from '@rockpool/protocol';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { SECRET_BYTES } from './forms.ts';
 import { READERS_MAX, SECRETS_SHARED_MAX } from './limits.ts';
 
@@ -21,21 +21,21 @@ const shape = map({
   readers: array(bytes(TAIL_BYTES), READERS_MAX),
 });
 
-export function sharedSecrets({ values, id, self }: Room) {
+export function sharedSecrets({ values, id, self }: OpenPool) {
   const value = values.shared.get(SECTION, id, shape);
   const isRead = value?.readers.some((it) => equalBytes(it, self.device.subarray(-TAIL_BYTES)));
   return value && { ...value, isRead };
 }
 
 /** Also notes that this device has read the welcome. */
-export function shareSecrets(room: Room, invite: number, secrets: Secrets): Promise<void> {
-  const before = sharedSecrets(room);
+export function shareSecrets(openPool: OpenPool, invite: number, secrets: Secrets): Promise<void> {
+  const before = sharedSecrets(openPool);
   const others = before?.invite === invite ? before.readers : [];
-  const readers = [...others, room.self.device.slice(-TAIL_BYTES)].slice(-READERS_MAX);
+  const readers = [...others, openPool.self.device.slice(-TAIL_BYTES)].slice(-READERS_MAX);
   const value = { v: 1, invite, secrets: secrets.slice(-SECRETS_SHARED_MAX), readers };
-  return room.values.shared.set(SECTION, room.id, value);
+  return openPool.values.shared.set(SECTION, openPool.id, value);
 }
 
-export async function forgetSecrets(room: Room): Promise<void> {
-  if (sharedSecrets(room)) await room.values.shared.set(SECTION, room.id, undefined);
+export async function forgetSecrets(openPool: OpenPool): Promise<void> {
+  if (sharedSecrets(openPool)) await openPool.values.shared.set(SECTION, openPool.id, undefined);
 }

@@ -25,7 +25,7 @@ export async function uploadSome(
 ): Promise<boolean> {
   const invites = invitesToFill(parts);
   if (invites.length === 0) return false;
-  const withHistory = invites.filter((invite) => givesHistory(parts.room, invite));
+  const withHistory = invites.filter((invite) => givesHistory(parts.openPool, invite));
   const [standing, recent] = await Promise.all([
     contents.standing(),
     withHistory.length > 0 ? contents.recent() : [],
@@ -39,7 +39,7 @@ export async function uploadSome(
     const due = nextDue(parts, invite, listings.get(invite.seq) ?? new Listing(), all);
     if (due.length === 0) continue;
     // Nodes report no links of somebody who has left, and no mailbox key names their endings.
-    await chains.read(leaversSince(parts.room, invite));
+    await chains.read(leaversSince(parts.openPool, invite));
     await put(parts, invite, due);
     return true;
   }
@@ -47,7 +47,7 @@ export async function uploadSome(
 }
 
 function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly Content[]) {
-  const { room, counts } = parts;
+  const { openPool, counts } = parts;
   const tagFor = ({ logKey }: HeldRecord) => invite.tagOf(logKey);
   // A header may link both a name and a message.
   const due = new Map<string, Due>();
@@ -60,7 +60,7 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
     const of = message && isPartOfMessage(kind) && ([tagFor(message), message.header.seq] as const);
     const label = { invite: invite.seq, layer, log: tagFor(record), ...(of && { of }) };
     if (listing.has(layer, label.log, seq) || listing.isDeleted(label, seq)) continue;
-    const isOwnWork = room.isOwner || room.authors.authorOf(record) === room.userId;
+    const isOwnWork = openPool.isOwner || openPool.authors.authorOf(record) === openPool.userId;
     if (!isOwnWork || lifeMsOf(parts, invite, content) <= 0) continue;
     const place = placeOf(label, seq);
     if (counts.records.missing(toHex(place.name), [seq, seq + 1], []).length === 0) continue;
@@ -74,17 +74,21 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
 }
 
 /** [WEL-6] How long the welcome may have it from now on. */
-function lifeMsOf({ room }: Parts, invite: Invite, { layer, record, message }: Content): number {
-  const leftMs = Math.floor(invite.expiry - room.deps.session.nowMs());
-  if (layer !== 'headers' && room.logs.isDeleted(record)) return 0;
+function lifeMsOf(
+  { openPool }: Parts,
+  invite: Invite,
+  { layer, record, message }: Content,
+): number {
+  const leftMs = Math.floor(invite.expiry - openPool.deps.session.nowMs());
+  if (layer !== 'headers' && openPool.logs.isDeleted(record)) return 0;
   if (message === undefined) return leftMs;
-  if (!givesHistory(room, invite) || room.logs.isDeleted(message)) return 0;
-  return Math.min(leftMs, lifeOf(room, message.header.ms));
+  if (!givesHistory(openPool, invite) || openPool.logs.isDeleted(message)) return 0;
+  return Math.min(leftMs, lifeOf(openPool, message.header.ms));
 }
 
 async function put(parts: Parts, invite: Invite, due: readonly Due[]): Promise<void> {
-  const { room, box, keys, counts } = parts;
-  const { platform } = room.deps;
+  const { openPool, box, keys, counts } = parts;
+  const { platform } = openPool.deps;
   // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
   const key = await keys.forSealing(FOR_ALL);
   const secret = platform.random.bytes(SECRET_BYTES);

@@ -10,8 +10,8 @@ import type { BoxUser } from '../../mailbox/mail/parts.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { Visitor } from '../../mailbox/scheduler.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
-import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { welcome } from './api.ts';
@@ -27,7 +27,7 @@ import { uploadSome } from './upload.ts';
 
 export function start(engine: FeatureContext): PartOf<typeof welcome> {
   const links = keptLinksOf(engine);
-  return { load: () => links.load(), pool: (room) => new WelcomeInPool(room, links) };
+  return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
 
 class WelcomeInPool implements PoolPart, BoxUser, Visitor {
@@ -35,7 +35,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     { add: (record: HeldRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];
   readonly urgent: readonly Task[];
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #links: KeptLinks;
   readonly #box: MailboxInPool;
   readonly #contents: Contents;
@@ -48,16 +48,16 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   readonly #counts = { due: 0, done: 0 };
   #partialFetches = 0;
 
-  constructor(room: Room, links: KeptLinks) {
-    this.#room = room;
+  constructor(openPool: OpenPool, links: KeptLinks) {
+    this.#openPool = openPool;
     this.#links = links;
-    this.#box = boxesOf(room).mail;
+    this.#box = boxesOf(openPool).mail;
     this.#box.parts.users.add(this);
-    this.#contents = new Contents(room);
+    this.#contents = new Contents(openPool);
     this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
-    this.#chains = new FreshChains(room);
-    this.#writing = new Task(room.scope, () => this.#write());
-    this.#reading = new Task(room.scope, () => this.#box.catchUp());
+    this.#chains = new FreshChains(openPool);
+    this.#writing = new Task(openPool.scope, () => this.#write());
+    this.#reading = new Task(openPool.scope, () => this.#box.catchUp());
     this.urgent = [this.#writing];
   }
 
@@ -70,26 +70,26 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
       before,
-      this.#room.isOwner ? staleInviteIds(this.#box.parts) : [],
+      this.#openPool.isOwner ? staleInviteIds(this.#box.parts) : [],
     );
-    if (this.#staleIds !== before) this.#room.changed();
+    if (this.#staleIds !== before) this.#openPool.changed();
   }
 
   get needsLook(): boolean {
-    return this.#room.isMember && this.#links.of(this.#room.id) !== undefined;
+    return this.#openPool.isMember && this.#links.of(this.#openPool.id) !== undefined;
   }
 
   onValuesChanged(): void {
-    const isUnread = sharedSecrets(this.#room)?.isRead === false;
+    const isUnread = sharedSecrets(this.#openPool)?.isRead === false;
     if (isUnread && this.#partialFetches < FETCHES_MAX) this.#reading.runAfter(0);
   }
 
   onLeft(): Promise<void> {
-    return forgetSecrets(this.#room);
+    return forgetSecrets(this.#openPool);
   }
 
   async fetch(): Promise<void> {
-    const link = this.#links.of(this.#room.id);
+    const link = this.#links.of(this.#openPool.id);
     if (link === undefined) {
       const isLastTry = this.#partialFetches + 1 >= FETCHES_MAX;
       if (!(await fetchSharedWelcome(this.#box.parts, isLastTry))) this.#partialFetches += 1;
@@ -98,7 +98,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const isTaken = await fetchWelcome(this.#box.parts, link);
     if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
-    if (!this.#room.scope.isClosed) this.#links.forget(this.#room.id);
+    if (!this.#openPool.scope.isClosed) this.#links.forget(this.#openPool.id);
   }
 
   get isAwaiting(): boolean {
@@ -121,11 +121,11 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   }
 
   onActive(): void {
-    this.#box.parts.service.scheduler.join(this.#room.scope, this);
+    this.#box.parts.service.scheduler.join(this.#openPool.scope, this);
   }
 
   onServiceChanged(): void {
-    if (!this.#box.parts.service.mayExist) this.#links.forget(this.#room.id);
+    if (!this.#box.parts.service.mayExist) this.#links.forget(this.#openPool.id);
     this.#findStale();
     this.#writeAfter(0);
   }
@@ -144,11 +144,13 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const isRevision = ['retract', 'edit'].includes(record.header.kind);
     if (isRevision) this.#drops.outdate();
     if (!this.#contents.onRecord(record) && !isRevision) return;
-    this.#writeAfter(deviceOf(record.logKey) === this.#room.deviceId ? GATHER_MS : AUTHOR_WAIT_MS);
+    this.#writeAfter(
+      deviceOf(record.logKey) === this.#openPool.deviceId ? GATHER_MS : AUTHOR_WAIT_MS,
+    );
   }
 
   get #mayHaveWork(): boolean {
-    const { members, deps, isMember, isPassive } = this.#room;
+    const { members, deps, isMember, isPassive } = this.#openPool;
     const { parts } = this.#box;
     if (!isMember || isPassive || !parts.switch.isOn) return false;
     return members.openInvites(deps.session.nowMs()).length > 0 || welcomesIn(parts.box).size > 0;
@@ -159,12 +161,12 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     this.#counts.due += 1;
     this.#writing.runAfter(delayMs);
     // Browsers delay the timers of a hidden page by a second or more.
-    if (this.#room.isHidden) this.#writing.hurry();
+    if (this.#openPool.isHidden) this.#writing.hurry();
   }
 
   async #write(): Promise<void> {
     const { parts } = this.#box;
-    await this.#room.history.read;
+    await this.#openPool.history.read;
     if (!this.#box.isReady) return;
     const { due } = this.#counts;
     try {

@@ -4,7 +4,7 @@
 import type { SecondBodies } from '@rockpool/protocol';
 import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
 import { Turns } from '../../base/turns.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import { GRANT_DELAY_MAX_MS, GRANT_DELAY_MS } from './limits.ts';
@@ -12,23 +12,23 @@ import type { WhisperKeys } from './whisper-keys.ts';
 import { type OpenedWhisper, opens, wasThere } from './whisper-readers.ts';
 
 export class GrantWriter {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
   #delayMs = GRANT_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
   readonly #writes = new Turns();
 
-  constructor(room: Room, keys: WhisperKeys) {
+  constructor(openPool: OpenPool, keys: WhisperKeys) {
     this.#keys = keys;
-    this.#room = room;
+    this.#openPool = openPool;
   }
 
   /** To be called when members' devices have changed, and when a whisper was opened. */
   checkSoon(): void {
-    this.#cancelTimer ??= this.#room.scope.after(this.#delayMs, () => {
+    this.#cancelTimer ??= this.#openPool.scope.after(this.#delayMs, () => {
       this.#cancelTimer = undefined;
-      this.#writes.run(() => this.#writeDue()).catch(this.#room.onReadFailed);
+      this.#writes.run(() => this.#writeDue()).catch(this.#openPool.onReadFailed);
     });
   }
 
@@ -37,20 +37,21 @@ export class GrantWriter {
   }
 
   async #writeDue(): Promise<void> {
-    const room = this.#room;
-    const { members } = room;
-    await room.allEntries();
-    if (room.scope.isClosed || !room.isMember || room.isSendingPaused) return;
+    const openPool = this.#openPool;
+    const { members } = openPool;
+    await openPool.allEntries();
+    if (openPool.scope.isClosed || !openPool.isMember || openPool.isSendingPaused) return;
     // Somebody who has left grants nothing to this person's new devices, so this device does that in their place.
-    const readerOf = ({ other }: OpenedWhisper) => (members.all().has(other) ? other : room.userId);
+    const readerOf = ({ other }: OpenedWhisper) =>
+      members.all().has(other) ? other : openPool.userId;
     for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
       const member = members.all().get(user);
       const due = this.#lackingKeys(user, all);
       for (let at = 0; member !== undefined && at < due.length; at += GRANT_KEYS_MAX) {
         const keys = due.slice(at, at + GRANT_KEYS_MAX);
         const sealed = await this.#keys.sealGrant(member.entry.user, keys);
-        if (sealed === undefined || room.scope.isClosed) break;
-        await writeSealed(room, 'grant', sealed);
+        if (sealed === undefined || openPool.scope.isClosed) break;
+        await writeSealed(openPool, 'grant', sealed);
         this.#delayMs = Math.min(2 * this.#delayMs, GRANT_DELAY_MAX_MS);
       }
     }
@@ -58,7 +59,7 @@ export class GrantWriter {
 
   /** The whispers in `all` that some device of this member (hex) may be unable to open. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
-    const { deps, members, authors, peers } = this.#room;
+    const { deps, members, authors, peers } = this.#openPool;
     const member = members.all().get(other);
     const chain = member && deps.chains.user(member.entry.user);
     if (member === undefined || chain === undefined) return [];
@@ -66,8 +67,8 @@ export class GrantWriter {
     const devices = [...member.devices.keys()].filter(
       (it) => members.deviceInUse(it, nowMs) === it,
     );
-    if (other === this.#room.userId) {
-      const others = devices.filter((it) => it !== this.#room.deviceId);
+    if (other === this.#openPool.userId) {
+      const others = devices.filter((it) => it !== this.#openPool.deviceId);
       return all.filter(({ tag }) => {
         const seq = this.#keys.readers.ownSeqOf(tag);
         return !others.every((device) => wasThere(chain, device, { seq }));
@@ -89,12 +90,12 @@ export class GrantWriter {
 
 /** Resolves with the id of the record's entry, once this device has opened it like those of others. */
 export async function writeSealed(
-  room: Room,
+  openPool: OpenPool,
   kind: 'whisper' | 'grant',
   sealed: SecondBodies['whisper'],
   rowsOf?: RecordBatch['rowsOf'],
 ): Promise<Id> {
-  const entryId = await room.writeSecond(kind, sealed, 0, rowsOf);
-  await (await room.current()).privateMessages?.opened;
+  const entryId = await openPool.writeSecond(kind, sealed, 0, rowsOf);
+  await (await openPool.current()).privateMessages?.opened;
   return entryId;
 }

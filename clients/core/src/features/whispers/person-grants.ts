@@ -3,7 +3,7 @@
 import { type Bytes, concatBytes, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord, type Position } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
@@ -11,7 +11,7 @@ import type { WhisperKeys } from './whisper-keys.ts';
 import type { OpenedWhisper } from './whisper-readers.ts';
 
 export class PersonGrants {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   /** The tags (hex) of the whispers for which this person has written one. */
   readonly #written = new Set<string>();
@@ -19,37 +19,38 @@ export class PersonGrants {
   readonly #unopened: HeldRecord[] = [];
   #pairs: object;
 
-  constructor(room: Room, keys: WhisperKeys) {
-    this.#room = room;
+  constructor(openPool: OpenPool, keys: WhisperKeys) {
+    this.#openPool = openPool;
     this.#keys = keys;
-    this.#pairs = room.personKeys.pairs;
+    this.#pairs = openPool.personKeys.pairs;
   }
 
   /** All whispers and grants must have been read. What the servers do not allow now stays due. */
   async writeDue(): Promise<void> {
-    const room = this.#room;
-    const { session } = room.deps;
+    const openPool = this.#openPool;
+    const { session } = openPool.deps;
     const isDue = ({ position, timeMs = 0, tag }: OpenedWhisper) =>
-      deviceOf(position[0]) === room.deviceId &&
+      deviceOf(position[0]) === openPool.deviceId &&
       session.nowMs() < timeMs + MAILBOX_ITEM_LIFE_MAX_MS &&
       !this.#written.has(toHex(tag));
     const due = [...this.#keys.readers.all()].filter(isDue);
-    if (due.length === 0 || !session.online || !room.view().mailbox?.isOn) return;
+    if (due.length === 0 || !session.online || !openPool.view().mailbox?.isOn) return;
     for (const [user, whispers] of Map.groupBy(due, ({ other }) => other))
       await this.#write(user, whispers);
   }
 
   async #write(user: string, whispers: readonly OpenedWhisper[]): Promise<void> {
-    const room = this.#room;
-    const { members, deps } = room;
+    const openPool = this.#openPool;
+    const { members, deps } = openPool;
     const { crypto, random } = deps.platform;
     const to = members.all().get(user)?.entry.user;
     if (to === undefined || (await deps.chains.refreshUser(to)) !== 'ok') return;
-    const found = await room.personKeys.lookUp([to]);
+    const found = await openPool.personKeys.lookUp([to]);
     const devices = [...(members.all().get(user)?.devices ?? [])];
     const mayBeRemoved =
       !members.has(to) || devices.some(([id, { ending }]) => !ending && members.isRemoved(id));
-    if (found === undefined || mayBeRemoved || !room.isMember || room.isSendingPaused) return;
+    if (found === undefined || mayBeRemoved || !openPool.isMember || openPool.isSendingPaused)
+      return;
     // A grant for somebody without such a key looks the same, so that it does not give away the recipient.
     const point = found[0]?.point ?? (await crypto.createInviteKey()).pub;
     for (const { tag, key } of whispers) {
@@ -58,15 +59,15 @@ export class PersonGrants {
         found[0] ? key : random.bytes(key.length),
         this.#infoOf(tag),
       );
-      if (room.scope.isClosed) return;
-      await room.writeSecond('personGrant', { v: 1, tag, slot });
+      if (openPool.scope.isClosed) return;
+      await openPool.writeSecond('personGrant', { v: 1, tag, slot });
       this.#written.add(toHex(tag));
     }
   }
 
   /** Resolves with the whispers that it may open. */
   async open(record: HeldRecord): Promise<readonly Position[]> {
-    const { authors, userId, deviceId, personKeys, deps } = this.#room;
+    const { authors, userId, deviceId, personKeys, deps } = this.#openPool;
     const [body, author = ''] = [secondBodyOf(record), authors.authorOf(record)];
     if (body?.kind !== 'personGrant') return [];
     if (author === userId) this.#written.add(toHex(body.tag));
@@ -84,12 +85,12 @@ export class PersonGrants {
 
   /** The grants to try again, because this device has got more of the person's keys. */
   takeUnopened(): readonly HeldRecord[] {
-    if (this.#pairs === this.#room.personKeys.pairs) return [];
-    this.#pairs = this.#room.personKeys.pairs;
+    if (this.#pairs === this.#openPool.personKeys.pairs) return [];
+    this.#pairs = this.#openPool.personKeys.pairs;
     return this.#unopened.splice(0);
   }
 
   #infoOf(tag: Bytes): Bytes {
-    return concatBytes(utf8('rockpool/person-grant/v1\0'), this.#room.ref[1], tag);
+    return concatBytes(utf8('rockpool/person-grant/v1\0'), this.#openPool.ref[1], tag);
   }
 }

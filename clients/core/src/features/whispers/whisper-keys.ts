@@ -30,8 +30,8 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
-import type { Room } from '../../pool/room.ts';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
@@ -46,7 +46,7 @@ const ROW_BYTES_MAX = 64;
 
 export class WhisperKeys {
   readonly readers = new WhisperReaders();
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #platform: Platform;
   /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
@@ -57,9 +57,9 @@ export class WhisperKeys {
   /** By log key. */
   readonly #ends = new Map<string, number>();
 
-  constructor(room: Room) {
-    this.#room = room;
-    this.#platform = room.deps.platform;
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
+    this.#platform = openPool.deps.platform;
   }
 
   /** Reads a whisper or a grant, whomever it is for. */
@@ -78,7 +78,7 @@ export class WhisperKeys {
     const sealed = await this.#seal(to, { v: 1, to: to[1], ...content });
     if (sealed === undefined) return undefined;
     const row = encodeCbor({ v: 1, seq });
-    await this.#room.deps.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
+    await this.#openPool.deps.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
     return sealed;
   }
 
@@ -89,7 +89,7 @@ export class WhisperKeys {
   }
 
   #newestSeqOf(user: Ref): number {
-    const chain = this.#room.authors.chainOf(toHex(user[1]));
+    const chain = this.#openPool.authors.chainOf(toHex(user[1]));
     return chain === undefined ? 0 : newestState(chain).seq;
   }
 
@@ -98,7 +98,7 @@ export class WhisperKeys {
       deps: { platform },
       ref: pool,
       self,
-    } = this.#room;
+    } = this.#openPool;
     const theirs = this.#slotsOf(to, 'recipient');
     const own = await platform.keys.load(self.keys);
     if (theirs.length === 0 || own === undefined) return undefined;
@@ -109,25 +109,27 @@ export class WhisperKeys {
 
   /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the one that lasts longer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
-    const { members, deps } = this.#room;
+    const { members, deps } = this.#openPool;
     const member = members.all().get(toHex(user[1]));
     const awaited = member ? members.awaitedDevices(member, deps.session.nowMs()) : [];
-    const chain = this.#room.authors.chainOf(toHex(user[1]));
+    const chain = this.#openPool.authors.chainOf(toHex(user[1]));
     const isFull = ({ capability }: DeviceEntry) => Number(capability === 'full');
     return (chain === undefined ? [] : newestState(chain).devices)
-      .filter(({ id }) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)))
+      .filter(
+        ({ id }) => this.#openPool.device(toHex(id)) !== undefined || awaited.includes(toHex(id)),
+      )
       .sort((a, b) => isFull(a) - isFull(b) || a.expiry - b.expiry)
       .map(({ id, keys }) => [whisperSlot(side, this.#placeOf(user, id) ?? 0), keys.ecdh]);
   }
 
   #placeOf(user: Ref, device: Bytes): number | undefined {
-    const chain = this.#room.authors.chainOf(toHex(user[1]));
+    const chain = this.#openPool.authors.chainOf(toHex(user[1]));
     return chain && accountHistory(chain).slotPlace.get(toHex(device));
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
   async open(record: HeldRecord): Promise<WhisperContent | 'newer' | undefined> {
-    const [platform, { self }] = [this.#platform, this.#room];
+    const [platform, { self }] = [this.#platform, this.#openPool];
     const body = secondBodyOf(record);
     if (body?.kind !== 'whisper') return undefined;
     const found = await this.#findKey(record, body);
@@ -197,12 +199,12 @@ export class WhisperKeys {
   }
 
   async #findKey(record: HeldRecord, body: Sealed) {
-    const [platform, { ref: pool, self }] = [this.#platform, this.#room];
-    const author = this.#room.authors.authorOf(record) ?? '';
+    const [platform, { ref: pool, self }] = [this.#platform, this.#openPool];
+    const author = this.#openPool.authors.authorOf(record) ?? '';
     const isOwn = author === toHex(self.user[1]);
     // [REC-11] A restored device may have written the record again after a renewal. It is still sealed for the former id.
     const { device } = record.header;
-    const former = this.#room.members.formerOf(toHex(device));
+    const former = this.#openPool.members.formerOf(toHex(device));
     const ids = [device, former === undefined ? undefined : fromHex(former)];
     const contexts = ids.flatMap((id) => (id === undefined ? [] : [whisperContext(pool[1], id)]));
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
@@ -215,7 +217,7 @@ export class WhisperKeys {
 
   /** If the store fails, the key is found in the same way at the next start. */
   #keep({ id }: HeldRecord, key: Bytes): void {
-    const { deps, values } = this.#room;
+    const { deps, values } = this.#openPool;
     deps.writer.putUnawaited(rowKeys.whisperKey(id), key);
     if (this.#sharedKey(toHex(id)) !== undefined) return;
     const sharing = values.shared.set('whisper', this.#sharedName(toHex(id)), key);
@@ -224,11 +226,11 @@ export class WhisperKeys {
 
   /** The key of the whisper with this record id (hex), if a device of the person has opened it. */
   #sharedKey(id: string): Bytes | undefined {
-    return this.#room.values.shared.get('whisper', this.#sharedName(id), keyShape);
+    return this.#openPool.values.shared.get('whisper', this.#sharedName(id), keyShape);
   }
 
   #sharedName(id: string): string {
-    return `${this.#room.id}.${id.slice(0, 2 * SHORT_ID_DIGITS)}`;
+    return `${this.#openPool.id}.${id.slice(0, 2 * SHORT_ID_DIGITS)}`;
   }
 
   /**
@@ -241,7 +243,7 @@ export class WhisperKeys {
     tag: Bytes,
     other: string,
   ): Promise<Omit<Seal, 'position'>> {
-    const { authors, members, programs, deviceId, userId } = this.#room;
+    const { authors, members, programs, deviceId, userId } = this.#openPool;
     const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
     const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
@@ -258,7 +260,7 @@ export class WhisperKeys {
 
   /** Whether 0.3.0 has opened this whisper here. Only the first start after the update can tell, so that notes it. */
   async #isOf030(tag: Bytes): Promise<boolean> {
-    const { logs, deps } = this.#room;
+    const { logs, deps } = this.#openPool;
     const key = `${rowKeys.sealedFor(tag)}/0.3.0`;
     if (logs.wasOf030) deps.writer.putUnawaited(key, encodeCbor({ v: 1 }));
     return logs.wasOf030 || (await this.#platform.store.get(key)) !== undefined;
@@ -277,7 +279,7 @@ export class WhisperKeys {
   }
 
   async #keyInSlot(body: Sealed, isOwn: boolean, contexts: readonly Bytes[]) {
-    const [platform, { self }] = [this.#platform, this.#room];
+    const [platform, { self }] = [this.#platform, this.#openPool];
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
       const place = this.#placeOf(self.user, device);

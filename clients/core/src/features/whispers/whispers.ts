@@ -9,8 +9,8 @@ import { Turns } from '../../base/turns.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
-import type { Room } from '../../pool/room.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -22,14 +22,14 @@ import { WhisperKeys } from './whisper-keys.ts';
 import { opens, wasThere } from './whisper-readers.ts';
 
 export function start(): PartOf<typeof whispers> {
-  return { pool: (room) => new Whispers(room) };
+  return { pool: (openPool) => new Whispers(openPool) };
 }
 
 class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly readers = [this];
   readonly privateMessages = this;
   opened: Promise<void> = Promise.resolve();
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   readonly #grants: GrantWriter;
   readonly #log: Log;
@@ -39,12 +39,12 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #personWrites = new Turns();
   readonly #writes = new Turns();
 
-  constructor(room: Room) {
-    this.#room = room;
-    this.#keys = new WhisperKeys(room);
-    this.#personGrants = new PersonGrants(room, this.#keys);
-    this.#grants = new GrantWriter(room, this.#keys);
-    this.#log = logOf(room.deps.platform, 'whispers');
+  constructor(openPool: OpenPool) {
+    this.#openPool = openPool;
+    this.#keys = new WhisperKeys(openPool);
+    this.#personGrants = new PersonGrants(openPool, this.#keys);
+    this.#grants = new GrantWriter(openPool, this.#keys);
+    this.#log = logOf(openPool.deps.platform, 'whispers');
   }
 
   hasWork(): boolean {
@@ -58,7 +58,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   onCaughtUp(): void {
     const write = async () => {
-      await this.#room.allEntries();
+      await this.#openPool.allEntries();
       await this.opened;
       await this.#personGrants.writeDue();
     };
@@ -70,7 +70,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** Another device of the person may have shared keys. */
   onValuesChanged(): void {
-    const { logs, onReadFailed } = this.#room;
+    const { logs, onReadFailed } = this.#openPool;
     const unlocked = this.#keys.takeUnlocked();
     if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
   }
@@ -83,12 +83,12 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   async #write(
     ...[to, content, rowsOf]: Parameters<PrivateMessages['write']>
   ): Promise<Id | undefined> {
-    const { chains, session } = this.#room.deps;
+    const { chains, session } = this.#openPool.deps;
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);
     const sealed = await this.#keys.seal(to, content);
     if (sealed === undefined) return undefined;
-    const id = await writeSealed(this.#room, 'whisper', sealed, rowsOf);
+    const id = await writeSealed(this.#openPool, 'whisper', sealed, rowsOf);
     this.onCaughtUp();
     return id;
   }
@@ -97,7 +97,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const { kind, seq } = record.header;
     if (kind !== 'whisper' && kind !== 'grant' && kind !== 'personGrant') return;
     const id = entryId(record.logKey, seq);
-    if (this.#opening.has(id) || (!isNew && this.#room.entries.isShown(record))) return;
+    if (this.#opening.has(id) || (!isNew && this.#openPool.entries.isShown(record))) return;
     if (kind !== 'personGrant') this.#keys.add(record);
     this.#opening.set(id, record);
     this.opened = this.opened.then(() =>
@@ -125,7 +125,8 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     this.#opening.delete(id);
     if (content === undefined) return;
     const isLate = this.#keys.takeOpenedLate(record);
-    if (this.#room.entries.addPrivate(record, content, isNew || isLate)) this.#grants.checkSoon();
+    if (this.#openPool.entries.addPrivate(record, content, isNew || isLate))
+      this.#grants.checkSoon();
   }
 
   async #open(record: HeldRecord): Promise<WhisperContent | 'newer' | 'deleted' | undefined> {
@@ -134,11 +135,11 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   }
 
   async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
-    const room = this.#room;
+    const openPool = this.#openPool;
     const opening =
       grant.header.kind === 'grant' ? this.#keys.openGrant(grant) : this.#personGrants.open(grant);
     const unlocked = await opening
-      .then((positions) => (positions.length > 0 ? room.logs.reader.readAt(positions) : []))
+      .then((positions) => (positions.length > 0 ? openPool.logs.reader.readAt(positions) : []))
       .catch(this.#log.warning('A grant was not read. That is tried again at the next start.'));
     this.#opening.delete(id);
     for (const record of unlocked ?? []) {
@@ -146,8 +147,8 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
       this.#opening.set(unlockedId, record);
       await this.#show(unlockedId, record, isNew);
     }
-    room.entries.recountPrivate();
-    room.changed();
+    openPool.entries.recountPrivate();
+    openPool.changed();
   }
 
   async contentOf(record: HeldRecord): Promise<WhisperContent | undefined> {
@@ -165,12 +166,12 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** Another device may have got a grant, and may now be able to read more whispers. */
   onHeld(): void {
-    if (this.#keys.readers.hasGrants) this.#room.entries.recountPrivate();
+    if (this.#keys.readers.hasGrants) this.#openPool.entries.recountPrivate();
   }
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
   copiesOf(position: Position, to: string): number {
-    const { deps, authors, members, peers, entries } = this.#room;
+    const { deps, authors, members, peers, entries } = this.#openPool;
     const { holders } = entries;
     const deviceInUse = (device: string) => members.deviceInUse(device, deps.session.nowMs());
     const seals = this.#keys.readers

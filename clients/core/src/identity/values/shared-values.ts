@@ -97,10 +97,10 @@ export class SharedValues {
 
   /** Takes the values of another device (hex) of this person. */
   receive(section: string, values: readonly SharedValue[], from: string): Promise<void> {
-    const hasRoom = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;
+    const hasSpace = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;
     const versionMax = this.#deps.nowMs() + SHARED_VERSION_AHEAD_MAX_MS;
     const valid = values.filter(([key, version]) => NAME.test(key) && version <= versionMax);
-    if (!hasRoom || !NAME.test(section) || valid.length === 0) return Promise.resolve();
+    if (!hasSpace || !NAME.test(section) || valid.length === 0) return Promise.resolve();
     return this.#merge(section, valid, from);
   }
 

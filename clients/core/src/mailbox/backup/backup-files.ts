@@ -42,15 +42,15 @@ export class BackupFiles {
   #uploadingSinceMs = Infinity;
 
   constructor(parts: Parts) {
-    const { service, room, keys } = parts;
-    const box = new Box(service, room, () => {}, ['file']);
+    const { service, openPool, keys } = parts;
+    const box = new Box(service, openPool, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
     this.#deps = { ...parts, box, index };
-    this.#stored = new StoredListing(room, box, index);
-    this.#offers = new Offers(room, { isForBackup: true });
-    this.#pace = new Pace(room.deps.platform.clock, PUT_BLOCKS_MAX);
-    this.turns = new HelperTurns(room);
-    this.fetcher = new FileFetcher(room, box, index, this.#offers);
+    this.#stored = new StoredListing(openPool, box, index);
+    this.#offers = new Offers(openPool, { isForBackup: true });
+    this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
+    this.turns = new HelperTurns(openPool);
+    this.fetcher = new FileFetcher(openPool, box, index, this.#offers);
   }
 
   get box(): Box {
@@ -62,7 +62,7 @@ export class BackupFiles {
   }
 
   get isStalled(): boolean {
-    return this.#deps.room.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
+    return this.#deps.openPool.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
   }
 
   /** Whether it is listed without the rows of some settled offers. */
@@ -74,17 +74,18 @@ export class BackupFiles {
   get lacksRows(): boolean {
     if (!this.isPartial) return false;
     return (
-      !this.#deps.room.history.hasUnreadFiles || this.#offers.all().some((it) => !this.knows(it))
+      !this.#deps.openPool.history.hasUnreadFiles ||
+      this.#offers.all().some((it) => !this.knows(it))
     );
   }
 
   /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
   look(deleted: readonly Id[] = []): Promise<void> {
     return this.#looks.run(async () => {
-      const { room, box, index, keys, setting } = this.#deps;
+      const { openPool, box, index, keys, setting } = this.#deps;
       const isInFirstLog = (id: Id) => {
         const [logKey] = recordPlace(id);
-        return room.logs.log(logKey) !== undefined && !room.logs.isSecond(logKey);
+        return openPool.logs.log(logKey) !== undefined && !openPool.logs.isSecond(logKey);
       };
       await box.look();
       this.#wasOvertaken = !this.isListed;
@@ -93,19 +94,19 @@ export class BackupFiles {
       // A stream of an offer that has not been read may have replaced one in a settled row.
       await this.#stored.add(() => [
         ...deleted,
-        ...this.#offers.all().flatMap((it) => (isRecent(room, it) ? [] : it.entry.id)),
-        ...index.fileEntries().filter((id) => !room.files.ofEntry(id) && isInFirstLog(id)),
+        ...this.#offers.all().flatMap((it) => (isRecent(openPool, it) ? [] : it.entry.id)),
+        ...index.fileEntries().filter((id) => !openPool.files.ofEntry(id) && isInFirstLog(id)),
       ]);
       if (this.#settledBy !== 'backup' && setting.isOn && keys.hasOpenKey) await this.#save();
     });
   }
 
   async #save(): Promise<void> {
-    const { room } = this.#deps;
+    const { openPool } = this.#deps;
     // "My devices" keeps all its files.
     const isAwaited = ({ entry, file }: OfferedFile) =>
-      file.wanted && !file.complete && (room.isOwn || room.files.isRequested(entry.id));
-    await settleOffers(room, this.#offers, {
+      file.wanted && !file.complete && (openPool.isOwn || openPool.files.isRequested(entry.id));
+    await settleOffers(openPool, this.#offers, {
       knows: (offer) => this.knows(offer),
       isDone: (offer) => !isAwaited(offer) && this.#isComplete(offer),
       rows: (isSettled) => {
@@ -118,17 +119,19 @@ export class BackupFiles {
 
   /** [FILE-26] For a pool whose backup is off or absent. The offers that were settled by the backup are judged again. */
   settleWithoutBackup(): Promise<void> {
-    const { room } = this.#deps;
+    const { openPool } = this.#deps;
     return this.#looks.run(async () => {
       if (this.#settledBy === 'device') return;
       this.#settledBy = 'device';
-      if (room.history.hasUnreadFiles && (await this.#stored.hasCursor())) await room.allFiles();
-      if (!room.history.hasSettled && room.entries.fileEntries().length < SETTLED_FILES_MIN) return;
-      await settleOffers(room, this.#offers, {
+      if (openPool.history.hasUnreadFiles && (await this.#stored.hasCursor()))
+        await openPool.allFiles();
+      if (!openPool.history.hasSettled && openPool.entries.fileEntries().length < SETTLED_FILES_MIN)
+        return;
+      await settleOffers(openPool, this.#offers, {
         knows: () => true,
         isDone: ({ entry, file }) =>
           file.complete
-            ? room.files.hasCome(entry.id) && ![...file.use.offers.values()].includes('unsent')
+            ? openPool.files.hasCome(entry.id) && ![...file.use.offers.values()].includes('unsent')
             : file.use.isDeclined && !file.wanted,
         rows: () => this.#stored.withoutCursor(),
       });
@@ -153,15 +156,15 @@ export class BackupFiles {
   knows(offer: OfferedFile): boolean {
     const { id } = offer.entry;
     if (!this.isListed) return this.sent.has(id);
-    return this.#stored.has(id) || isRecent(this.#deps.room, offer);
+    return this.#stored.has(id) || isRecent(this.#deps.openPool, offer);
   }
 
   /** For this person's files only the streams of their own account count, because any member can upload junk. */
   blocksOf({ entry }: OfferedFile): readonly Range[] {
-    const { index, room } = this.#deps;
+    const { index, openPool } = this.#deps;
     return index
       .ofFile(entry.id)
-      .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId)
+      .filter(({ stream }) => !entry.mine || toHex(stream.account) === openPool.userId)
       .flatMap(({ stream }) => stream.ranges);
   }
 
@@ -187,7 +190,7 @@ export class BackupFiles {
 
   /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
   spare(): readonly Id[] {
-    const { platform, swarm } = this.#deps.room.deps;
+    const { platform, swarm } = this.#deps.openPool.deps;
     const bytesMax = platform.network.isMetered?.()
       ? swarm.settings.current.askAboveMeteredBytes
       : Infinity;
@@ -220,8 +223,8 @@ export class BackupFiles {
   }
 
   async #hasValid(offer: OfferedFile, range: Range): Promise<boolean> {
-    const { room, box, index } = this.#deps;
-    const { crypto, transferLimits } = room.deps.platform;
+    const { openPool, box, index } = this.#deps;
+    const { crypto, transferLimits } = openPool.deps.platform;
     const [valid, count] = [new Set<number>(), range[1] - range[0]];
     await transferLimits?.turn('down', count * BLOCK_BYTES);
     for (const { stream, key } of index.ofFile(offer.entry.id)) {
@@ -243,14 +246,16 @@ export class BackupFiles {
   }
 
   async dropRetracted(): Promise<void> {
-    const { room, box, index } = this.#deps;
+    const { openPool, box, index } = this.#deps;
     const parts = [];
-    for (const id of index.fileEntries().filter((it) => !room.files.ofEntry(it))) {
-      const [record] = await room.logs.reader.readAt([recordPlace(id)]);
-      if (record && room.logs.isRetracted(record))
+    for (const id of index.fileEntries().filter((it) => !openPool.files.ofEntry(it))) {
+      const [record] = await openPool.logs.reader.readAt([recordPlace(id)]);
+      if (record && openPool.logs.isRetracted(record))
         parts.push(...index.ofFile(id).map(({ stream }) => allItemsOf(stream)));
     }
-    const allowed = parts.filter((it) => room.isOwner || toHex(it.stream.account) === room.userId);
+    const allowed = parts.filter(
+      (it) => openPool.isOwner || toHex(it.stream.account) === openPool.userId,
+    );
     if (allowed.length > 0) await box.drop(allowed);
   }
 
@@ -260,7 +265,7 @@ export class BackupFiles {
     const rankOf = (it: OfferedFile) =>
       4 * Number(this.isOwn(it)) +
       2 * Number(this.#isNew(it)) +
-      Number(isRecent(this.#deps.room, it));
+      Number(isRecent(this.#deps.openPool, it));
     return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
@@ -278,7 +283,7 @@ export class BackupFiles {
   /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
-    this.#uploadingSinceMs = this.#deps.room.scope.nowMs();
+    this.#uploadingSinceMs = this.#deps.openPool.scope.nowMs();
     try {
       const isOnlyUploader = this.isOwn(offer) && this.#isNew(offer);
       if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.look();
@@ -291,15 +296,15 @@ export class BackupFiles {
   }
 
   #isDue(offer: OfferedFile): boolean {
-    const { room } = this.#deps;
+    const { openPool } = this.#deps;
     const { entry } = offer;
-    const { network, onlySends } = room.deps.platform;
+    const { network, onlySends } = openPool.deps.platform;
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
       this.#fits(offer) &&
       // [FILE-5] The offer of a known root must not fetch a file out of another pool.
-      room.files.hasCome(entry.id) &&
-      lifeOf(room, entry.timeMs) > 0 &&
+      openPool.files.hasCome(entry.id) &&
+      lifeOf(openPool, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0
     );
   }
@@ -310,14 +315,15 @@ export class BackupFiles {
   }
 
   #isLeftToAuthor(offer: OfferedFile): boolean {
-    const [{ room }, { deviceId }] = [this.#deps, offer.entry];
+    const [{ openPool }, { deviceId }] = [this.#deps, offer.entry];
     const isAway =
-      room.deps.mesh.path(room.id, deviceId).path === 'offline' || room.away.has(deviceId);
+      openPool.deps.mesh.path(openPool.id, deviceId).path === 'offline' ||
+      openPool.away.has(deviceId);
     return this.#isNew(offer) && !isAway;
   }
 
   #isNew({ entry }: OfferedFile): boolean {
-    return this.#deps.room.deps.session.nowMs() < entry.timeMs + AUTHORS_FILE_TURN_MS;
+    return this.#deps.openPool.deps.session.nowMs() < entry.timeMs + AUTHORS_FILE_TURN_MS;
   }
 
   #listed({ entry }: OfferedFile): readonly Range[] {

@@ -18,12 +18,12 @@ type Candidate = readonly [spare: LogPart, ...survivors: LogPart[]];
  * A few go at a time, because a phone may be open for seconds only.
  */
 export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void> {
-  const { room, box, index } = parts;
+  const { openPool, box, index } = parts;
   // Under a time limit the survivor may end first.
-  if (room.rules.current.keptDays > 0) return;
+  if (openPool.rules.current.keptDays > 0) return;
   const found = index.logKeys().flatMap((logKey) => candidatesOf(parts, logKey));
   // Each visit begins elsewhere, so that streams which only look like duplicates do not keep the others.
-  const [start = 0] = room.deps.platform.random.bytes(1);
+  const [start = 0] = openPool.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {
     const proven = await provenOf(parts, found.splice(0, DUPLICATES_AT_ONCE));
@@ -42,12 +42,12 @@ function isSame(stream: Stream, now: Stream | undefined): boolean {
   return now === stream || (stream.version !== UNLISTED && now?.version === stream.version);
 }
 
-function candidatesOf({ room, index, keys }: Parts, logKey: string): readonly Candidate[] {
-  const author = room.authors.userOf(deviceOf(logKey));
+function candidatesOf({ openPool, index, keys }: Parts, logKey: string): readonly Candidate[] {
+  const author = openPool.authors.userOf(deviceOf(logKey));
   const accountOf = ({ stream }: Source) => toHex(stream.account);
   const all = index.ofLog(logKey);
   return all.flatMap((spare): Candidate[] => {
-    if (accountOf(spare) === author || !(room.isOwner || accountOf(spare) === room.userId))
+    if (accountOf(spare) === author || !(openPool.isOwner || accountOf(spare) === openPool.userId))
       return [];
     const survivors = all.filter(
       (it) =>

@@ -35,13 +35,14 @@ export async function fetchNewest(parts: Parts): Promise<void> {
     const isSecond = ([first]: readonly WireRecord[]) =>
       first && isOfSecondLog(first.record) ? 1 : 0;
     for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))
-      await parts.room.peers.sync.receive(page);
+      await parts.openPool.peers.sync.receive(page);
     const { scheduler } = parts.service;
-    if (scheduler.lackingNewest.has(parts.room)) await scheduler.afterNewestOfOthers(parts.room);
+    if (scheduler.lackingNewest.has(parts.openPool))
+      await scheduler.afterNewestOfOthers(parts.openPool);
   }
 }
 
-function endsOf({ room: { logs }, index }: Parts, logKey: string) {
+function endsOf({ openPool: { logs }, index }: Parts, logKey: string) {
   const sources = index.ofLog(logKey).filter(({ layer }) => layer === 'whole');
   const held = logs.log(logKey)?.length ?? 0;
   const listed = Math.max(held, ...sources.map(({ stream }) => endOf(stream)));

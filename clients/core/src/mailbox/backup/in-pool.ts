@@ -3,8 +3,8 @@
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
-import type { Room } from '../../pool/room.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
@@ -44,21 +44,26 @@ export class BackupInPool implements PoolPart, Visitor {
   /** The follow-up of a removal waits for records that may be here. */
   #isAwaited = false;
 
-  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined, mail: MailRoute) {
-    this.parts = createParts(service, room, {
+  constructor(
+    service: MailboxService,
+    openPool: OpenPool,
+    memo: BackupMemo | undefined,
+    mail: MailRoute,
+  ) {
+    this.parts = createParts(service, openPool, {
       maySeal: () => this.#visit.maySeal,
       onSwitched: () => this.#onSwitched(),
     });
     this.#visit = new Visit(this.parts, mail, () => {
-      room.keeping.resume();
+      openPool.keeping.resume();
       if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
       this.#isAwaited = false;
-      room.deps.followUpRemovalsSoon();
+      openPool.deps.followUpRemovalsSoon();
     });
     this.#visit.wasFilled = memo?.wasFilled ?? false;
     const { own, upkeep, upload, read } = this.#visit.tasks;
     this.urgent = [own, upkeep, upload, read];
-    service.scheduler.join(room.scope, this);
+    service.scheduler.join(openPool.scope, this);
   }
 
   get route(): BackupRoute {
@@ -71,24 +76,24 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   get #mayExist(): boolean {
-    const { room, service } = this.parts;
+    const { openPool, service } = this.parts;
     const isUnknown = service.offer === undefined || service.isDown;
-    return room.isMember && service.mayExist && (service.hasBackup || isUnknown);
+    return openPool.isMember && service.mayExist && (service.hasBackup || isUnknown);
   }
 
   onOpened(): void {
-    const { room, drops } = this.parts;
-    logOf(room.deps.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
+    const { openPool, drops } = this.parts;
+    logOf(openPool.deps.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
     this.#settleIfOff();
   }
 
   #settleIfOff(): void {
-    const { room } = this.parts;
+    const { openPool } = this.parts;
     const settle = async () => {
-      await room.allEntries();
+      await openPool.allEntries();
       if (this.#visit.isOff) await this.#visit.files.settleWithoutBackup();
     };
-    logOf(room.deps.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
+    logOf(openPool.deps.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
   }
 
   onActive(): void {
@@ -123,16 +128,16 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   onFileChanged(fileId: string): void {
-    const { room } = this.parts;
-    const [entry] = room.files.entriesOf(fileId);
+    const { openPool } = this.parts;
+    const [entry] = openPool.files.entriesOf(fileId);
     if (entry === undefined || !this.#isInUse) return;
     const { upload, download } = this.#visit.tasks;
     download.runAfter(FILES_DELAY_MS);
-    if (room.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
+    if (openPool.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
   }
 
   onSent(entryId: Id): void {
-    if (this.parts.room.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
+    if (this.parts.openPool.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
     if (!this.parts.setting.isOn) return;
     this.#hasSent = true;
     for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
@@ -158,7 +163,7 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   #onSwitched(): void {
-    this.parts.room.changed();
+    this.parts.openPool.changed();
     if (this.#visit.stage === 'unread') return;
     this.#settleIfOff();
     this.#visit.tasks.read.runAfter(0);
@@ -167,7 +172,7 @@ export class BackupInPool implements PoolPart, Visitor {
   /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
   async catchUp(): Promise<void> {
     if (this.#visit.stage === 'fetched' && !this.#isInUse) return;
-    this.parts.room.activate();
+    this.parts.openPool.activate();
     await this.parts.service.readInfo();
     await this.#visit.tasks.read.run();
     if (this.#isInUse) await this.#visit.tasks.upkeep.run();
@@ -175,9 +180,9 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Whether it expects records that are older than any mail, and has not fetched them yet. */
   get lacksOlder(): boolean {
-    const { room, setting } = this.parts;
+    const { openPool, setting } = this.parts;
     const { stage, trouble } = this.#visit;
-    const canRead = this.#mayExist && trouble === undefined && !room.isPassive;
+    const canRead = this.#mayExist && trouble === undefined && !openPool.isPassive;
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
@@ -227,7 +232,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   hasWork(): boolean {
     const { tasks, trouble, maySeal } = this.#visit;
-    if (this.parts.room.isPassive || !this.#mayExist) return false;
+    if (this.parts.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
     // It may be down for days. Only what the person has done here keeps a room open for that.
     if (trouble === 'down') return this.#hasSent || this.parts.drops.due.length > 0;
@@ -245,10 +250,10 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Resolves with false if these servers keep no backups. */
   async set(isOn: boolean): Promise<boolean> {
-    const { room, setting, service } = this.parts;
+    const { openPool, setting, service } = this.parts;
     if (isOn && service.offer !== undefined && !this.#mayExist) return false;
-    if (isOn && !room.view().mailbox?.isOn)
-      await room.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
+    if (isOn && !openPool.view().mailbox?.isOn)
+      await openPool.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
     this.#hasSent = true;
     await setting.set(isOn);
     return true;
@@ -256,9 +261,9 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Resolves with false if the backup does not answer. */
   async repair(): Promise<boolean> {
-    const { room, service, drops } = this.parts;
+    const { openPool, service, drops } = this.parts;
     try {
-      await service.askBackup(room.ref, 'undo', { v: 1 });
+      await service.askBackup(openPool.ref, 'undo', { v: 1 });
     } catch (cause) {
       if (cause instanceof NotNow) return false;
       throw cause;
@@ -274,13 +279,13 @@ export class BackupInPool implements PoolPart, Visitor {
     const { isOn, wasChosen } = this.parts.setting;
     const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
     // Whoever has turned the mailbox off has decided against a backup too.
-    const isRefused = this.parts.mailboxSetting.isOff && !this.parts.room.isOwn;
+    const isRefused = this.parts.mailboxSetting.isOff && !this.parts.openPool.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};
     // In whole days, so that the view does not change all the time.
-    const endedMs = this.parts.room.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const endedMs = this.parts.openPool.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
-    const { room, index } = this.parts;
-    const saved = isOn && room.members.all().size === 1 ? ownRanges(room, index) : [];
+    const { openPool, index } = this.parts;
+    const saved = isOn && openPool.members.all().size === 1 ? ownRanges(openPool, index) : [];
     this.#view = reuseIfSameFields<PoolBackup>(this.#view, {
       isOn,
       ...(saved.length > 0 && {

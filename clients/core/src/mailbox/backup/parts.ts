@@ -1,6 +1,6 @@
 // Makes the parts that work with the backup of one pool.
 
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { Box } from '../box.ts';
 import { DueDrops } from '../drops.ts';
@@ -11,18 +11,18 @@ import { RecordUploader } from '../upload-records.ts';
 
 export type Parts = ReturnType<typeof createParts>;
 
-export function createParts(service: MailboxService, room: Room, events: PartEvents) {
-  const box = new Box(service, room, () => {}, ['key', 'records']);
-  const { recordFetcher, switch: setting, ...shared } = partsOfBox(service, room, box, events);
+export function createParts(service: MailboxService, openPool: OpenPool, events: PartEvents) {
+  const box = new Box(service, openPool, () => {}, ['key', 'records']);
+  const { recordFetcher, switch: setting, ...shared } = partsOfBox(service, openPool, box, events);
   // A backup is for a device that has nothing.
   const needs = {
-    of: async () => [{ user: room.userId, from: 0 }],
-    isOwn: (logKey: string) => room.members.newestId(deviceOf(logKey)) === room.deviceId,
+    of: async () => [{ user: openPool.userId, from: 0 }],
+    isOwn: (logKey: string) => openPool.members.newestId(deviceOf(logKey)) === openPool.deviceId,
   };
   return {
     ...{ ...shared, needs, setting, fetcher: recordFetcher },
-    mailboxSetting: new Switch(room, new Box(service, room, () => {}), events.onSwitched),
-    drops: new DueDrops(room, '/backup'),
+    mailboxSetting: new Switch(openPool, new Box(service, openPool, () => {}), events.onSwitched),
+    drops: new DueDrops(openPool, '/backup'),
     uploader: new RecordUploader({ ...shared, needs }),
   };
 }

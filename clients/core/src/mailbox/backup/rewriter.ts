@@ -39,11 +39,11 @@ export class Rewriter {
   }
 
   async merge(): Promise<void> {
-    const { room, box } = this.#parts;
+    const { openPool, box } = this.#parts;
     if (this.#grown.size === 0) return;
     // Under a time limit, an item ends with its oldest message.
     const mayMerge = (it: Source) =>
-      this.#isOwn(it) && (it.layer === 'headers' || room.rules.current.keptDays === 0);
+      this.#isOwn(it) && (it.layer === 'headers' || openPool.rules.current.keptDays === 0);
     const parts = this.#streams()
       .filter(mayMerge)
       .flatMap((it) => {
@@ -61,18 +61,20 @@ export class Rewriter {
 
   /** Takes the retracted bodies out, and the records that this device has moved. */
   async carryOutDrops(): Promise<void> {
-    const { room, box, drops, needs, uploader } = this.#parts;
+    const { openPool, box, drops, needs, uploader } = this.#parts;
     const { due } = drops;
     if (due.length === 0) return;
-    const found = await Promise.all(due.map(({ of }) => (of ? room.logs.findWithEdits(of) : [])));
+    const found = await Promise.all(
+      due.map(({ of }) => (of ? openPool.logs.findWithEdits(of) : [])),
+    );
     const parts = due.some(({ what }) => what === 'all')
       ? this.#streams()
       : found
           .flat()
           .flatMap(({ logKey, header: { seq } }) => partsIn(this.#parts, logKey, [seq, seq + 1]));
-    await this.#clean(parts.filter((it) => room.isOwner || this.#isOwn(it)));
+    await this.#clean(parts.filter((it) => openPool.isOwner || this.#isOwn(it)));
     if (due.some(({ what }) => what === 'moved')) {
-      const isEarlier = (key: string) => needs.isOwn(key) && !room.logs.ownKeys.includes(key);
+      const isEarlier = (key: string) => needs.isOwn(key) && !openPool.logs.ownKeys.includes(key);
       await box.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
     }
     uploader.forgetUploads();
@@ -95,7 +97,7 @@ export class Rewriter {
   }
 
   async #clean(parts: readonly LogPart[]): Promise<void> {
-    const { box, room } = this.#parts;
+    const { box, openPool } = this.#parts;
     const cleaned = new Set<string>();
     for await (const { part, items } of box.readParts(parts)) {
       const replaced: LogPart[] = [];
@@ -107,7 +109,7 @@ export class Rewriter {
           () => true,
           (cause: unknown) => {
             // The deletion must not wait for room. This device uploads the other records again once there is some.
-            const isHeld = (room.logs.log(part.logKey)?.length ?? 0) >= item.to;
+            const isHeld = (openPool.logs.log(part.logKey)?.length ?? 0) >= item.to;
             if (!(cause instanceof NotNow && cause.reason === 'full' && isHeld)) throw cause;
           },
         );
@@ -123,23 +125,23 @@ export class Rewriter {
   }
 
   async #put({ stream: { kind, name }, key }: LogPart, all: readonly HeldRecord[]): Promise<void> {
-    const { room, box, index } = this.#parts;
+    const { openPool, box, index } = this.#parts;
     const records = all.map((it) =>
       this.#isRetracted(it) ? { ...it, wire: { record: it.wire.record } } : it,
     );
     const from = records[0]?.header.seq ?? 0;
     const place = { kind, name, from, to: from + records.length };
     const data = await key.cipher.seal(place, [encodeCbor(records.map(({ wire }) => wire))]);
-    await box.put([{ ...place, data, writtenMs: await writtenMsOf(room, records) }]);
+    await box.put([{ ...place, data, writtenMs: await writtenMsOf(openPool, records) }]);
     await index.update();
   }
 
   #isRetracted(record: HeldRecord): boolean {
-    return record.wire.body !== undefined && this.#parts.room.logs.isRetracted(record);
+    return record.wire.body !== undefined && this.#parts.openPool.logs.isRetracted(record);
   }
 
   #isOwn({ stream }: Source): boolean {
-    return toHex(stream.account) === this.#parts.room.userId;
+    return toHex(stream.account) === this.#parts.openPool.userId;
   }
 
   #streams(): readonly LogPart[] {

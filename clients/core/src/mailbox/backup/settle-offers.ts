@@ -3,7 +3,7 @@
 import { logOf } from '../../base/log.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { isImported } from '../../blocks/folders/imported.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { isRecent, type OfferedFile, type Offers } from '../offers.ts';
@@ -18,13 +18,17 @@ export interface SettlingRule {
 }
 
 /** Offers become unsettled before the rule's rows are stored, and settled only after them. So a crash leaves no wrong one settled. */
-export async function settleOffers(room: Room, offers: Offers, rule: SettlingRule): Promise<void> {
-  const { history, logs, deps } = room;
-  await room.allEntries();
+export async function settleOffers(
+  openPool: OpenPool,
+  offers: Offers,
+  rule: SettlingRule,
+): Promise<void> {
+  const { history, logs, deps } = openPool;
+  await openPool.allEntries();
   await deps.swarm.offersProcessed();
   const old = offers
     .all()
-    .filter((it) => !it.entry.whisperTo && !isRecent(room, it) && rule.knows(it));
+    .filter((it) => !it.entry.whisperTo && !isRecent(openPool, it) && rule.knows(it));
   const done = new Set(
     old.flatMap((it) => (!isLookedFor(it) && rule.isDone(it) ? it.entry.id : [])),
   );
@@ -35,12 +39,12 @@ export async function settleOffers(room: Room, offers: Offers, rule: SettlingRul
   const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
   if (settles) await logs.reader.settle(undone.map(placed), false);
   // The pool may have been left and erased meanwhile.
-  const rows = !room.scope.isClosed && rule.rows((id) => settles && done.has(id));
+  const rows = !openPool.scope.isClosed && rule.rows((id) => settles && done.has(id));
   if (!rows) return;
   const settled = old.filter(({ entry }) => done.has(entry.id) && unsettled.has(entry.id));
   const save = async () => {
     await deps.writer.putAll(rows);
-    if (settled.length > 0 && !room.scope.isClosed) await history.settle(settled.map(placed));
+    if (settled.length > 0 && !openPool.scope.isClosed) await history.settle(settled.map(placed));
   };
   await save().catch(logOf(deps.platform, 'backup').warning('The list of files was not stored.'));
 }

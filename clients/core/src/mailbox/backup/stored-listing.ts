@@ -11,7 +11,7 @@ import {
   oneOf,
 } from '@rockpool/protocol';
 import type { Row } from '../../base/store/row-writer.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import { type Box, idOf, type Stream, UNLISTED } from '../box.ts';
 import { decoded } from '../forms.ts';
@@ -24,7 +24,7 @@ const cursorShape = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32
 export class StoredListing {
   /** The backup has been listed anew, so any settled file may be missing from it. */
   #wasListedAnew = false;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #index: StreamIndex;
   readonly #prefix: string;
@@ -38,11 +38,11 @@ export class StoredListing {
   #unexplained: Stream[] = [];
   #cursor: Bytes | undefined;
 
-  constructor(room: Room, box: Box, index: StreamIndex) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box, index: StreamIndex) {
+    this.#openPool = openPool;
     this.#box = box;
     this.#index = index;
-    this.#prefix = `mailboxLeft/${room.id}/stored/`;
+    this.#prefix = `mailboxLeft/${openPool.id}/stored/`;
     box.loadStored = () => this.#load();
     box.onAnswer = (isWhole, gone) => {
       this.#wasListedAnew ||= isWhole;
@@ -67,7 +67,7 @@ export class StoredListing {
 
   /** A stored cursor means that offers were settled because the backup had their files. */
   async hasCursor(): Promise<boolean> {
-    return (await this.#room.deps.platform.store.get(this.#cursorKey)) !== undefined;
+    return (await this.#openPool.deps.platform.store.get(this.#cursorKey)) !== undefined;
   }
 
   /** Returns the rows after which the backup is listed anew, and so compared with all offers. */
@@ -77,7 +77,7 @@ export class StoredListing {
   }
 
   async #load() {
-    const { deps, self, history } = this.#room;
+    const { deps, self, history } = this.#openPool;
     const { store } = deps.platform;
     const row = decoded(await store.get(this.#cursorKey), cursorShape);
     const isPartial = history.hasUnreadFiles && row !== undefined;
@@ -92,7 +92,7 @@ export class StoredListing {
 
   /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
   async #readRowOf050() {
-    const bytes = await this.#room.deps.platform.store.get(`${this.#prefix}files`);
+    const bytes = await this.#openPool.deps.platform.store.get(`${this.#prefix}files`);
     const row = bytes && decodeCbor(bytes, listingShape, STORED_BOX_BYTES_MAX);
     if (bytes) this.#versions.set(`${this.#prefix}files`, undefined);
     if (!row?.ok) return undefined;
@@ -100,7 +100,7 @@ export class StoredListing {
   }
 
   async #read(part: string): Promise<Stream[]> {
-    const rows = await this.#room.deps.platform.store.list(`${this.#prefix}file${part}`);
+    const rows = await this.#openPool.deps.platform.store.list(`${this.#prefix}file${part}`);
     return rows.flatMap(([key, row]) => {
       const stream = decoded(row, streamShape);
       this.#versions.set(key, stream?.version);
@@ -110,10 +110,10 @@ export class StoredListing {
 
   /** After a look, adds the rows of these entries to the box, or all rows once the pool has read all its offers. */
   async add(entryIds: () => readonly Id[]): Promise<void> {
-    const [entries, room] = [this.#entries, this.#room];
-    if (this.#wasListedAnew || room.history.isReadingSettled) await room.allFiles();
+    const [entries, openPool] = [this.#entries, this.#openPool];
+    if (this.#wasListedAnew || openPool.history.isReadingSettled) await openPool.allFiles();
     if (entries === undefined) return;
-    if (!room.history.hasUnreadFiles) {
+    if (!openPool.history.hasUnreadFiles) {
       await this.#addPart('/settled/');
       this.#entries = undefined;
       return this.#index.update();
@@ -138,7 +138,7 @@ export class StoredListing {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
       if (!entryId || (await this.#addPart(`/settled/${entryId}/`)) === 0) continue;
       this.#entries?.add(entryId);
-      await this.#room.message(entryId);
+      await this.#openPool.message(entryId);
     }
   }
 
@@ -165,7 +165,7 @@ export class StoredListing {
     this.#versions = versions;
     const isSame = this.#cursor ? equalBytes(cursor, this.#cursor) : streams.size === 0;
     if (isSame && rows.length === 0) return rows;
-    const user = this.#room.self.user[1];
+    const user = this.#openPool.self.user[1];
     return [...rows, [this.#cursorKey, encodeCbor({ v: 1, user, cursor })]];
   }
 }

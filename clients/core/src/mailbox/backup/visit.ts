@@ -86,10 +86,10 @@ export class Visit implements BackupRoute {
     this.#parts = parts;
     this.#onFetched = onFetched;
     this.#rewriter = new Rewriter(parts);
-    this.#stored = new StoredBox(parts.room, parts.box, 'records');
+    this.#stored = new StoredBox(parts.openPool, parts.box, 'records');
     this.files = new BackupFiles(parts);
-    this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
-    this.#laterFiles = new Task(parts.room.scope, async () => {
+    this.#later = new Task(parts.openPool.scope, () => this.tasks.read.run());
+    this.#laterFiles = new Task(parts.openPool.scope, async () => {
       if (!parts.setting.isOn || !this.files.awaitsUpload) return;
       this.#fileWaits += 1;
       await this.tasks.look.run();
@@ -97,8 +97,8 @@ export class Visit implements BackupRoute {
     this.tasks = {
       read: this.#task('read', () => {
         const { lackingNewest } = parts.service.scheduler;
-        lackingNewest.add(parts.room);
-        return this.#read().finally(() => lackingNewest.delete(parts.room));
+        lackingNewest.add(parts.openPool);
+        return this.#read().finally(() => lackingNewest.delete(parts.openPool));
       }),
       own: this.#task('own', () => this.#uploadOwn()),
       upkeep: this.#task('upkeep', () => this.#keepUp()),
@@ -111,8 +111,8 @@ export class Visit implements BackupRoute {
   }
 
   get isUsable(): boolean {
-    const { service, room } = this.#parts;
-    return service.hasBackup && service.isUsable && room.isMember && !room.isPassive;
+    const { service, openPool } = this.#parts;
+    return service.hasBackup && service.isUsable && openPool.isMember && !openPool.isPassive;
   }
 
   get isOff(): boolean {
@@ -143,8 +143,9 @@ export class Visit implements BackupRoute {
 
   /** [BKP-8] If each newcomer made a key, the grants would grow with the square of the members. */
   get #isWithoutKey(): boolean {
-    const { room, keys } = this.#parts;
-    if (!this.#isPatient || keys.hasOpenKey || room.members.all().size <= FEW_MEMBERS) return false;
+    const { openPool, keys } = this.#parts;
+    if (!this.#isPatient || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
+      return false;
     // Others back up its records, but a large file only if somebody opens it.
     return !this.files.due().some((it) => this.files.isOwn(it));
   }
@@ -155,7 +156,7 @@ export class Visit implements BackupRoute {
   }
 
   get trouble(): PoolBackup['trouble'] {
-    const { service, room, box, setting } = this.#parts;
+    const { service, openPool, box, setting } = this.#parts;
     const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
     if (this.#isPaused) return 'paused';
     if (service.offer === 'none') return 'absent';
@@ -168,10 +169,10 @@ export class Visit implements BackupRoute {
       !this.tasks.read.isPending;
     if (refused('down').length + refused('off').length > 0 || staysOff) return 'down';
     if (this.#faults > 1 || this.#hasFaultyFiles) return 'faulty';
-    if (refused('full').length > 0 && service.backupsAtLimit.has(room.id)) return 'atLimit';
+    if (refused('full').length > 0 && service.backupsAtLimit.has(openPool.id)) return 'atLimit';
     if (refused('full').some(([work]) => work !== 'upload')) return 'full';
     if (refused('full').length > 0) return 'filesFull';
-    return room.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;
+    return openPool.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;
   }
 
   stateOf(offer: OfferedFile): BackupState {
@@ -193,7 +194,7 @@ export class Visit implements BackupRoute {
   }
 
   isTooSlowFor({ entry }: OfferedFile): boolean {
-    const mayBeStopped = this.#parts.room.isHidden && this.files.sent.has(entry.id);
+    const mayBeStopped = this.#parts.openPool.isHidden && this.files.sent.has(entry.id);
     return mayBeStopped || this.trouble !== undefined || this.#failures.has('read');
   }
 
@@ -225,7 +226,7 @@ export class Visit implements BackupRoute {
   }
 
   #lookAtFilesLater(): void {
-    const { random } = this.#parts.room.deps.platform;
+    const { random } = this.#parts.openPool.deps.platform;
     this.#laterFiles.runAfter(backoffMs(FILE_LOOK_PAUSES, this.#fileWaits, random));
   }
 
@@ -237,14 +238,14 @@ export class Visit implements BackupRoute {
 
   /** Looks soon whether the backup has all that is here. */
   checkSoon(): void {
-    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.room.deps.platform.random));
+    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.openPool.deps.platform.random));
   }
 
   #task(name: Work, work: () => Promise<void>): Task {
-    const { room, setting } = this.#parts;
-    return new Task(room.scope, async () => {
+    const { openPool, setting } = this.#parts;
+    return new Task(openPool.scope, async () => {
       const last = this.#refusals.get(name);
-      const isPaused = last?.reason === 'full' && room.scope.nowMs() < last.ms + FULL_PAUSE_MS;
+      const isPaused = last?.reason === 'full' && openPool.scope.nowMs() < last.ms + FULL_PAUSE_MS;
       if (!this.isUsable || (isPaused && name !== 'upkeep')) return;
       try {
         await work();
@@ -253,7 +254,7 @@ export class Visit implements BackupRoute {
       } catch (cause) {
         this.#failures.set(name, (this.#failures.get(name) ?? 0) + 1);
         if (!(cause instanceof NotNow) || cause.reason === 'later') throw cause;
-        this.#refusals.set(name, { reason: cause.reason, ms: room.scope.nowMs() });
+        this.#refusals.set(name, { reason: cause.reason, ms: openPool.scope.nowMs() });
         if (cause.reason === 'down') throw cause;
         // It may stay full for months, so that is no reason to keep the room open.
         this.#lookLater();
@@ -261,7 +262,7 @@ export class Visit implements BackupRoute {
         const hasSavedFiles = this.saving.delete(name) && name === 'upload';
         const isNews =
           hasSavedFiles || name === 'read' || name === 'look' || this.#failures.has(name);
-        if (setting.wasChosen) room.changed();
+        if (setting.wasChosen) openPool.changed();
         if (setting.wasChosen && isNews) this.#mail.onBackupChanged(false);
       }
     });
@@ -273,23 +274,24 @@ export class Visit implements BackupRoute {
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting
-        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.room.deps.platform.random)
+        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.openPool.deps.platform.random)
         : LOOK_PAUSES.maxMs,
     );
   }
 
   /** Resolves with false if the switch must be read again once the chains have grown. */
   #list(): Promise<boolean> {
-    const { room, box, keys, index, setting } = this.#parts;
+    const { openPool, box, keys, index, setting } = this.#parts;
     return this.#listings.run(async () => {
-      this.#listedMs = room.deps.session.nowMs();
+      this.#listedMs = openPool.deps.session.nowMs();
       await box.look();
       await keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
       const isFilled = box.ofKind('key').length > 0;
-      if (this.wasFilled && !isFilled && box.switch?.on !== 0) this.#emptiedMs = room.scope.nowMs();
+      if (this.wasFilled && !isFilled && box.switch?.on !== 0)
+        this.#emptiedMs = openPool.scope.nowMs();
       this.wasFilled = isFilled;
       await this.#noteLacking(keys.lacking().length > 0);
       return isSwitchRead;
@@ -298,18 +300,18 @@ export class Visit implements BackupRoute {
 
   /** The key may be junk, or all who had it may be gone. So the wait has an end. */
   async #noteLacking(isLacking: boolean): Promise<void> {
-    const { room } = this.#parts;
+    const { openPool } = this.#parts;
     const mayBeNoted = isLacking || this.waitsForKey || this.stage === 'unread';
-    const waitedMs = mayBeNoted ? await msSince(room, 'lackedKey') : undefined;
-    if (isLacking === (waitedMs === undefined)) noteMoment(room, 'lackedKey', isLacking);
+    const waitedMs = mayBeNoted ? await msSince(openPool, 'lackedKey') : undefined;
+    if (isLacking === (waitedMs === undefined)) noteMoment(openPool, 'lackedKey', isLacking);
     this.waitsForKey = isLacking;
     this.#isPatient = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
   }
 
   async #read(): Promise<void> {
-    const { service, room, box, fetcher, removals, setting, uploader } = this.#parts;
-    if (!room.isOwn) await service.scheduler.afterMail(room);
-    const wasEmpty = ((await msSince(room, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
+    const { service, openPool, box, fetcher, removals, setting, uploader } = this.#parts;
+    if (!openPool.isOwn) await service.scheduler.afterMail(openPool);
+    const wasEmpty = ((await msSince(openPool, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
     if (wasEmpty && !setting.wasChosen && !this.mayLackSetting) {
       this.stage = 'fetched';
       return this.#onFetched();
@@ -320,12 +322,12 @@ export class Visit implements BackupRoute {
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
     if (this.files.sent.size > 0) void this.tasks.upload.run();
-    const isFetched = room.deps.platform.onlySends || (await this.#fetch());
+    const isFetched = openPool.deps.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
-      return noteMoment(room, 'foundEmpty');
-    if (isFetched && !room.deps.platform.onlySends && fetcher.contradicting.size === 0)
+      return noteMoment(openPool, 'foundEmpty');
+    if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await this.#parts.keys.stored() }));
     // Bodies may have come that were lacking.
     uploader.reconsider();
@@ -334,8 +336,8 @@ export class Visit implements BackupRoute {
     if (this.#faults === 1) this.tasks.read.runAfter(CONFIRMATION_WAIT_MS);
     this.#lookLater();
     this.#waits += 1;
-    await room.allEntries();
-    const hasFiles = room.history.hasSettled || room.entries.fileEntries().length > 0;
+    await openPool.allEntries();
+    const hasFiles = openPool.history.hasSettled || openPool.entries.fileEntries().length > 0;
     if (hasFiles && (setting.isOn || box.switch?.on !== 0)) await this.files.look();
     for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
     await removals.review();
@@ -343,11 +345,11 @@ export class Visit implements BackupRoute {
   }
 
   async #fetch(): Promise<boolean> {
-    const { room, fetcher } = this.#parts;
+    const { openPool, fetcher } = this.#parts;
     this.isFetching = fetcher.isBehind;
     try {
       if (this.isFetching) {
-        room.changed();
+        openPool.changed();
         await fetchNewest(this.#parts);
       }
       await fetcher.compareOwnLogs(this.#stored.has);
@@ -355,13 +357,13 @@ export class Visit implements BackupRoute {
       this.#lacksChains = await fetcher.lacksChains();
       return isFetched;
     } finally {
-      if (this.isFetching) room.changed();
+      if (this.isFetching) openPool.changed();
       this.isFetching = false;
     }
   }
 
   async #keepUp(): Promise<void> {
-    const { room, box, keys, setting } = this.#parts;
+    const { openPool, box, keys, setting } = this.#parts;
     if (!this.maySeal || this.stage !== 'fetched') return;
     const wasOff = box.switch?.on === 0;
     await setting.write();
@@ -371,20 +373,20 @@ export class Visit implements BackupRoute {
     void this.tasks.others.run();
     await this.#carryOutDrops().finally(() => keys.grantAll());
     // After the grants, so that whoever could open a duplicate can open its survivor.
-    if (this.#hasSoughtDuplicates || !this.#mayUpload || room.deps.platform.onlySends) return;
+    if (this.#hasSoughtDuplicates || !this.#mayUpload || openPool.deps.platform.onlySends) return;
     this.#hasSoughtDuplicates = true;
     void this.tasks.duplicates.run();
   }
 
   async #carryOutDrops(): Promise<void> {
-    const { room, drops } = this.#parts;
+    const { openPool, drops } = this.#parts;
     if (drops.due.length === 0) return;
     // [BKP-22] The streams of settled offers are not listed until they are asked for.
     const deleted: Id[] = [];
-    for (const { what, of } of room.history.hasUnreadFiles ? drops.due : []) {
-      const record = of && (await room.logs.reader.find(of));
+    for (const { what, of } of openPool.history.hasUnreadFiles ? drops.due : []) {
+      const record = of && (await openPool.logs.reader.find(of));
       if (record?.header.kind === 'file') deleted.push(entryId(record.logKey, record.header.seq));
-      if (what !== 'retracted') await room.allFiles();
+      if (what !== 'retracted') await openPool.allFiles();
     }
     await Promise.all([this.#list(), this.files.look(deleted)]);
     await this.files.dropRetracted();
@@ -400,15 +402,17 @@ export class Visit implements BackupRoute {
   }
 
   async #uploadOthers(): Promise<void> {
-    const { room, box, needs } = this.#parts;
-    if (room.deps.platform.onlySends) return;
+    const { openPool, box, needs } = this.#parts;
+    if (openPool.deps.platform.onlySends) return;
     // A new limit hides younger messages too, which must go again at once.
-    const hasLimit = room.isOwner && (room.rules.current.keptDays > 0 || !!box.limit?.beforeMs);
+    const hasLimit =
+      openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!box.limit?.beforeMs);
     const isDue = (logKey: string) => {
       if (needs.isOwn(logKey) || (this.#isPatient && !hasLimit)) return false;
-      const ms = room.logs.log(logKey)?.newest?.header.ms ?? 0;
+      const ms = openPool.logs.log(logKey)?.newest?.header.ms ?? 0;
       const isFresh =
-        ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.deps.session.nowMs() + AUTHORS_TURN_MS;
+        ms > this.#listedMs - AUTHORS_TURN_MS &&
+        ms < openPool.deps.session.nowMs() + AUTHORS_TURN_MS;
       if (isFresh) this.checkSoon();
       return !isFresh;
     };
@@ -438,21 +442,21 @@ export class Visit implements BackupRoute {
   }
 
   async #writeLimit(): Promise<void> {
-    const { room, box, service, fetcher } = this.#parts;
-    if (!this.#mayUpload || !room.isOwner || this.stage !== 'fetched') return;
+    const { openPool, box, service, fetcher } = this.#parts;
+    if (!this.#mayUpload || !openPool.isOwner || this.stage !== 'fetched') return;
     const [nowMs, keptMs] = [
-      Math.floor(room.deps.session.nowMs()),
-      room.rules.current.keptDays * DAY_MS,
+      Math.floor(openPool.deps.session.nowMs()),
+      openPool.rules.current.keptDays * DAY_MS,
     ];
     // What an earlier, shorter limit has deleted stays deleted.
-    const expiredMs = room.rules.expiredBeforeMs(nowMs);
+    const expiredMs = openPool.rules.expiredBeforeMs(nowMs);
     const beforeMs = keptMs > 0 && expiredMs <= nowMs - keptMs ? 0 : expiredMs;
     const there = box.limit ?? { keptMs: 0, beforeMs: 0 };
     if (there.keptMs === keptMs && there.beforeMs === beforeMs) return;
     // A device that may lack the setting must not lift the limit.
     if (keptMs + beforeMs === 0 && (this.waitsForKey || fetcher.hasGap)) return;
     await this.tasks.own.run();
-    await service.askBackup(room.ref, 'limit', { v: 1, keptMs, beforeMs });
+    await service.askBackup(openPool.ref, 'limit', { v: 1, keptMs, beforeMs });
     await this.#list();
     // Items that it hides may have had younger messages too.
     this.#parts.uploader.forgetUploads();
@@ -461,11 +465,11 @@ export class Visit implements BackupRoute {
   }
 
   async #uploadFiles(): Promise<void> {
-    const { room } = this.#parts;
-    await room.allEntries();
+    const { openPool } = this.#parts;
+    await openPool.allEntries();
     if (this.files.lacksRows || this.files.turns.isWaiting) await this.files.look();
     try {
-      const count = room.entries.fileEntries().length;
+      const count = openPool.entries.fileEntries().length;
       const due = this.files.dueHere();
       if (this.files.turns.isWaiting && this.#mayUpload) this.tasks.upload.runAfter(HELPER_TURN_MS);
       const toldEvery = Math.ceil(due.length / MAIL_PASSES_MAX);
@@ -480,7 +484,7 @@ export class Visit implements BackupRoute {
           this.#failures.delete('upload');
           if (at % toldEvery === 0) this.#mail.onBackupChanged(true);
           // A new file must not wait behind the earlier ones.
-          if (room.entries.fileEntries().length !== count) return void this.tasks.upload.run();
+          if (openPool.entries.fileEntries().length !== count) return void this.tasks.upload.run();
         }
       }
     } finally {
@@ -490,8 +494,8 @@ export class Visit implements BackupRoute {
 
   async #download(): Promise<void> {
     const { fetcher } = this.files;
-    if (this.#parts.room.deps.platform.onlySends) return;
-    if (this.files.isPartial) await this.#parts.room.deps.swarm.offersProcessed();
+    if (this.#parts.openPool.deps.platform.onlySends) return;
+    if (this.files.isPartial) await this.#parts.openPool.deps.swarm.offersProcessed();
     if (this.files.lacksRows) await this.files.look();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;
@@ -502,6 +506,6 @@ export class Visit implements BackupRoute {
 
   #onSaving(name: Work): void {
     this.saving.add(name);
-    this.#parts.room.changed();
+    this.#parts.openPool.changed();
   }
 }

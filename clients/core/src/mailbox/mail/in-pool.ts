@@ -5,8 +5,8 @@ import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PartHandlers, PoolPart } from '../../pool/pool-part.ts';
-import type { Room } from '../../pool/room.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
@@ -41,17 +41,17 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   constructor(
     service: MailboxService,
     sleeping: SleepingBoxes,
-    room: Room,
+    openPool: OpenPool,
     memo: MailboxMemo | undefined,
     backup: () => BackupRoute,
   ) {
     this.#sleeping = sleeping;
     this.#memo = memo;
     this.#role = memo?.role ?? 'none';
-    this.ref = room.ref;
+    this.ref = openPool.ref;
     this.parts = createParts(
       service,
-      room,
+      openPool,
       {
         maySeal: () => this.#writer.isReady,
         onLooked: () => {
@@ -70,12 +70,12 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
       },
       onWanted: () => this.#writer.tasks.files.runAfter(0),
       onFetched: (hasNews) => {
-        room.keeping.resume();
+        openPool.keeping.resume();
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
-        if (hasNews && !this.#isCatchingUp) room.deps.followUpRemovalsSoon();
-        const mayHaveLost = this.parts.box.own('status', room.self.device) === undefined;
-        for (const part of room.parts.values()) part.onCaughtUp?.(mayHaveLost);
+        if (hasNews && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
+        const mayHaveLost = this.parts.box.own('status', openPool.self.device) === undefined;
+        for (const part of openPool.parts.values()) part.onCaughtUp?.(mayHaveLost);
       },
     });
     this.#writer = new Writer(this.parts, this.#reader);
@@ -89,7 +89,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   get isMember(): boolean {
-    return this.parts.room.isMember;
+    return this.parts.openPool.isMember;
   }
 
   get cursor(): Bytes | undefined {
@@ -103,30 +103,30 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onOpened(): void {
-    const { room, left, drops, removals } = this.parts;
+    const { openPool, left, drops, removals } = this.parts;
     const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
-    logOf(room.deps.platform, 'mailbox').spawn(
+    logOf(openPool.deps.platform, 'mailbox').spawn(
       loaded,
       'What was left in the mailbox was not read.',
     );
   }
 
   onActive(): void {
-    const { room, service } = this.parts;
-    this.#sleeping.remove(room.id);
-    service.scheduler.join(room.scope, this);
+    const { openPool, service } = this.parts;
+    this.#sleeping.remove(openPool.id);
+    service.scheduler.join(openPool.scope, this);
     service.add(this);
   }
 
   hasWork(): boolean {
-    const { room, service } = this.parts;
-    if (room.isPassive || !room.isMember || !service.mayExist) return false;
+    const { openPool, service } = this.parts;
+    if (openPool.isPassive || !openPool.isMember || !service.mayExist) return false;
     const isUnread = this.cursor !== undefined && this.#reader.stage !== 'fetched';
     return this.needsLook || isUnread || this.#tasks.some((task) => task.isPending);
   }
 
   summary(): PartSummary {
-    const cursor = this.parts.room.isPassive
+    const cursor = this.parts.openPool.isPassive
       ? this.#memo?.cursor
       : this.cursor && toHex(this.cursor);
     return { memos: { mailbox: { cursor, role: this.#role } } };
@@ -146,7 +146,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
 
   /** [BOX-18] */
   async catchUp(): Promise<void> {
-    this.parts.room.activate();
+    this.parts.openPool.activate();
     await this.parts.service.readInfo();
     if (!this.#reader.isUsable) return;
     this.#isCatchingUp = true;
@@ -163,9 +163,9 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   get #isUnread(): boolean {
-    const { room, service } = this.parts;
+    const { openPool, service } = this.parts;
     const isRead = this.#reader.stage === 'fetched' || service.isDown;
-    return this.#isInUse && !(room.deps.session.online && isRead);
+    return this.#isInUse && !(openPool.deps.session.online && isRead);
   }
 
   hasUnsent(): boolean | undefined {
@@ -199,15 +199,15 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onServiceChanged(): void {
-    this.parts.room.changed();
+    this.parts.openPool.changed();
     if (this.parts.service.isDown) return;
     if (this.#reader.stage === 'unread') void this.#reader.tasks.records.run();
     this.#writer.runAllAfter(0);
   }
 
   onFileChanged(fileId: string): void {
-    const { room, needs } = this.parts;
-    const [entry] = room.files.entriesOf(fileId);
+    const { openPool, needs } = this.parts;
+    const [entry] = openPool.files.entriesOf(fileId);
     if (entry === undefined || this.#reader.stage === 'unread' || !this.parts.switch.isOn) return;
     this.#reader.tasks.files.runAfter(FILES_DELAY_MS);
     this.#writer.tasks.files.runAfter(FILES_DELAY_MS);
@@ -229,8 +229,8 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onMembersChanged(): void {
-    const { room, service, keys, recordUploader } = this.parts;
-    const role = room.isOwner ? 'owner' : room.isMember ? 'member' : 'none';
+    const { openPool, service, keys, recordUploader } = this.parts;
+    const role = openPool.isOwner ? 'owner' : openPool.isMember ? 'member' : 'none';
     keys.outdate();
     recordUploader.reconsider();
     if (role !== this.#role) service.renewTicket(this.ref);
@@ -254,7 +254,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
     this.#writer.tasks.own.runAfter(this.parts.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
     this.#writer.onSent();
     // Browsers delay the timers of a hidden page by a second or more.
-    if (this.parts.room.isHidden) this.parts.service.scheduler.hurry([this]);
+    if (this.parts.openPool.isHidden) this.parts.service.scheduler.hurry([this]);
   }
 
   onAwayChanged(): void {
@@ -262,7 +262,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   #onRecord(record: HeldRecord, isNew: boolean): void {
-    const { room, keys, drops, needs } = this.parts;
+    const { openPool, keys, drops, needs } = this.parts;
     const { own, upkeep } = this.#writer.tasks;
     if (record.header.kind === 'setting') keys.outdate();
     if (isNew && ['retract', 'setting'].includes(record.header.kind)) this.#writer.onDeletion();
@@ -270,38 +270,40 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
       this.#reader.tasks.records.runAfter(GATHER_MS);
     if (!isNew || !this.parts.switch.isOn) return;
     if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
-    const isOwn = deviceOf(record.logKey) === room.deviceId;
+    const isOwn = deviceOf(record.logKey) === openPool.deviceId;
     if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
     else upkeep.runAfter(STATUS_DELAY_MS);
     if (isOwn && meaningOf(record.header).isSent) this.#writer.onSent();
   }
 
   #onSwitched(): void {
-    const { room, service, left, recordUploader } = this.parts;
+    const { openPool, service, left, recordUploader } = this.parts;
     if (!this.parts.switch.isOn) {
       left.forgetEarlier();
       recordUploader.forgetUploads();
     }
-    room.changed();
-    if (this.needsLook && !room.isPassive) service.watchAgain();
+    openPool.changed();
+    if (this.needsLook && !openPool.isPassive) service.watchAgain();
     this.#writer.runAllAfter(0);
   }
 
   /** The box can be read, and has not been since this room was opened. */
   get #isFirstRead(): boolean {
-    const { room } = this.parts;
-    return room.deps.session.online && room.isMember && !room.isPassive && this.#isUnread;
+    const { openPool } = this.parts;
+    return (
+      openPool.deps.session.online && openPool.isMember && !openPool.isPassive && this.#isUnread
+    );
   }
 
   view(): Partial<PoolView> {
-    const { room, service, left, index, statuses } = this.parts;
+    const { openPool, service, left, index, statuses } = this.parts;
     const { isOn } = this.parts.switch;
     const { waitsForKey, isFaulty } = this.#reader;
     const isFetching = this.#reader.isFetching || this.#isFirstRead;
     if (!isOn && !waitsForKey && !isFetching) return {};
     const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
     const isLacking = (id: string) => {
-      const file = room.deps.swarm.file(room.files.ofEntry(id)?.id ?? '');
+      const file = openPool.deps.swarm.file(openPool.files.ofEntry(id)?.id ?? '');
       // A pointer is no part of the file. The view of the backup says whether that has it.
       const hasBlock = ({ stream }: Source) => (stream.ranges[0]?.[0] ?? 0) < (file?.blocks ?? 1);
       return !file?.complete && index.ofFile(id).some(hasBlock);

@@ -1,6 +1,6 @@
 // Makes the parts that work with the mail of one pool.
 
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { Box } from '../box.ts';
 import { Drops } from '../drops.ts';
 import { FileFetcher } from '../fetch-files.ts';
@@ -28,14 +28,18 @@ export interface BoxUser {
 
 export function createParts(
   service: MailboxService,
-  room: Room,
+  openPool: OpenPool,
   events: PartEvents & { onLooked(): void },
   backup: () => BackupRoute,
 ) {
-  const shared = partsOfBox(service, room, new Box(service, room, events.onLooked), events);
+  const shared = partsOfBox(service, openPool, new Box(service, openPool, events.onLooked), events);
   const { box, keys, index } = shared;
-  const statuses = new Statuses(room, box, keys);
-  const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
+  const statuses = new Statuses(openPool, box, keys);
+  const [needs, offers, left] = [
+    new Needs(openPool, statuses),
+    new Offers(openPool),
+    new OwnItems(openPool),
+  ];
   const common = { ...shared, statuses, needs, offers, left, backup };
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
   return {
@@ -43,7 +47,7 @@ export function createParts(
     users: new Set<BoxUser>(),
     drops: new Drops(common),
     recordUploader: new RecordUploader(common),
-    fileFetcher: new FileFetcher(room, box, index, offers),
+    fileFetcher: new FileFetcher(openPool, box, index, offers),
     fileUploader: new FileUploader({ ...common, fileBytesMax }),
   };
 }

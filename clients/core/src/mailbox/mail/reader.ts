@@ -38,11 +38,11 @@ export class Reader {
   #hadFaults = false;
 
   constructor(parts: Parts, events: ReaderEvents) {
-    const { scope } = parts.room;
+    const { scope } = parts.openPool;
     this.#parts = parts;
     this.#events = events;
-    this.#stored = new StoredBox(parts.room, parts.box, 'mail');
-    this.#wanted = new WantedOffers(parts.room, parts.offers);
+    this.#stored = new StoredBox(parts.openPool, parts.box, 'mail');
+    this.#wanted = new WantedOffers(parts.openPool, parts.offers);
     this.tasks = {
       wanted: new Task(scope, () => this.#readWanted()),
       records: new Task(scope, () => this.#read()),
@@ -52,7 +52,7 @@ export class Reader {
   }
 
   get isUsable(): boolean {
-    return this.#parts.service.isUsable && this.#parts.room.isMember;
+    return this.#parts.service.isUsable && this.#parts.openPool.isMember;
   }
 
   async #read(): Promise<void> {
@@ -76,7 +76,7 @@ export class Reader {
     if (
       ahead.size > 0 &&
       recordFetcher.contradicting.size === 0 &&
-      !this.#parts.room.deps.platform.onlySends
+      !this.#parts.openPool.deps.platform.onlySends
     )
       await store(async () => ({
         itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
@@ -91,7 +91,7 @@ export class Reader {
     const isFetched = await this.#fetchRecords(isBehind);
     if (this.isStale) return;
     this.stage = 'fetched';
-    if (isFirst) this.#parts.room.changed();
+    if (isFirst) this.#parts.openPool.changed();
     const wasEmptied = box.switch === undefined;
     this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
     void this.tasks.files.run();
@@ -113,11 +113,11 @@ export class Reader {
   }
 
   #onStatus(status: DeviceStatus): void {
-    const { room, statuses, recordUploader, fileUploader } = this.#parts;
+    const { openPool, statuses, recordUploader, fileUploader } = this.#parts;
     recordUploader.reconsider();
     fileUploader.onStatus(status);
-    if (status.wants.size > 0 && room.history.hasUnreadFiles) void this.tasks.wanted.run();
-    for (const { key } of status.failed.size > 0 ? room.logs.logs() : []) {
+    if (status.wants.size > 0 && openPool.history.hasUnreadFiles) void this.tasks.wanted.run();
+    for (const { key } of status.failed.size > 0 ? openPool.logs.logs() : []) {
       if (status.failed.has(statuses.logTag(key))) recordUploader.distrust(key);
     }
   }
@@ -132,9 +132,9 @@ export class Reader {
   }
 
   async #fetchRecords(isBehind: boolean): Promise<boolean> {
-    const { room, keys, statuses, recordFetcher } = this.#parts;
+    const { openPool, keys, statuses, recordFetcher } = this.#parts;
     this.isFetching = isBehind;
-    if (isBehind) room.changed();
+    if (isBehind) openPool.changed();
     try {
       const isFetched = await recordFetcher.fetch();
       await statuses.count();
@@ -143,18 +143,18 @@ export class Reader {
     } finally {
       this.isFetching = false;
       this.waitsForKey = keys.lacking().length > 0;
-      room.changed();
+      openPool.changed();
     }
   }
 
   async #download(): Promise<void> {
-    const { room, fileFetcher } = this.#parts;
-    if (room.deps.platform.onlySends) return;
-    await room.allEntries();
+    const { openPool, fileFetcher } = this.#parts;
+    if (openPool.deps.platform.onlySends) return;
+    await openPool.allEntries();
     if (fileFetcher.hasNewPointer()) this.#parts.backup().onPointer();
     if (!this.isUsable || !(await fileFetcher.fetch())) return;
     this.#checkForFaults();
-    room.changed();
+    openPool.changed();
     this.#events.onFetched(true);
   }
 

@@ -1,7 +1,7 @@
 // Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
 
 import { fromHex } from '@rockpool/protocol';
-import type { ListedPool } from '../../pool/room.ts';
+import type { ListedPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import type { MailboxService, Watched } from '../service.ts';
 

@@ -31,7 +31,7 @@ export class Writer {
   #hasKeptUp = false;
 
   constructor(parts: Parts, reader: Reader) {
-    const { scope } = parts.room;
+    const { scope } = parts.openPool;
     this.#parts = parts;
     this.#reader = reader;
     this.tasks = {
@@ -70,11 +70,11 @@ export class Writer {
 
   /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
   onDeletion(): void {
-    this.#deletionMs = this.#parts.room.deps.platform.clock.nowMs();
+    this.#deletionMs = this.#parts.openPool.deps.platform.clock.nowMs();
   }
 
   #nameLoss(): void {
-    const sinceMs = this.#parts.room.deps.platform.clock.nowMs() - this.#deletionMs;
+    const sinceMs = this.#parts.openPool.deps.platform.clock.nowMs() - this.#deletionMs;
     if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
     this.#mayHaveLost = false;
   }
@@ -82,7 +82,7 @@ export class Writer {
   /** Repeats a step until it says that nothing more is due. */
   async #repeat(step: () => Promise<boolean>): Promise<void> {
     await this.#parts.service.scheduler.beforeWriting(
-      this.#parts.room,
+      this.#parts.openPool,
       () => this.#counts.sent > 0,
     );
     try {
@@ -123,7 +123,7 @@ export class Writer {
     if (box.switch?.on === 0) return false;
     await keys.grantAll();
     this.#hasKeptUp = true;
-    if (this.#parts.room.deps.platform.onlySends) return false;
+    if (this.#parts.openPool.deps.platform.onlySends) return false;
     await this.#writeStatus();
     const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
     if (!hasUploaded) needs.onRefilled();
@@ -131,8 +131,8 @@ export class Writer {
   }
 
   async #writeStatus(): Promise<void> {
-    const { room, statuses, recordFetcher, fileFetcher } = this.#parts;
-    await room.allEntries();
+    const { openPool, statuses, recordFetcher, fileFetcher } = this.#parts;
+    await openPool.allEntries();
     const news = {
       ...fileFetcher.tags(this.#parts.backup()),
       failed: [
@@ -161,8 +161,8 @@ export class Writer {
   }
 
   async #uploadFiles(): Promise<void> {
-    const { room, left, fileUploader } = this.#parts;
-    await room.allEntries();
+    const { openPool, left, fileUploader } = this.#parts;
+    await openPool.allEntries();
     while (this.isReady && this.#parts.switch.isOn) {
       const { sent } = this.#counts;
       const result = await fileUploader.uploadSome();
@@ -178,6 +178,6 @@ export class Writer {
   #show(trouble: MailboxTrouble | undefined): void {
     this.trouble = trouble;
     if (trouble !== undefined) this.tasks.endTrouble.postpone(TROUBLE_SHOWN_MS);
-    this.#parts.room.changed();
+    this.#parts.openPool.changed();
   }
 }

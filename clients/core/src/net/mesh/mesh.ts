@@ -49,8 +49,8 @@ export class Mesh {
       offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
       passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
       broughtLimit: new MinuteLimit(clock, BROUGHT_PER_MINUTE_MAX),
-      hasRoom: () => this.#targets().length < max,
-      makeRoom: () => this.#makeRoom(),
+      hasSpace: () => this.#targets().length < max,
+      makeSpace: () => this.#makeSpace(),
     };
   }
 
@@ -117,7 +117,7 @@ export class Mesh {
   }
 
   /** [MESH-11] Closes the connection that has been idle for longest, outside the pools in use. False if there is none. */
-  #makeRoom(): boolean {
+  #makeSpace(): boolean {
     const [oldest] = [...this.#pools.values()]
       .flatMap((pool) => pool.idleTargets().map((target) => ({ pool, target })))
       .sort((a, b) => a.target.busyMs - b.target.busyMs);

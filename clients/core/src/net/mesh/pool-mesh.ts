@@ -46,9 +46,9 @@ export interface MeshParts {
   readonly passedLimit: MinuteLimit;
   readonly broughtLimit: MinuteLimit;
   /** Whether there may be one more connection. */
-  hasRoom(): boolean;
+  hasSpace(): boolean;
   /** Closes an idle connection, if there is one. */
-  makeRoom(): boolean;
+  makeSpace(): boolean;
 }
 
 /** Frames that show that records or files are moving, in either direction. */
@@ -207,9 +207,9 @@ export class PoolMesh {
     const chosen = this.#choose();
     const isSame =
       chosen.length === this.#chosen.size && chosen.every((id) => this.#chosen.has(id));
-    const hasGotRoom = (id: string) =>
+    const hasGotSpace = (id: string) =>
       !this.targets.has(id) && this.#target(id, () => !!this.#parts.mesh.need(this.#pool, id));
-    if (!isSame || chosen.some(hasGotRoom)) this.update();
+    if (!isSame || chosen.some(hasGotSpace)) this.update();
   }
 
   get isInUse(): boolean {
@@ -317,8 +317,8 @@ export class PoolMesh {
 
   #updateLater(): void {
     if (this.#isStopped) return;
-    const lacksRoom = [...this.#wanted].some((id) => !this.targets.has(id));
-    const delayMs = lacksRoom ? IDLE_CONNECTION_MS : UNWANTED_CONNECTION_MS / 2;
+    const lacksSpace = [...this.#wanted].some((id) => !this.targets.has(id));
+    const delayMs = lacksSpace ? IDLE_CONNECTION_MS : UNWANTED_CONNECTION_MS / 2;
     this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(delayMs, () => {
       this.#cancelUpdate = undefined;
       this.update();
@@ -339,10 +339,10 @@ export class PoolMesh {
   #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {
     const held = this.targets.get(id);
     if (held !== undefined || this.#isStopped) return held;
-    const { mesh, scores, hasRoom, makeRoom } = this.#parts;
+    const { mesh, scores, hasSpace, makeSpace } = this.#parts;
     const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
     if (!remote || mesh.isAsleep(this.#pool) || this.#choice.isAvoided(id)) return undefined;
-    if (!hasRoom() && !(isNeeded() && makeRoom())) return undefined;
+    if (!hasSpace() && !(isNeeded() && makeSpace())) return undefined;
     const target: Target = new Target({
       ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
       ...{ routes: this.#routes, circuits: this.#circuits },

@@ -211,9 +211,10 @@ export class PoolFiles {
   }
 
   /** Decides again on the files that have not come for lack of room. */
-  retryWithoutRoom(): void {
+  retryWithoutSpace(): void {
     for (const [entryId, file] of this.#byEntry) {
-      if (this.#deps.swarm.transferFacts(file.id)?.marks.lacksRoom) void this.#offer(entryId, file);
+      if (this.#deps.swarm.transferFacts(file.id)?.marks.lacksSpace)
+        void this.#offer(entryId, file);
     }
   }
 

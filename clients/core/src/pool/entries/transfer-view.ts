@@ -14,7 +14,7 @@ const NO_TRANSFER: TransferFacts = {
   bytesThroughServer: 0,
   completeDevices: new Set(),
   partlyOn: new Map(),
-  withoutRoom: new Set(),
+  withoutSpace: new Set(),
   bytesSent: 0,
   failure: undefined,
   marks: {},
@@ -37,8 +37,8 @@ export function transferView(
 ): FileEntry['transfer'] {
   const known = facts ?? { ...NO_TRANSFER, onRequest: !isAutomatic };
   const { users, queued, onRequest, secondsLeft, failure, ...rest } = known;
-  const { completeDevices, partlyOn, marks, offers, withoutRoom, ...plain } = rest;
-  const lacking = [...withoutRoom].filter(({ device }) => !completeDevices.has(device));
+  const { completeDevices, partlyOn, marks, offers, withoutSpace, ...plain } = rest;
+  const lacking = [...withoutSpace].filter(({ device }) => !completeDevices.has(device));
   const names = [...new Set(lacking.map(({ user }) => user))].flatMap((user) => nameOf(user) ?? []);
   const completeOn = new Set([...completeDevices].flatMap((device) => deviceInUse(device) ?? []));
   const wasSent = offers.get(key) === 'sent';
@@ -55,7 +55,7 @@ export function transferView(
     sources: users.flatMap((user) => nameOf(user) ?? []),
     delivery: { devices, bytes: devices > 0 ? size : Math.min(size, blocks * BLOCK_BYTES) },
     ...(completeOn.size > 0 ? { holders: [...completeOn] } : {}),
-    ...(names.length > 0 ? { withoutRoom: names } : {}),
+    ...(names.length > 0 ? { withoutSpace: names } : {}),
     ...(queued ? { queued } : {}),
     ...(onRequest ? { onRequest } : {}),
     ...(secondsLeft === undefined ? {} : { secondsLeft }),

@@ -4,19 +4,19 @@ import { encodeCbor } from '@rockpool/protocol';
 import type { PoolPart } from '../pool-part.ts';
 import type { Topic, TopicDeps } from './topic.ts';
 
-interface AwayRoom {
+interface PoolForAway {
   readonly isHidden: boolean;
   readonly parts: { values(): Iterable<PoolPart> };
 }
 
 export class AwayDevices implements Topic {
   readonly #deps: TopicDeps;
-  readonly #room: AwayRoom;
+  readonly #openPool: PoolForAway;
   #devices: ReadonlyMap<string, unknown> = new Map();
 
-  constructor(deps: TopicDeps, room: AwayRoom) {
+  constructor(deps: TopicDeps, openPool: PoolForAway) {
     this.#deps = deps;
-    this.#room = room;
+    this.#openPool = openPool;
   }
 
   /** Whether another device (hex) has said that it may stop at any moment. */
@@ -27,7 +27,7 @@ export class AwayDevices implements Topic {
   /** Most of a phone's pools have no connection, and nothing is signed for those. */
   announce(): void {
     const deps = this.#deps;
-    if (!this.#room.isHidden) deps.announce();
+    if (!this.#openPool.isHidden) deps.announce();
     else if (deps.peers.size > 0) deps.announce(encodeCbor({ v: 1 }), { isLasting: true });
   }
 
@@ -37,7 +37,7 @@ export class AwayDevices implements Topic {
 
   onAnnounced(): void {
     this.#devices = this.#deps.announced();
-    for (const part of this.#room.parts.values()) part.onAwayChanged?.();
+    for (const part of this.#openPool.parts.values()) part.onAwayChanged?.();
   }
 
   /** The topic has announcements only. */

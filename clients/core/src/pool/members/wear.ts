@@ -15,18 +15,18 @@ import { WORN_SHARE } from '../limits.ts';
 import { say } from '../texts.ts';
 import type { Members } from './members.ts';
 
-interface RoomToCheck {
+interface PoolToCheck {
   readonly members: Members;
   readonly logs: PoolLogs;
   readonly isOwner: boolean;
 }
 
-export function wearAlarm(room: RoomToCheck): Alarm | undefined {
-  const message = room.isOwner && !room.members.isOwn ? poolWarning(room) : undefined;
+export function wearAlarm(openPool: PoolToCheck): Alarm | undefined {
+  const message = openPool.isOwner && !openPool.members.isOwn ? poolWarning(openPool) : undefined;
   return message && { level: 'check', ...worded({ message }) };
 }
 
-function poolWarning({ members, logs }: RoomToCheck): Text | undefined {
+function poolWarning({ members, logs }: PoolToCheck): Text | undefined {
   const used = Math.max(
     members.state.seq / (CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS),
     members.state.chainBytes / (CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),

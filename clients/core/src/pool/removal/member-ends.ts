@@ -4,44 +4,48 @@
 import { type Bytes, type DeviceLogEnd, LOG_ENDS_MAX } from '@rockpool/protocol';
 import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import { logKeyOf } from '../../records/logs/device-log.ts';
-import type { Room } from '../room.ts';
+import type { OpenPool } from '../open-pool.ts';
 
 /**
  * This device's logs come first, because its rulings count only for those who accept the log that has them. Those of the newest
  * keys follow.
  */
-function endsOf(room: Room, user: string): readonly DeviceLogEnd[] {
-  const isOwn = (device: string) => Number(device === room.deviceId);
-  return [...(room.members.all().get(user)?.devices ?? [])]
+function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
+  const isOwn = (device: string) => Number(device === openPool.deviceId);
+  return [...(openPool.members.all().get(user)?.devices ?? [])]
     .reverse()
     .sort(([a], [b]) => isOwn(b) - isOwn(a))
-    .flatMap(([id, { device }]) => room.logs.endsOf(id).map((end) => [device, ...end] as const));
+    .flatMap(([id, { device }]) =>
+      openPool.logs.endsOf(id).map((end) => [device, ...end] as const),
+    );
 }
 
 /** The member may have named an end beyond a log's last record, so their remover repeats only as much of it as is held here. */
-function heldPart(room: Room, end: DeviceLogEnd): readonly DeviceLogEnd[] {
+function heldPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEnd[] {
   const [device, incarnation, count] = end;
-  const log = room.logs.log(logKeyOf(device, incarnation));
-  if (!log || Math.min(log.length, count) <= room.chainEnds.lastingCount(log.key)) return [];
+  const log = openPool.logs.log(logKeyOf(device, incarnation));
+  if (!log || Math.min(log.length, count) <= openPool.chainEnds.lastingCount(log.key)) return [];
   return [log.length < count ? [device, incarnation, log.length, log.head] : end];
 }
 
 /** Lists the ends of this person's logs in rulings, unless a statement has room for them. Resolves with the rulings' ids. */
-export async function ruleOnOwnLogs(room: Room): Promise<readonly Bytes[]> {
-  const all = endsOf(room, room.userId);
+export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[]> {
+  const all = endsOf(openPool, openPool.userId);
   const rulings: Bytes[] = [];
   for (let at = 0; all.length > LOG_ENDS_MAX && at < all.length; at += RULING_LOGS_MAX) {
     const logs = all.slice(at, at + RULING_LOGS_MAX);
-    const record = await room.record(await room.writeSecond('ruling', { v: 1, keeps: 1, logs }));
+    const record = await openPool.record(
+      await openPool.writeSecond('ruling', { v: 1, keeps: 1, logs }),
+    );
     if (record !== undefined) rulings.push(record.id);
   }
   return rulings;
 }
 
 /** `user` is hex. */
-export function entriesOfMember(room: Room, user: string, rulings: readonly Bytes[]) {
-  const ends = endsOf(room, user).flatMap((end) =>
-    user === room.userId ? [end] : heldPart(room, end),
+export function entriesOfMember(openPool: OpenPool, user: string, rulings: readonly Bytes[]) {
+  const ends = endsOf(openPool, user).flatMap((end) =>
+    user === openPool.userId ? [end] : heldPart(openPool, end),
   );
   return {
     logs: ends.slice(0, LOG_ENDS_MAX - rulings.length),

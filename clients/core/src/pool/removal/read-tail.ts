@@ -97,8 +97,8 @@ export async function readTail(
         const setting = settingOf(record);
         if (setting?.key === 'name') Object.assign(tail, { poolName: setting.value });
       }
-      const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
-      const message = hasRoom ? await messageOf(deps, record) : undefined;
+      const hasSpace = messages.length < UNCONFIRMED_SHOWN_MAX;
+      const message = hasSpace ? await messageOf(deps, record) : undefined;
       if (message !== undefined) messages.push([record, message]);
       else if (wire.body !== undefined && counted === 'always') tail.more++;
       else if (counted !== 'never' && !deps.isGone(record)) tail.unlisted++;

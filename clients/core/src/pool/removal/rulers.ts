@@ -14,7 +14,7 @@ import type { ChainEnds } from './chain-ends.ts';
 import type { ReviewDeps } from './review.ts';
 import { Review } from './review.ts';
 
-interface Room {
+interface OpenPool {
   readonly chainEnds: ChainEnds;
   readonly members: Members;
   readonly authors: RecordAuthors;
@@ -25,7 +25,7 @@ interface Room {
  * removed device can rule on itself, or on another one that rules on it.
  */
 export function mayRule(
-  { chainEnds, members, authors }: Room,
+  { chainEnds, members, authors }: OpenPool,
   ruling: Pick<HeldRecord, 'header' | 'logKey'>,
   logKey: string,
 ): boolean {
@@ -44,14 +44,14 @@ export function mayRule(
 }
 
 /** Whether a device (hex) may rule on a log now. */
-function hasSay({ chainEnds, members }: Room, device: string, logKey: string): boolean {
+function hasSay({ chainEnds, members }: OpenPool, device: string, logKey: string): boolean {
   const [subject, found] = [chainEnds.subjectOf(logKey), members.device(device)];
   if (!subject || found?.entry.capability !== 'full' || !members.mayWrite(device)) return false;
   const user = toHex(found.user[1]);
   return subject.isDevice ? user === subject.user : members.all().get(user)?.entry.role === 'owner';
 }
 
-interface ReviewedRoom extends Room {
+interface PoolForReview extends OpenPool {
   readonly scope: Scope;
   readonly userId: string;
   readonly deviceId: string;
@@ -63,30 +63,33 @@ interface ReviewedRoom extends Room {
   onReadFailed(cause: unknown): void;
 }
 
-export function createReview(room: ReviewedRoom, writeRuling: ReviewDeps['writeRuling']): Review {
-  const { scope, logs, chainEnds, keeping, changed } = room;
+export function createReview(
+  openPool: PoolForReview,
+  writeRuling: ReviewDeps['writeRuling'],
+): Review {
+  const { scope, logs, chainEnds, keeping, changed } = openPool;
   return new Review({
     ...{ scope, platform: scope.platform, logs, chainEnds, changed },
-    device: room.deviceId,
-    user: room.userId,
-    signingPoint: (device) => room.members.device(toHex(device))?.sign,
-    citesOwnership: (record) => room.authors.citesOwnership(record),
+    device: openPool.deviceId,
+    user: openPool.userId,
+    signingPoint: (device) => openPool.members.device(toHex(device))?.sign,
+    citesOwnership: (record) => openPool.authors.citesOwnership(record),
     isGone: (record) =>
-      shownTime(record).ms < room.rules.expiredBeforeMs(scope.nowMs()) ||
+      shownTime(record).ms < openPool.rules.expiredBeforeMs(scope.nowMs()) ||
       logs.showsRetraction(record),
     messageWithId: async (id) => {
       const record = await logs.reader.find(id);
-      const author = record && room.authors.authorOf(record);
+      const author = record && openPool.authors.authorOf(record);
       if (record === undefined || author === undefined) return undefined;
-      return { author: room.people.person(author).name, timeMs: shownTime(record).ms };
+      return { author: openPool.people.person(author).name, timeMs: shownTime(record).ms };
     },
-    isShutOut: (device) => room.members.device(device)?.ending?.isShutOut === true,
+    isShutOut: (device) => openPool.members.device(device)?.ending?.isShutOut === true,
     sentTo: (device, records) => keeping.sentTo(device, records),
-    unconfirmedRules: () => room.rules.unconfirmed,
+    unconfirmedRules: () => openPool.rules.unconfirmed,
     expiredBeforeMs: () => keeping.deletedBeforeMs,
-    person: (user) => room.people.person(user),
-    hasSay: (device, logKey) => hasSay(room, device, logKey),
+    person: (user) => openPool.people.person(user),
+    hasSay: (device, logKey) => hasSay(openPool, device, logKey),
     writeRuling,
-    failed: room.onReadFailed,
+    failed: openPool.onReadFailed,
   });
 }

@@ -1,12 +1,12 @@
 // [MESH-10] Whether this device has something for another one in a pool, or may get something from it.
 
-import type { PoolRoom } from '../pool-room.ts';
+import type { PoolInstance } from '../pool-instance.ts';
 
 /**
  * Only the device's (hex) own word counts, because a connection seems open long after a phone has stopped the page. That holds
  * for its own logs too, since it may have lost what it wrote.
  */
-export function hasAllRecords({ logs, entries }: PoolRoom, device: string): boolean {
+export function hasAllRecords({ logs, entries }: PoolInstance, device: string): boolean {
   for (const { key } of logs.logs()) {
     if (entries.holders.lengthOn(device, key) < logs.confirmedLength(key)) return false;
   }
@@ -14,7 +14,7 @@ export function hasAllRecords({ logs, entries }: PoolRoom, device: string): bool
 }
 
 /** Whether something is open that no lengths of logs show: a gap, a missing body, a ruling or a file. */
-export function isLacking({ logs, files, parts, deps }: PoolRoom): boolean {
+export function isLacking({ logs, files, parts, deps }: PoolInstance): boolean {
   const isWanted = ({ id }: { readonly id: string }) => {
     const file = deps.swarm.file(id);
     return file?.wanted === true && !file.complete;
@@ -27,7 +27,7 @@ export function isLacking({ logs, files, parts, deps }: PoolRoom): boolean {
   );
 }
 
-export function isDownloading({ files, deps: { swarm } }: PoolRoom): boolean {
+export function isDownloading({ files, deps: { swarm } }: PoolInstance): boolean {
   return [...files.all()].some(({ id }) => {
     const facts = swarm.file(id)?.complete === false ? swarm.transferFacts(id) : undefined;
     return facts?.state === 'receiving' || facts?.queued === true;

@@ -8,7 +8,7 @@ import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { DeviceView, MemberView, PoolView } from '../../view/pool.ts';
 import { Members } from '../members/members.ts';
-import type { PoolRoomDeps } from '../pool-room-deps.ts';
+import type { PoolInstanceDeps } from '../pool-instance-deps.ts';
 import { PoolValues } from '../pool-values.ts';
 import type { Suspensions } from '../removal/suspensions.ts';
 import type { Summary } from './summary.ts';
@@ -32,7 +32,7 @@ export interface KnownPool {
 }
 
 export interface SleepingDeps
-  extends Pick<PoolRoomDeps, 'chains' | 'mesh' | 'session' | 'changed'> {
+  extends Pick<PoolInstanceDeps, 'chains' | 'mesh' | 'session' | 'changed'> {
   readonly self: Account;
   readonly shared: SharedValues;
   readonly suspensions: Suspensions;

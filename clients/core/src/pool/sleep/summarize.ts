@@ -6,37 +6,37 @@ import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { EXPIRY_ASLEEP_MS, EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
 import { isTextOrFile } from '../notes/marked-entry.ts';
-import type { PoolRoom } from '../pool-room.ts';
+import type { PoolInstance } from '../pool-instance.ts';
 import { DAY_MS } from '../rules/rules.ts';
 import { isUnread } from '../unread/is-unread.ts';
 import { hasAllRecords } from './exchange-needs.ts';
 import { basisOf, type Summary } from './summary.ts';
 
-export function summarize(room: PoolRoom, isLacking: boolean): Summary {
-  const view = room.view();
-  const parts = [...room.parts.values()].flatMap((part) => part.summary?.(view) ?? []);
+export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
+  const view = openPool.view();
+  const parts = [...openPool.parts.values()].flatMap((part) => part.summary?.(view) ?? []);
   const kept = [...listedEntries(view), ...parts.flatMap(({ entries = [] }) => entries)];
   const devices = view.members.flatMap((it) => it.devices.map(({ deviceId }) => deviceId));
   const messages = [...kept, ...parts.flatMap(({ hidden = [] }) => hidden)].filter(isTextOrFile);
   const expiryMs = messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + keptMsOf(view);
   return {
     ...(expiryMs < Infinity && { expiryMs }),
-    basis: basisOf(room.deps.chains, room.ref, room.self.device),
-    dueMs: dueMsOf(view, room.deps.session.nowMs(), expiryMs),
-    isMember: room.isMember,
-    inStep: devices.filter((device) => hasAllRecords(room, device)),
+    basis: basisOf(openPool.deps.chains, openPool.ref, openPool.self.device),
+    dueMs: dueMsOf(view, openPool.deps.session.nowMs(), expiryMs),
+    isMember: openPool.isMember,
+    inStep: devices.filter((device) => hasAllRecords(openPool, device)),
     isLacking,
     view: parts.reduce(
       (short, { shorten }) => shorten?.(short) ?? short,
       shortView(view, new Set(kept.map(({ id }) => id))),
     ),
     memos: Object.assign({}, ...parts.map(({ memos }) => memos)),
-    screen: screenOf(room, view),
+    screen: screenOf(openPool, view),
   };
 }
 
 /** Without an engine, nothing would remove a message when its time is up. */
-function screenOf({ deps, isMember, self }: PoolRoom, view: PoolView): Summary['screen'] {
+function screenOf({ deps, isMember, self }: PoolInstance, view: PoolView): Summary['screen'] {
   if (!isMember || keptMsOf(view) < Infinity) return undefined;
   const data = deps.platform.firstScreen?.screenOf?.(view);
   return data === undefined ? undefined : { data, untilMs: expiryOf(deps.chains, self) };

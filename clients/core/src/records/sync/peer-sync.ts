@@ -176,7 +176,7 @@ export class PeerSync {
     this.#state = 'stopped';
   }
 
-  get #hasRoom(): boolean {
+  get #hasSpace(): boolean {
     return this.#state !== 'stopped' && this.peer.controlBufferedBytes <= CONTROL_BUFFER_HIGH_BYTES;
   }
 
@@ -189,7 +189,7 @@ export class PeerSync {
         this.#queuedLogs.delete(key);
         continue;
       }
-      if (this.#isWaiting() || !this.#hasRoom) return;
+      if (this.#isWaiting() || !this.#hasSpace) return;
       const records = await this.#readPage(key, from);
       if (records.length === 0) continue;
       // A vector may have arrived meanwhile.
@@ -210,7 +210,7 @@ export class PeerSync {
   /** The newest page goes first, because in a log that has ended each record vouches for the one before it. */
   async #sendLoose(): Promise<void> {
     for (const key of this.#queuedLoose) {
-      if (!this.#hasRoom) return;
+      if (!this.#hasSpace) return;
       this.#queuedLoose.delete(key);
       const isDue = (it: HeldRecord) =>
         it.header.seq >= this.heldLength(key) && !this.#sharedLoose.has(it);
@@ -231,7 +231,7 @@ export class PeerSync {
     const middle = from + RECORDS_PER_SHORT_READ;
     const first = await this.#logs.read(key, from, middle);
     const page = firstPage(first);
-    if (page.length < RECORDS_PER_SHORT_READ || !this.#hasRoom) return page;
+    if (page.length < RECORDS_PER_SHORT_READ || !this.#hasSpace) return page;
     const others = await this.#logs.read(key, middle, from + RECORDS_PER_FRAME_MAX);
     return firstPage([...first, ...others]);
   }
@@ -324,14 +324,14 @@ export class PeerSync {
 
   async #sendWanted(): Promise<void> {
     for (const [key, before] of this.#wantedPages) {
-      if (!this.#hasRoom) return;
+      if (!this.#hasSpace) return;
       this.#wantedPages.delete(key);
       const end = Math.min(before, this.#logs.lengthOf(key));
       const records = await this.#logs.read(key, Math.max(0, end - RECORDS_PER_FRAME_MAX), end);
       const page = firstPage(records.toReversed()).toReversed();
       if (page.length > 0) this.peer.send({ type: 'early', records: page });
     }
-    while (this.#wantedBodies.length > 0 && this.#hasRoom) {
+    while (this.#wantedBodies.length > 0 && this.#hasSpace) {
       const ids = this.#wantedBodies.splice(0, RECORDS_PER_FRAME_MAX);
       const found = await Promise.all(ids.map((id) => this.#logs.find(id)));
       for (const [at, id] of ids.entries()) {

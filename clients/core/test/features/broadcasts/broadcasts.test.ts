@@ -192,7 +192,7 @@ t.test('nobody can announce the broadcast of another device as their own', async
   const frames = sentBy(a);
   await start(a);
   const { body } = frames.find((frame) => frame.type === 'announcement') ?? {};
-  b.room.topics.add('broadcast', (deps) => {
+  b.openPool.topics.add('broadcast', (deps) => {
     deps.announce(body);
     return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
   });

@@ -19,7 +19,7 @@ async function twoPools({ hasMailbox }: { readonly hasMailbox: boolean }) {
   const made = await visit(a, async (it) => {
     const harbour = it.pool.id;
     const original = await offer(it, photo);
-    const offered = it.room.files.ofEntry(original);
+    const offered = it.openPool.files.ofEntry(original);
     const { poolId: cove } = await it.createPool('Cove');
     if (hasMailbox) await it.succeeds(it.rockpool.setMailbox(cove, true));
     const invite = async () =>
@@ -35,7 +35,7 @@ async function twoPools({ hasMailbox }: { readonly hasMailbox: boolean }) {
   ) => {
     const { root, size } = file ?? {};
     const body = { v: 1, hash: 'sha256', root, size, type: 'image/jpeg', name: 'guess.jpg' };
-    const entryId = await world.time.settled(it.room.write('file', body as never));
+    const entryId = await world.time.settled(it.openPool.write('file', body as never));
     await it.succeeds(it.rockpool.fetchFile(cove, entryId));
     return entryId;
   };
@@ -60,7 +60,7 @@ t.test('[BOX-15] a status wants a file only where the person has asked for it', 
   const [original, offered] = await visit(a, async (it) => {
     await it.succeeds(it.rockpool.setMailbox(harbour, false));
     const entryId = await offer(it, map, harbour);
-    return [entryId, it.engine.rooms.get(harbour)?.files.ofEntry(entryId)] as const;
+    return [entryId, it.engine.openPools.get(harbour)?.files.ofEntry(entryId)] as const;
   });
   const guessed = await visit(d, (it) => guess(it, offered));
   await visit(a, async ({ world }) => {

@@ -25,7 +25,7 @@ async function send(from: TestClient, to: TestClient, names: string, keeper?: Te
 }
 
 function keptBy(keeper: TestClient, other: TestClient): Uint8Array {
-  const [first, self] = [keeper.room.deviceId, other.room.deviceId];
+  const [first, self] = [keeper.openPool.deviceId, other.openPool.deviceId];
   const content = randomBytes(1000);
   const fileId = hashOf(Uint8Array.of(0, ...content));
   const offered = { fileId, author: '', self, candidates: new Set([first, self]) };

@@ -22,7 +22,7 @@ t.test('a paused download stays paused after a start, and then goes on', async (
   const write = placeB.blobs.write.bind(placeB.blobs);
   placeB.blobs.write = async (name, offset, data) => {
     await write(name, offset, data);
-    const [entryId = ''] = [...b.room.files.all()][0]?.entries ?? [];
+    const [entryId = ''] = [...b.openPool.files.all()][0]?.entries ?? [];
     if (offset === 5 * BLOCK_BYTES) void b.rockpool.pauseFile(b.pool.id, entryId);
   };
   const id = await offer(a, FILM);
@@ -43,7 +43,7 @@ t.test('a download that is paused during its last write is complete after a star
   const { world, a, b, placeB } = await twoInAPool();
   const write = placeB.blobs.write.bind(placeB.blobs);
   placeB.blobs.write = async (name, offset, data) => {
-    b.engine.swarm.pause([...b.room.files.all()][0]?.id ?? '', true);
+    b.engine.swarm.pause([...b.openPool.files.all()][0]?.id ?? '', true);
     await write(name, offset, data);
   };
   const id = await offer(a, fileOf('note', randomBytes(100)));

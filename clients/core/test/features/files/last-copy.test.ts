@@ -215,7 +215,7 @@ t.test('[FILE-23] at twice its limit a device takes files only on request', asyn
   await send(a, 3);
   await settle(a);
   const [id = ''] = await send(a, 1);
-  t.match(transferOf(b, id), { onRequest: true, lacksRoom: true });
+  t.match(transferOf(b, id), { onRequest: true, lacksSpace: true });
   const again = await restart(b, placeB);
   await settle(a);
   t.notOk(has(again, id), 'also after a restart');

@@ -108,7 +108,7 @@ t.test('[FILE-21] the backup of a sleeping pool counts too', async (t) => {
   await visit(a, send('abc'));
   await visit(c, async (it) => {
     await world.time.pass(120_000);
-    t.notOk(it.engine.rooms.has(it.pool.id), 'the pool sleeps');
+    t.notOk(it.engine.openPools.has(it.pool.id), 'the pool sleeps');
     await limit(SIZE)(it);
     await world.time.pass(60_000);
     t.match(await it.succeeds(it.rockpool.storage()), { files: 1, onlyHereFiles: 0 });

@@ -200,7 +200,7 @@ t.test('offers of huge files use no memory before somebody requests them', async
 t.test('[FILE-8] automatic downloads leave free space for messages', async (t) => {
   const { platform, swarm: start } = place();
   const MIB = 1024 * 1024;
-  (platform.blobs as MemoryBlobs).roomBytes = FREE_BYTES_RESERVED + 250 * MIB;
+  (platform.blobs as MemoryBlobs).spaceBytes = FREE_BYTES_RESERVED + 250 * MIB;
   const swarm = start();
   const offers = Array.from({ length: 4 }, () => new Uint8Array(randomBytes(32)));
   await Promise.all(offers.map((root) => swarm.addOffer(offer(OURS, root, 100 * MIB))));

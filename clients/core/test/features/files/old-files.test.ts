@@ -43,7 +43,7 @@ t.test('[FILE-26] [FILE-27] [BKP-22] opening and sending touch no old file', asy
     await world.time.pass(30_000);
     t.match(it.pool, { hasOlderFiles: true, files: { length: 1 } });
     t.equal(it.engine.swarm.files().length, 1);
-    t.equal(boxesOf(it.room).backup.visit.files.box.streams.size, 1);
+    t.equal(boxesOf(it.openPool).backup.visit.files.box.streams.size, 1);
   });
   await shown();
   const written = [...owner.store.rows].filter(([key, row]) => before.get(key) !== row);
@@ -130,10 +130,10 @@ t.test('[FILE-26] [BKP-22] an old file that the backup has lost is uploaded agai
   const losses = {
     dropped: (it: TestClient) => {
       const parts = [
-        { account: it.room.self.user[1], kind: 'file', name: lost?.name, from: 0, to: 1 },
+        { account: it.openPool.self.user[1], kind: 'file', name: lost?.name, from: 0, to: 1 },
       ];
       return world.time.settled(
-        boxesOf(it.room).backup.parts.service.askBackup(it.room.ref, 'drop', {
+        boxesOf(it.openPool).backup.parts.service.askBackup(it.openPool.ref, 'drop', {
           v: 1,
           parts,
         } as never),

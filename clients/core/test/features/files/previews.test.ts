@@ -35,8 +35,8 @@ async function sendPhoto(client: TestClient, options: Options = {}): Promise<Id>
 
 const previewAt = (client: TestClient, id: Id) =>
   client.succeeds(client.rockpool.readPreview(client.pool.id, id));
-const storesPixels = async ({ room }: TestClient) =>
-  (await storedText(room.deps.platform.store as MemoryStore)).includes(PIXELS);
+const storesPixels = async ({ openPool }: TestClient) =>
+  (await storedText(openPool.deps.platform.store as MemoryStore)).includes(PIXELS);
 
 t.test(
   '[CON-10] a preview and its album travel with the file, and only from its author',
@@ -44,8 +44,10 @@ t.test(
     const { world, a, b, c, placeC } = await threeInAPool();
     const album = { ...ALBUM, captionId: await say(a, 'From the summit') };
     const id = await sendPhoto(a, { album });
-    const { id: of } = (await world.time.settled(b.room.record(id)))!;
-    await world.time.settled(b.room.writeSecond('preview', { v: 1, of, image: utf8('forged') }));
+    const { id: of } = (await world.time.settled(b.openPool.record(id)))!;
+    await world.time.settled(
+      b.openPool.writeSecond('preview', { v: 1, of, image: utf8('forged') }),
+    );
     await world.time.pass(1_000);
     const again = await restart(c, placeC);
     for (const client of [a, b, again]) {
@@ -70,17 +72,17 @@ t.test('[CON-10] a preview is deleted with its file, whichever version deletes t
   const { world, a, b, c } = await threeInAPool();
   const first = await sendPhoto(b);
   t.equal(await storesPixels(c), true);
-  const { id: of } = (await world.time.settled(b.room.record(first)))!;
-  await world.time.settled(b.room.writeSecond('retract', { v: 1, of }));
+  const { id: of } = (await world.time.settled(b.openPool.record(first)))!;
+  await world.time.settled(b.openPool.writeSecond('retract', { v: 1, of }));
   await world.time.pass(1_000);
   for (const client of [a, b, c]) t.equal(await storesPixels(client), false);
 
   const second = await sendPhoto(b);
-  const record = (await world.time.settled(a.room.record(second)))!;
-  const [note] = await world.time.settled(a.room.logs.partsOf(record.id));
+  const record = (await world.time.settled(a.openPool.record(second)))!;
+  const [note] = await world.time.settled(a.openPool.logs.partsOf(record.id));
   await act(a, (rockpool, poolId) => rockpool.retract(poolId, second));
   const unknownKind = { ...note!, wire: { record: note!.wire.record } };
-  t.equal(c.room.logs.isDeleted(unknownKind), true, 'its own id is retracted too');
+  t.equal(c.openPool.logs.isDeleted(unknownKind), true, 'its own id is retracted too');
   t.same(await previewAt(c, second), {});
   await stopAll(a, b, c);
 });
@@ -137,7 +139,7 @@ t.test('deleting twenty photos waits for the disk about as often as deleting two
   const writesFor = async (count: number) => {
     const ids: Id[] = [];
     for (let at = 0; at < count; at++) ids.push(await sendPhoto(a));
-    const stores = [a, b].map(({ room }) => room.deps.platform.store);
+    const stores = [a, b].map(({ openPool }) => openPool.deps.platform.store);
     const writes = stores.map((store) => t.capture(store, 'write', store.write));
     await Promise.all(ids.map((id) => a.succeeds(a.rockpool.retract(a.pool.id, id))));
     await world.time.pass(1_000);

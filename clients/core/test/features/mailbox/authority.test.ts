@@ -27,9 +27,15 @@ const NO_NEWS = { failed: [], has: [], wants: [], contradicting: [], hasGap: fal
 const FILE = fileOf('map.txt', new Uint8Array(9));
 const latin1 = (bytes?: Uint8Array) => Buffer.from(bytes ?? []).toString('latin1');
 
-async function upload({ room, recordUploader, fileUploader, read, done }: Parts): Promise<void> {
+async function upload({
+  openPool,
+  recordUploader,
+  fileUploader,
+  read,
+  done,
+}: Parts): Promise<void> {
   await read();
-  const logKeys = [...room.logs.logs()].map(({ key }) => key);
+  const logKeys = [...openPool.logs.logs()].map(({ key }) => key);
   while (await done(recordUploader.uploadSome((key) => logKeys.includes(key))));
   while ((await done(fileUploader.uploadSome())) === 'uploaded');
 }
@@ -50,7 +56,7 @@ interface Forgery extends Partial<Status> {
 async function putStatus(box: LocalBox, author: TestClient, forgery: Forgery = {}) {
   const { signer = author, uploader = author, ...more } = forgery;
   const { keys, box: own, read, done } = box.partsOf(uploader);
-  const { ref, self } = author.room;
+  const { ref, self } = author.openPool;
   const { hasGap: _, ...news } = NO_NEWS;
   const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...news, ...more });
   const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
@@ -76,7 +82,7 @@ t.test('[BOX-15] a status counts only as its device has signed it for this pool'
       await putStatus(box, b, forgery);
       await readStatuses(parts);
     }
-    return parts.statuses.all.get(b.room.deviceId)?.ms;
+    return parts.statuses.all.get(b.openPool.deviceId)?.ms;
   };
   t.equal(await timeRead({}), 5);
   t.equal(await timeRead({}, { ms: 4 }), 5, 'an earlier one');
@@ -90,16 +96,16 @@ t.test('[BOX-15] the status of a device that is out is no receipt', async (t) =>
   const { client: phone } = await furtherDevice(placeB);
   await say(a, 'first');
   await world.time.pass(5_000);
-  const [box, [logKey = '']] = [new LocalBox(), a.room.logs.ownKeys];
-  const devices = [b, c, phone].map(({ room }) => room.deviceId);
-  const { length = 0, head = new Uint8Array() } = a.room.logs.log(logKey) ?? {};
+  const [box, [logKey = '']] = [new LocalBox(), a.openPool.logs.ownKeys];
+  const devices = [b, c, phone].map(({ openPool }) => openPool.deviceId);
+  const { length = 0, head = new Uint8Array() } = a.openPool.logs.log(logKey) ?? {};
   for (const client of [b, c, phone])
     await putStatus(box, client, { logs: [[tagOf(logKey), length, head.slice(0, 8), length]] });
   await phone.succeeds(phone.rockpool.signOut());
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
   const parts = box.partsOf(a);
   t.equal((await readStatuses(parts)).size, 3);
-  const counted = t.capture(a.room.entries, 'updateHolders');
+  const counted = t.capture(a.openPool.entries, 'updateHolders');
   await parts.done(parts.statuses.count());
   t.same(
     counted().map(({ args }) => args[0]),
@@ -113,7 +119,8 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
   await b.stop();
   await offer(a, FILE);
   const steps = {
-    records: (it: Parts) => it.recordUploader.uploadSome((key) => key === a.room.logs.ownKeys[0]),
+    records: (it: Parts) =>
+      it.recordUploader.uploadSome((key) => key === a.openPool.logs.ownKeys[0]),
     file: (it: Parts) => it.fileUploader.uploadSome(),
     status: (it: Parts) => it.statuses.write(NO_NEWS, { isOn: true, lacksProof: false }),
   };
@@ -143,7 +150,7 @@ t.test('[BOX-5] only an owner turns the mailbox on, and tells the box', async (t
   t.same([ofMember.switch.isOn, box.switches.length], [true, 0]);
   await ofOwner.done(ofOwner.switch.write());
   t.equal(box.switches.length, 1);
-  pretend(b.room.authors, 'isUnconfirmed', () => true);
+  pretend(b.openPool.authors, 'isUnconfirmed', () => true);
   t.notOk(ofMember.switch.isOn, '[REC-15] while the setting is unconfirmed');
   await stopAll(a, b);
 });
@@ -159,7 +166,7 @@ t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', a
     pretend(parts.switch, 'isOn', isOn);
     parts.service.hasReadChains = hasReadChains;
     const scope = new OwnScope(a.engine.platform);
-    const { restore } = t.intercept(a.room, 'scope', { value: scope });
+    const { restore } = t.intercept(a.openPool, 'scope', { value: scope });
     const writer = new Writer(parts, { isUsable: true, stage: 'fetched' } as Reader);
     restore();
     for (const task of Object.values(writer.tasks)) await parts.done(task.run());
@@ -187,14 +194,14 @@ t.test("[BOX-13] only the owner who has deleted drops another's items", async (t
   const box = new LocalBox();
   await upload(box.partsOf(b));
   // The same items once more, as if the owner had uploaded them too.
-  const account = a.room.self.user[1];
+  const account = a.openPool.self.user[1];
   box.items.push(...box.ofKind('records').map((it) => ({ ...it, account })));
   const all = [a, b].map((client) => box.partsOf(client));
   /** For each of the two, the accounts whose items it drops after this deletion. */
-  const dropsAfter = async ({ room }: TestClient, entryId: string) => {
-    const message = await world.time.settled(room.record(entryId));
-    const written = message ? await world.time.settled(room.logs.retract(message)) : [];
-    room.peers.sync.onWritten(written.map(({ logKey }) => logKey));
+  const dropsAfter = async ({ openPool }: TestClient, entryId: string) => {
+    const message = await world.time.settled(openPool.record(entryId));
+    const written = message ? await world.time.settled(openPool.logs.retract(message)) : [];
+    openPool.peers.sync.onWritten(written.map(({ logKey }) => logKey));
     await world.time.pass(1_000);
     const accounts = [];
     for (const { read, drops, done } of all) {
@@ -261,7 +268,7 @@ t.test("[BOX-12] an author does not rely on another account's copies", async (t)
   await world.time.pass(60_000);
   const box = new LocalBox();
   await upload(box.partsOf(a));
-  const [own, other] = [a, b].map(({ room }) => room.self.user[1]);
+  const [own, other] = [a, b].map(({ openPool }) => openPool.self.user[1]);
   const kinds = ['records', 'file'];
   for (const item of box.items.filter(({ kind }) => kinds.includes(kind)))
     Object.assign(item, { account: other });
@@ -295,16 +302,18 @@ t.test("[BOX-16] the pool's key alone tells nothing of a whispered file", async 
 t.test('[BOX-20] a listing proves only the streams that have not changed since', async (t) => {
   const { a, b, c } = await threeInAPool();
   await c.stop();
-  const [box, [logKey]] = [new LocalBox(), b.room.logs.ownKeys];
+  const [box, [logKey]] = [new LocalBox(), b.openPool.logs.ownKeys];
   const [parts, ofAuthor] = [box.partsOf(a), box.partsOf(b)];
   const leave = async (text: string) => {
     await say(b, text);
     await upload(ofAuthor);
     await parts.read();
   };
-  pretend(a.room.review, 'openEndOf', (key: string) => (key === logKey ? { count: 0 } : undefined));
-  pretend(a.room.review, 'readFrom', async () => {});
-  const proven = t.capture(a.room.review, 'keepProven');
+  pretend(a.openPool.review, 'openEndOf', (key: string) =>
+    key === logKey ? { count: 0 } : undefined,
+  );
+  pretend(a.openPool.review, 'readFrom', async () => {});
+  const proven = t.capture(a.openPool.review, 'keepProven');
   const provenLength = async () => {
     await parts.done(parts.removals.review());
     return proven().at(-1)?.args[1][0]?.[1];
@@ -312,7 +321,7 @@ t.test('[BOX-20] a listing proves only the streams that have not changed since',
   await leave('listed');
   parts.removals.saveListing(userOf(b));
   await a.world.time.pass(1_000);
-  t.equal(await provenLength(), b.room.logs.log(logKey ?? '')?.length);
+  t.equal(await provenLength(), b.openPool.logs.log(logKey ?? '')?.length);
   await leave('afterwards');
   t.equal(await provenLength(), 0);
   await stopAll(a, b);

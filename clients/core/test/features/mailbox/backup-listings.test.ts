@@ -18,7 +18,7 @@ import { ANSWER_CONTAINERS_MAX, READ_PAGES_MAX } from '../../../src/mailbox/limi
 import type { MailboxService } from '../../../src/mailbox/service.ts';
 import { StreamIndex } from '../../../src/mailbox/stream-index.ts';
 import { NotNow } from '../../../src/mailbox/task.ts';
-import type { Room } from '../../../src/pool/room.ts';
+import type { OpenPool } from '../../../src/pool/open-pool.ts';
 import { MemoryBackups } from '../../../testing/mailbox/memory-backups.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
@@ -39,8 +39,13 @@ const contentOf = ({ streams }: Box) =>
 
 function boxOver(ask: Ask, kinds: readonly Kind[] = ['key', 'records', 'file']): Box {
   const service = { askBackup: (_: unknown, ...asked: Parameters<Ask>) => ask(...asked) };
-  const room = { ref: [0, pool], scope: { isClosed: false }, self: { user: [0, user] } };
-  return new Box(service as unknown as MailboxService, room as unknown as Room, () => {}, kinds);
+  const openPool = { ref: [0, pool], scope: { isClosed: false }, self: { user: [0, user] } };
+  return new Box(
+    service as unknown as MailboxService,
+    openPool as unknown as OpenPool,
+    () => {},
+    kinds,
+  );
 }
 
 class Server {

@@ -14,8 +14,8 @@ import { statementOf } from './kit.ts';
 // These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
 withoutDefaults(t);
 
-const rulesOf = ({ room }: TestClient) => new KeyRules(room);
-const idsOf = (...clients: TestClient[]) => clients.map(({ room }) => room.deviceId);
+const rulesOf = ({ openPool }: TestClient) => new KeyRules(openPool);
+const idsOf = (...clients: TestClient[]) => clients.map(({ openPool }) => openPool.deviceId);
 const recipients = (client: TestClient, key: KeyStatement) =>
   rulesOf(client)
     .recipientsOf(key)
@@ -26,7 +26,7 @@ t.test('[BOX-7] no key covers a removal that the chains here may lack', async (t
   const { world, a, b, c } = await threeInAPool();
   t.notOk(rulesOf(b).mayMissRemoval);
   for (const [object, value] of [
-    [b.room.members, true],
+    [b.openPool.members, true],
     [b.engine.chains, (name: string) => name === 'pool'],
   ] as const) {
     const undo = pretend(object, 'isNewer', value);
@@ -42,14 +42,14 @@ t.test('[BOX-7] no key covers a removal that the chains here may lack', async (t
 t.test('[BOX-7] a key seals only if no membership has ended since its head', async (t) => {
   const { a, b, c } = await threeInAPool();
   const seals = (key: KeyStatement) => rulesOf(a).excludesAllEnded(key);
-  const [earlier, former] = [statementOf(b.room), c.room.self];
+  const [earlier, former] = [statementOf(b.openPool), c.openPool.self];
   t.ok(seals(earlier));
   t.notOk(seals({ ...earlier, device: OTHER_HASH }), 'an unknown maker');
   const forked = { ...earlier, head: [earlier.head[0], OTHER_HASH] } as const;
   t.same([seals(forked), recipients(a, forked)], [false, []], '[BOX-8] another history');
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same([seals(earlier), seals(statementOf(b.room))], [false, true]);
-  t.notOk(seals(statementOf(b.room, { user: former.user, device: former.device })));
+  t.same([seals(earlier), seals(statementOf(b.openPool))], [false, true]);
+  t.notOk(seals(statementOf(b.openPool, { user: former.user, device: former.device })));
   await stopAll(a, b, c);
 });
 
@@ -59,10 +59,10 @@ t.test('[BOX-7] a key seals only if it names the newest ending of each member', 
   for (const round of ['first', 'second']) {
     const { client: lost } = await furtherDevice(placeB);
     await world.time.pass(5_000);
-    const [earlier, { deviceId, self }] = [statementOf(a.room), lost.room];
+    const [earlier, { deviceId, self }] = [statementOf(a.openPool), lost.openPool];
     await lost.stop();
     await act(b, (it) => it.shutOutDevice(deviceId));
-    const key = statementOf(b.room);
+    const key = statementOf(b.openPool);
     t.same([seals(earlier), seals(key), rulesOf(a).mayMissRemoval], [false, true, false], round);
     t.notOk(seals({ ...key, device: self.device }), 'the lost device claims its own ending');
     t.same(recipients(a, key), idsOf(a, b), '[BOX-8]');
@@ -75,12 +75,12 @@ t.test('[BOX-7] a key seals only if it names the newest ending of each member', 
 t.test('[BOX-8] a borrowed computer gets no key, and its end needs no new one', async (t) => {
   const { a, b, placeB } = await twoInAPool();
   const cafe = await borrowedComputer(placeB);
-  const [key, { deviceId }] = [statementOf(a.room), cafe.room];
-  t.ok(a.room.device(deviceId));
+  const [key, { deviceId }] = [statementOf(a.openPool), cafe.openPool];
+  t.ok(a.openPool.device(deviceId));
   t.same(recipients(a, key), idsOf(a, b));
   await cafe.stop();
   await act(b, (it) => it.shutOutDevice(deviceId));
-  t.same([a.room.device(deviceId), rulesOf(a).excludesAllEnded(key)], [undefined, true]);
+  t.same([a.openPool.device(deviceId), rulesOf(a).excludesAllEnded(key)], [undefined, true]);
   await stopAll(a, b);
 });
 
@@ -89,25 +89,25 @@ t.test('[BOX-9] late members get no key for what was written before they joined'
   await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
   const c = await join(a, world.device());
   await world.time.pass(5_000);
-  const [seq] = a.room.head;
+  const [seq] = a.openPool.head;
   const d = await join(a, world.device());
   await world.time.pass(5_000);
   const [rules, nowMs] = [rulesOf(a), world.time.nowMs()];
   t.equal(rules.beforeFor({ poolSeq: 0, ms: 0 }), seq, 'the first of them decides');
-  t.equal(rules.beforeFor({ poolSeq: a.room.head[0], ms: 0 }), FOR_ALL, 'it cites the joins');
+  t.equal(rules.beforeFor({ poolSeq: a.openPool.head[0], ms: 0 }), FOR_ALL, 'it cites the joins');
   t.equal(rules.beforeFor({ poolSeq: 0, ms: nowMs }), FOR_ALL, 'it is later than the joins');
-  const [narrow, wide] = [statementOf(a.room, { before: seq }), statementOf(a.room)];
+  const [narrow, wide] = [statementOf(a.openPool, { before: seq }), statementOf(a.openPool)];
   t.same([recipients(a, narrow), recipients(a, wide)], [idsOf(a, b), idsOf(a, b, c, d)]);
   const fits = (key: KeyStatement) => [seq, FOR_ALL].map((it) => rules.hasSameAudience(key, it));
   t.same([...fits(narrow), ...fits(wide)], [true, false, false, true]);
-  const ofLate = statementOf(c.room, { before: seq });
+  const ofLate = statementOf(c.openPool, { before: seq });
   t.same([rules.excludesAllEnded(narrow), rules.excludesAllEnded(ofLate)], [true, false]);
 
   const isAdmitted = () => rulesOf(a).admits(userOf(c), seq);
-  const undoInvite = pretend(a.room.authors, 'wasInvitedWithoutHistory', () => false);
+  const undoInvite = pretend(a.openPool.authors, 'wasInvitedWithoutHistory', () => false);
   t.notOk(isAdmitted(), 'by the rule alone');
   undoInvite();
-  const undoRule = pretend(a.room.rules, 'hidesHistoryFrom', () => undefined);
+  const undoRule = pretend(a.openPool.rules, 'hidesHistoryFrom', () => undefined);
   t.notOk(isAdmitted(), 'by the invite alone');
   undoRule();
   await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
@@ -117,10 +117,10 @@ t.test('[BOX-9] late members get no key for what was written before they joined'
 
 t.test('[CHAT-7] only the two people of a chat get the keys of its private records', async (t) => {
   const { world, a, b, c } = await threeInAPool();
-  const [[seq], people] = [a.room.head, [a, b].map(userOf)];
-  pretend(a.room.authors, 'openedChat', { seq, timeMs: 0, people, third: userOf(c) });
-  pretend(a.room.keeping, 'isPrivate', () => true);
+  const [[seq], people] = [a.openPool.head, [a, b].map(userOf)];
+  pretend(a.openPool.authors, 'openedChat', { seq, timeMs: 0, people, third: userOf(c) });
+  pretend(a.openPool.keeping, 'isPrivate', () => true);
   const before = rulesOf(a).beforeFor({ poolSeq: 0, ms: world.time.nowMs() });
-  t.same([before, recipients(a, statementOf(a.room, { before }))], [seq, idsOf(a, b)]);
+  t.same([before, recipients(a, statementOf(a.openPool, { before }))], [seq, idsOf(a, b)]);
   await stopAll(a, b, c);
 });

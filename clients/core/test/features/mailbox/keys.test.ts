@@ -41,9 +41,9 @@ async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forg
   const secret = bytes(32);
   const { signer = maker, granted = secret, listedAs, ...more } = forgery;
   const hash = taggedHash('mailboxsecret', secret);
-  const statement = encodeCbor(statementOf(maker.room, { secret: hash, ...more }));
+  const statement = encodeCbor(statementOf(maker.openPool, { secret: hash, ...more }));
   const id = taggedHash('mailboxkey', statement).slice(0, 16);
-  const { self, members, deviceId, deps } = reader.room;
+  const { self, members, deviceId, deps } = reader.openPool;
   const info = concatBytes(utf8('rockpool/mailbox-grant/v1\0'), id, self.device);
   const [sig, sealed] = await maker.world.time.settled(
     Promise.all([
@@ -52,7 +52,7 @@ async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forg
     ]),
   );
   const data = encodeCbor({ v: 1, statement, sig, grants: [[self.device.slice(0, 16), sealed]] });
-  const [name, account] = [concatBytes(listedAs ?? id, self.device), maker.room.self.user[1]];
+  const [name, account] = [concatBytes(listedAs ?? id, self.device), maker.openPool.self.user[1]];
   box.items.push({ account, kind: 'key', name, from: 0, to: 1, lifeMs: 1, data });
   return { id };
 }
@@ -62,7 +62,7 @@ async function withDeafDevice() {
   const { world, a, b, c, placeA } = await threeInAPool();
   const { client: phone, place: placePhone } = await furtherDevice(placeA);
   await world.time.pass(5_000);
-  const ids = { lost: phone.room.deviceId, userC: userOf(c), deviceC: c.room.deviceId };
+  const ids = { lost: phone.openPool.deviceId, userC: userOf(c), deviceC: c.openPool.deviceId };
   await stopAll(a, c, phone);
   const pushes = ['changed', 'signal', 'online', 'onlineChanged'];
   world.cluster.tamper = (frame) => (pushes.includes(frame.type) ? undefined : frame);
@@ -87,7 +87,7 @@ t.test('[BOX-6] a key counts only as a full device of this pool has signed it', 
   t.notOk(await opens({}, cafe), 'a borrowed computer');
   const forgeries: Record<string, Forgery> = {
     'another pool': { pool: bytes(32) },
-    'another account': { user: b.room.self.user },
+    'another account': { user: b.openPool.self.user },
     'an unknown device': { device: bytes(32) },
     'another signer': { signer: b },
     'another secret': { granted: bytes(32) },
@@ -137,7 +137,7 @@ t.test('[BOX-7] a device seals nothing while it may lack a removal', async (t) =
   state.maySeal = false;
   await refuses('it has not read the chains');
   state.maySeal = true;
-  const undo = pretend(b.room, 'isSendingPaused', true);
+  const undo = pretend(b.openPool, 'isSendingPaused', true);
   await refuses('a chain has forked');
   undo();
   keys.checkSealing([key]);
@@ -172,9 +172,9 @@ t.test('[BOX-9] a key reaches no late member who must not read what it seals', a
   await world.time.pass(5_000);
   const wide = await done(keys.forSealing(FOR_ALL));
   const anew = box.partsOf(b);
-  const narrow = await anew.done(anew.keys.forSealing(a.room.head[0]));
+  const narrow = await anew.done(anew.keys.forSealing(a.openPool.head[0]));
   t.same(
-    [earlier, narrow, wide].map((key) => box.hasGrant(key, c.room.deviceId)),
+    [earlier, narrow, wide].map((key) => box.hasGrant(key, c.openPool.deviceId)),
     [false, false, true],
   );
   await stopAll(a, b, c);
@@ -184,10 +184,13 @@ t.test('[BOX-6] a device reads all chains anew before it makes a key', async (t)
   const { a, b, box, parts, lost, userC, deviceC } = await withDeafDevice();
   await act(a, (it) => it.shutOutDevice(lost));
   await act(a, (it, pool) => it.endMembership(pool, userC));
-  t.ok(b.room.device(lost) && b.room.device(deviceC), 'it has not heard');
+  t.ok(b.openPool.device(lost) && b.openPool.device(deviceC), 'it has not heard');
   const key = await parts.done(parts.keys.forSealing(FOR_ALL));
   t.same([box.hasGrant(key, lost), box.hasGrant(key, deviceC)], [false, false]);
-  t.same([key.statement.head, key.statement.endings], [a.room.head, statementOf(a.room).endings]);
+  t.same(
+    [key.statement.head, key.statement.endings],
+    [a.openPool.head, statementOf(a.openPool).endings],
+  );
   await stopAll(a, b);
 });
 
@@ -196,7 +199,7 @@ t.test("[BOX-6] also for an ending that the pool's chain does not mention", asyn
   const phone = await reopen(placePhone);
   await world.time.pass(5_000);
   await phone.succeeds(phone.rockpool.signOut());
-  t.ok(b.room.device(lost), 'it has not heard');
+  t.ok(b.openPool.device(lost), 'it has not heard');
   const { statement } = await parts.done(parts.keys.forSealing(FOR_ALL));
   t.equal(statement.endings.length, 2, 'the entry of PER-8, and the ending');
   await stopAll(a, b, phone);
@@ -230,7 +233,7 @@ t.test("[BOX-7] another's key makes a device read the chain whose ending it name
   await world.time.pass(11_000);
   const newer = await putKey(box, a, b);
   await parts.read();
-  t.ok(b.room.device(lost), 'it has not heard');
+  t.ok(b.openPool.device(lost), 'it has not heard');
   t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, newer.id);
   await stopAll(a, b);
 });
@@ -254,7 +257,7 @@ t.test('[BOX-8] a grant is not sent if something has changed while it was sealed
     const { keys, state, done } = box.partsOf(b);
     t.capture(crypto, 'seal', (...args: Parameters<typeof seal>) => {
       if (change === 'a pause') state.maySeal = false;
-      else pretend(b.room, 'device', () => undefined);
+      else pretend(b.openPool, 'device', () => undefined);
       return seal(...args);
     });
     await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, change);

@@ -9,7 +9,7 @@ import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { Scheduler } from '../../../src/mailbox/scheduler.ts';
 import type { MailboxService } from '../../../src/mailbox/service.ts';
 import { UploadCounts } from '../../../src/mailbox/upload-counts.ts';
-import type { PoolRoom } from '../../../src/pool/pool-room.ts';
+import type { PoolInstance } from '../../../src/pool/pool-instance.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
 
 export type Stored = MailboxItem & { readonly account: Bytes };
@@ -24,8 +24,8 @@ export class LocalBox {
   readonly switches: unknown[] = [];
 
   /** The parts of a device. They learn of new links as those of the engine do. */
-  partsOf({ engine, room, world }: TestClient) {
-    const account = room.self.user[1];
+  partsOf({ engine, openPool, world }: TestClient) {
+    const account = openPool.self.user[1];
     const ask = async (_pool: unknown, name: string, request: object) =>
       this.#answer(name, request, account);
     const state = { maySeal: true };
@@ -34,15 +34,17 @@ export class LocalBox {
     const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
     const service = {
       ...{ engine, ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true },
-      ...{ scheduler: new Scheduler(engine.rooms, engine.pools), countsOf: () => counts },
+      ...{ scheduler: new Scheduler(engine.openPools, engine.pools), countsOf: () => counts },
     };
     const parts = createParts(
       service as unknown as MailboxService,
-      room,
+      openPool,
       events,
-      () => boxesOf(room).backup.route,
+      () => boxesOf(openPool).backup.route,
     );
-    room.parts.set(`beside ${room.parts.size}`, { onMembersChanged: () => parts.keys.outdate() });
+    openPool.parts.set(`beside ${openPool.parts.size}`, {
+      onMembersChanged: () => parts.keys.outdate(),
+    });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
       await parts.box.look();
@@ -88,12 +90,15 @@ export class LocalBox {
 }
 
 /** The statement of a key that this device would make now. */
-export function statementOf(room: PoolRoom, more: Partial<KeyStatement> = {}): KeyStatement {
-  const { ref, self, head, deps } = room;
+export function statementOf(
+  openPool: PoolInstance,
+  more: Partial<KeyStatement> = {},
+): KeyStatement {
+  const { ref, self, head, deps } = openPool;
   return {
     ...{ v: 1, pool: ref[1], secret: new Uint8Array(32), user: self.user, device: self.device },
     ...{ head, ms: Math.floor(deps.session.nowMs()), before: head[0] + 1 },
-    endings: new KeyRules(room).endings,
+    endings: new KeyRules(openPool).endings,
     ...more,
   };
 }

@@ -21,9 +21,9 @@ t.test('[BOX-12] loose records are uploaded for a device that lacks them', async
   mailbox.state = 'down';
   const pushed = await visit(b, async (client) => {
     await say(client, 'in the gap');
-    return client.room.logs.reader.readAt([recordPlace(await say(client, 'beyond'))]);
+    return client.openPool.logs.reader.readAt([recordPlace(await say(client, 'beyond'))]);
   });
-  await visit(c, ({ room }) => room.peers.sync.receive(pushed.map(({ wire }) => wire)));
+  await visit(c, ({ openPool }) => openPool.peers.sync.receive(pushed.map(({ wire }) => wire)));
   mailbox.state = 'up';
   await visit(c);
   t.same(await textsAt(a), ['beyond']);

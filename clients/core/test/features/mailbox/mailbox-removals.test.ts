@@ -41,7 +41,7 @@ const idOf = (place: TestDevice) => visit(place, ({ view }) => view.me?.deviceId
 const shutOut = (id: string) => (client: TestClient) =>
   client.succeeds(client.rockpool.shutOutDevice(id));
 const hasEnded = (place: TestDevice, id: string) =>
-  visit(place, ({ room }) => room.chainEnds.names(id));
+  visit(place, ({ openPool }) => openPool.chainEnds.names(id));
 
 for (const isOn of [true, false]) {
   t.test(`[POOL-15] a laptop that is behind ends no logs, mailbox: ${isOn}`, async (t) => {

@@ -31,11 +31,11 @@ async function renew(times: number, places: readonly TestDevice[]): Promise<void
 }
 
 /** The number of entries in this device's status, as the box has it. */
-async function entriesOfStatus({ room, world }: TestClient): Promise<number | undefined> {
-  const { box, keys } = boxesOf(room).mail.parts;
+async function entriesOfStatus({ openPool, world }: TestClient): Promise<number | undefined> {
+  const { box, keys } = boxesOf(openPool).mail.parts;
   const read = async () => {
     await box.look();
-    for await (const [, [item]] of box.readAll([box.own('status', room.self.device)!])) {
+    for await (const [, [item]] of box.readAll([box.own('status', openPool.self.device)!])) {
       const [key, sealed] = decoded(item?.data, statusItemShape)!.sealed!;
       const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusShape);
       return decoded(signed?.[0], statusShape)?.logs.length;
@@ -47,7 +47,7 @@ async function entriesOfStatus({ room, world }: TestClient): Promise<number | un
 }
 
 /** The logs of which the box has records. */
-const listedLogs = ({ room }: TestClient) => boxesOf(room).mail.parts.index.logKeys();
+const listedLogs = ({ openPool }: TestClient) => boxesOf(openPool).mail.parts.index.logKeys();
 
 t.test(
   '[BOX-22] a status does not grow with the years, and still says what is lacking',
@@ -58,7 +58,7 @@ t.test(
     await renew(4, [a, b]);
     t.equal(await visit(a, entriesOfStatus), early);
     const expired = await visit(b, (it) =>
-      listedLogs(it).filter((key) => it.room.device(deviceOf(key)) === undefined),
+      listedLogs(it).filter((key) => it.openPool.device(deviceOf(key)) === undefined),
     );
     t.same(expired, [], 'nobody has uploaded old logs');
 
@@ -81,7 +81,7 @@ t.test('the lengths of replaced keys are dropped, and old messages stay delivere
   await visit(world.device(b.authenticator), (it) => it.succeeds(it.rockpool.signIn()));
   await visit(a);
   await visit(a, async (it) => {
-    const { ref, logs, entries, members } = it.room;
+    const { ref, logs, entries, members } = it.openPool;
     const rows = await a.store.list(rowKeys.vectors(ref[1]));
     const stored = new Set(rows.map(([key]) => key.split('/')[2] ?? ''));
     const replaced = [...stored].filter((id) => members.renewedAs(id) !== undefined);
@@ -100,11 +100,11 @@ t.test('finding the devices that need a record takes no longer after renewals', 
   const { a, b } = await threeApart();
   const chainsRead = async () => {
     await renew(2, [a, b]);
-    return visit(a, ({ room }) => {
-      const { chains } = room.deps;
+    return visit(a, ({ openPool }) => {
+      const { chains } = openPool.deps;
       const [user, read] = [chains.user.bind(chains), [] as unknown[]];
       const undo = pretend(chains, 'user', (ref: Ref) => read.push(ref) && user(ref));
-      t.ok([...boxesOf(room).mail.parts.needs.devices()].length > 0);
+      t.ok([...boxesOf(openPool).mail.parts.needs.devices()].length > 0);
       undo();
       return read.length;
     });

@@ -16,7 +16,7 @@ t.test('a lost connection leaves no unhandled failure for a pool that waits', as
     asked.push(frame);
     return 'offline';
   };
-  const deps = { platform, rooms: new Map(), session: { online: false, request } };
+  const deps = { platform, openPools: new Map(), session: { online: false, request } };
   const scope = new OwnScope(platform);
   const service = new MailboxService(deps as unknown as MailboxService['engine'], scope);
   const unopened = { isMember: true, isUnopened: true, needsLook: false, cursor: undefined };

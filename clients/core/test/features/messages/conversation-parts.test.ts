@@ -18,8 +18,8 @@ const of = new Uint8Array(32);
 
 /** The marks of a text by user0, who alone is no owner. */
 function judged(records: readonly HeldRecord[]): MessageMarks {
-  const room = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
-  const markers = [startReactions(), startPins()].flatMap((it) => it.pool(room).marker ?? []);
+  const openPool = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
+  const markers = [startReactions(), startPins()].flatMap((it) => it.pool(openPool).marker ?? []);
   const notes = new Notes({
     isUnconfirmed: () => false,
     authorOf: ({ logKey }) => logKey,

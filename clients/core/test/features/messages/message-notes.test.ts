@@ -16,12 +16,12 @@ import {
 import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../../../testing/index.ts';
 
 const idOf = async (client: TestClient, entryId: string) =>
-  (await client.world.time.settled(client.room.record(entryId)))!.id;
+  (await client.world.time.settled(client.openPool.record(entryId)))!.id;
 const write: (
   client: TestClient,
-  ...args: Parameters<TestClient['room']['writeSecond']>
+  ...args: Parameters<TestClient['openPool']['writeSecond']>
 ) => Promise<void> = async (client, ...args) => {
-  await client.world.time.settled(client.room.writeSecond(...args));
+  await client.world.time.settled(client.openPool.writeSecond(...args));
   await client.world.time.pass(1_000);
 };
 
@@ -122,7 +122,7 @@ t.test('a reaction counts once for each person, and many are folded', async (t) 
   t.equal(await react('👍'), 'REACTION_TOO_MANY');
   const of = await idOf(b, entry);
   const flood = Array.from({ length: 200 }, (_, at) =>
-    b.room.writeSecond('reaction', { v: 1, of, emoji: animal(at % 60), on: 1 }),
+    b.openPool.writeSecond('reaction', { v: 1, of, emoji: animal(at % 60), on: 1 }),
   );
   await b.world.time.settled(Promise.all(flood));
   await b.world.time.pass(5_000);
@@ -238,7 +238,7 @@ t.test(
     const [real, forged] = [await say(a, 'Pay to account 1'), await say(b, 'Pay to account 2')];
     await act(a, (it, pool) => it.markEntry(pool, real, 'important', true));
     const answer = await say(a, 'Please do', { replyTo: real });
-    const { incarnation, seq } = (await b.world.time.settled(b.room.record(forged)))!.header;
+    const { incarnation, seq } = (await b.world.time.settled(b.openPool.record(forged)))!.header;
     await write(b, 'moved', { v: 1, from: [await idOf(b, real)], to: [incarnation, seq] });
     const shownAt = (it: TestClient) => [
       it.pool.marked?.map(({ id }) => id),

@@ -19,8 +19,8 @@ import { randomBytes } from '../../../testing/test-seed.ts';
 
 const REPORTED_MS = 2 * REPORT_DELAY_MS + 2_000;
 
-function newestRecord({ room }: TestClient): Bytes {
-  const record = room.logs.log(room.logs.ownKeys[0] ?? '')?.newest?.wire.record;
+function newestRecord({ openPool }: TestClient): Bytes {
+  const record = openPool.logs.log(openPool.logs.ownKeys[0] ?? '')?.newest?.wire.record;
   if (record === undefined) throw new Error('the device has written nothing');
   return record;
 }
@@ -110,7 +110,7 @@ t.test('[REC-13] forged proofs show nothing, and hide no true one', async (t) =>
   ];
   const signer = fromHex(deviceOf(b))!;
   for (const records of forgeries)
-    await world.time.settled(c.room.writeSecond('report', { v: 1, signer, records }));
+    await world.time.settled(c.openPool.writeSecond('report', { v: 1, signer, records }));
   await world.time.pass(2_000);
   t.same(shown(a), []);
   await sendRecord(b, a, await changed(b, first, other));

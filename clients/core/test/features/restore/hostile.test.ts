@@ -171,14 +171,14 @@ t.test(
   async (t) => {
     useRealCryptography(t);
     const { club, ben, benId, stolen, writeLater } = await withTwoDevices();
-    const expired = await club.visit(stolen, ({ room }) => room.self);
+    const expired = await club.visit(stolen, ({ openPool }) => openPool.self);
     club.world.time.jump(100 * DAY_MS);
-    const id = await club.visit(stolen, ({ room }) => room.deviceId);
+    const id = await club.visit(stolen, ({ openPool }) => openPool.deviceId);
     await club.visit(ben, (it) => it.succeeds(it.rockpool.shutOutDevice(id)));
-    const { head, pub, ecdh } = await club.visit(ben, ({ engine, room }) => ({
-      head: engine.rooms.get(room.userId)?.head as Head,
-      pub: room.personKeys.own?.point as Uint8Array,
-      ecdh: room.device(room.deviceId)?.ecdh as Uint8Array,
+    const { head, pub, ecdh } = await club.visit(ben, ({ engine, openPool }) => ({
+      head: engine.openPools.get(openPool.userId)?.head as Head,
+      pub: openPool.personKeys.own?.point as Uint8Array,
+      ecdh: openPool.device(openPool.deviceId)?.ecdh as Uint8Array,
     }));
     const { priv } = await stolen.platform().crypto.createInviteKey();
     const planted = await plantRing(club, stolen, expired, head, [{ pub, priv }], { point: ecdh });

@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { rowKeys } from '../../../src/base/store/row-keys.ts';
-import { ROOMS_FILLING_MAX } from '../../../src/engine/limits.ts';
+import { POOLS_FILLING_MAX } from '../../../src/engine/limits.ts';
 import { ORDER_SECTION } from '../../../src/pool/pool-values.ts';
 import { ASLEEP_MS, befriend, openCounted } from '../../../testing/busy-person.ts';
 import { type TestClient, TestWorld, textsOf } from '../../../testing/index.ts';
@@ -52,7 +52,7 @@ t.test(
   async (t) => {
     const { phone } = await newPhone();
     const rows = phone.view.me?.awaitedPools?.toSorted((a, b) => b.orderMs - a.orderMs) ?? [];
-    t.equal(phone.engine.rooms.size, 1, 'only "My devices" is open');
+    t.equal(phone.engine.openPools.size, 1, 'only "My devices" is open');
     t.equal(rows.length, POOLS + 1);
     t.match(rows.slice(0, 3), [
       { name: 'Pool 2' },
@@ -72,7 +72,7 @@ t.test(
       filling = Math.max(filling, phone.view.pools.length - filled(phone).length);
     });
     await phone.until('all are filled', () => isDone(phone), 20 * ASLEEP_MS);
-    t.ok(filling <= ROOMS_FILLING_MAX + 1, `${filling} were filled at once`);
+    t.ok(filling <= POOLS_FILLING_MAX + 1, `${filling} were filled at once`);
     t.notOk(phone.view.me?.isReadingPools);
     await phone.stop();
   },
@@ -119,7 +119,7 @@ t.test('a phone that is locked meanwhile starts with its list, and goes on', asy
   await phone.until('all chains are read', () => phone.engine.pools.size === POOLS + 2);
   await phone.stop();
   const { length } = await place.store.list(rowKeys.summaries);
-  t.ok(length >= POOLS + 1 - ROOMS_FILLING_MAX, `the first screen need not wait for ${length}`);
+  t.ok(length >= POOLS + 1 - POOLS_FILLING_MAX, `the first screen need not wait for ${length}`);
   const { client } = await openCounted(place);
   t.ok(client.view.me?.awaitedPools?.some(({ name }) => name === 'Pool 1'));
   await client.until('all are filled', () => isDone(client), 20 * ASLEEP_MS);

@@ -28,9 +28,9 @@ const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const whisper = (from: TestClient, to: TestClient, text: string) =>
   say(from, text, { whisperTo: userOf(to) });
 
-async function grantsOf({ room, world }: TestClient): Promise<number> {
-  const reads = [...room.logs.logs()].map(({ key, length }) =>
-    room.logs.reader.read(key, 0, length),
+async function grantsOf({ openPool, world }: TestClient): Promise<number> {
+  const reads = [...openPool.logs.logs()].map(({ key, length }) =>
+    openPool.logs.reader.read(key, 0, length),
   );
   const records = await world.time.settled(Promise.all(reads));
   return records.flat().filter(({ header }) => header.kind === 'grant').length;
@@ -162,9 +162,9 @@ t.test('[CON-8] a whisper that was never opened is not delivered by a removal', 
   const { client: phone } = await furtherDevice(placeC);
   await settle(phone);
   const author = await reopen(placeA);
-  const { deviceId } = phone.room;
+  const { deviceId } = phone.openPool;
   await author.until('it knows that the phone stores it', () =>
-    author.room.entries.holders.has(deviceId, ...recordPlace(id)),
+    author.openPool.entries.holders.has(deviceId, ...recordPlace(id)),
   );
   t.same(phone.texts, []);
   await phone.stop();
@@ -181,11 +181,11 @@ t.test('[CON-8] the recipient grants to a phone that the writer had not heard of
   const { place, client: phone } = await furtherDevice(placeA);
   await phone.stop();
   await whisper(a, b, 'on the train');
-  const [logKey = ''] = a.room.logs.ownKeys.slice(1);
-  const records = await a.room.logs.reader.read(logKey, 0, Infinity);
+  const [logKey = ''] = a.openPool.logs.ownKeys.slice(1);
+  const records = await a.openPool.logs.reader.read(logKey, 0, Infinity);
   await a.stop();
   const recipient = await reopen(placeB);
-  await recipient.room.peers.sync.receive(records.map(({ wire }) => wire));
+  await recipient.openPool.peers.sync.receive(records.map(({ wire }) => wire));
   const again = await reopen(place);
   await settle(again);
   t.same(again.texts, ['on the train']);

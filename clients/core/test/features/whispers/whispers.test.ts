@@ -36,7 +36,7 @@ t.test('[CON-6] only author and recipient read a whisper, which others pass on',
   const whisper = await say(a, 'a secret', { whisperTo: ben });
   const other = await say(a, 'a much longer secret for the third one', { whisperTo: userOf(c) });
   t.equal(c.pool.unread, unread + 1);
-  const bodies = await Promise.all([whisper, other].map((id) => c.room.record(id)));
+  const bodies = await Promise.all([whisper, other].map((id) => c.openPool.record(id)));
   t.equal(bodies[0]?.wire.body?.length, bodies[1]?.wire.body?.length);
   // The statement of a mailbox key has a field with the name `secret`.
   t.notMatch(await storedText(placeC.store), / secret/);
@@ -93,9 +93,9 @@ t.test('[CON-6] a copy of a whisper under another name is no whisper', async (t)
   const { world, a, b, c } = await threeInAPool();
   await say(a, 'a secret', { whisperTo: userOf(b) });
   const sealed = await world.time.settled(
-    new WhisperKeys(a.room).seal(b.room.self.user, { text: 'repeated' }),
+    new WhisperKeys(a.openPool).seal(b.openPool.self.user, { text: 'repeated' }),
   );
-  await world.time.settled(c.room.writeSecond('whisper', sealed!));
+  await world.time.settled(c.openPool.writeSecond('whisper', sealed!));
   await world.time.pass(5_000);
   t.same(b.texts, ['a secret']);
   await stopAll(a, b, c);
@@ -118,9 +118,9 @@ t.test('[FILE-9] nobody else hears of a whispered file, or can fetch it', async 
   await world.time.pass(10_000);
   t.same([c.files, told], [[], []]);
   t.equal(a.files[0]?.transfer.delivery.devices, 1);
-  const { root, size } = a.room.files.ofEntry(entryId)!;
+  const { root, size } = a.openPool.files.ofEntry(entryId)!;
   const offer = { v: 1, hash: 'sha256', root, size, type: '', name: 'guess' } as const;
-  await world.time.settled(c.room.write('file', offer));
+  await world.time.settled(c.openPool.write('file', offer));
   await world.time.pass(30_000);
   t.equal(c.files[0]?.transfer.bytesHeld, 0, 'not even with its root');
   await stopAll(a, b, c);

@@ -167,7 +167,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake: 'the unread messages are found by counting back from the end',
     edits: [
       [
-        'pool/room-view.ts',
+        'pool/pool-view-builder.ts',
         '...this.#room.unread.view(),',
         `...this.#room.unread.view(),
         unreadRuns: newest
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
           .reduce((runs, [log, seq]) => ({ ...runs, [log]: [[seq, seq + 1], ...(runs[log] ?? [])] }), {}),`,
       ],
       [
-        'pool/room-view.ts',
+        'pool/pool-view-builder.ts',
         'const OWN_POOL_NAME',
         "import { recordPlace } from '../records/logs/entry-id.ts';\nconst OWN_POOL_NAME",
       ],

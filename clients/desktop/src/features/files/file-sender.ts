@@ -28,7 +28,7 @@ import { FILES } from './requests.ts';
 import {
   deliveredMessage,
   nobodyOnlineMessage,
-  noRoomMessage,
+  noSpaceMessage,
   offeredMessage,
   refusedMessage,
 } from './send-messages.ts';
@@ -49,7 +49,7 @@ interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   /** The person was told that the mailbox does not take the file. */
   isRefused?: boolean;
   /** The people who were already reported as lacking room for the file. */
-  toldWithoutRoom?: Set<string>;
+  toldWithoutSpace?: Set<string>;
   state: 'offered' | 'lost' | 'left' | 'delivered' | 'failed';
 }
 
@@ -245,12 +245,12 @@ export class FileSender {
   #showProgress(progress: AgentProgress): void {
     const offer = this.#offers.get(progress.entry);
     if (offer?.state !== 'offered') return;
-    const { entry, devices, mailbox, withoutRoom = [] } = progress;
+    const { entry, devices, mailbox, withoutSpace = [] } = progress;
     if ((mailbox === 'tooLarge' || mailbox === 'noRoom') && !offer.isRefused) {
       offer.isRefused = true;
       this.#tell(refusedMessage(offer.name, mailbox));
     }
-    if (devices === 0) for (const person of withoutRoom) this.#tellNoRoom(offer, person);
+    if (devices === 0) for (const person of withoutSpace) this.#tellNoSpace(offer, person);
     if (devices > 0) {
       offer.state = 'delivered';
       this.#printEvent('delivered', offer.path, { entry, devices });
@@ -271,12 +271,12 @@ export class FileSender {
     }
   }
 
-  #tellNoRoom(offer: Offer, person: string): void {
-    offer.toldWithoutRoom ??= new Set();
-    if (offer.toldWithoutRoom.has(person)) return;
-    offer.toldWithoutRoom.add(person);
+  #tellNoSpace(offer: Offer, person: string): void {
+    offer.toldWithoutSpace ??= new Set();
+    if (offer.toldWithoutSpace.has(person)) return;
+    offer.toldWithoutSpace.add(person);
     this.#printEvent('noRoom', offer.path, { entry: offer.entryId, person });
-    this.#tell(noRoomMessage(offer.name, person));
+    this.#tell(noSpaceMessage(offer.name, person));
   }
 
   #tell(message: string): void {

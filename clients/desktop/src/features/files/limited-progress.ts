@@ -13,7 +13,7 @@ export function limitedProgress(clock: Clock, caller: Caller): (event: AgentProg
     const isLast =
       event.bytes === event.size ||
       event.isOriginalLost === true ||
-      event.withoutRoom !== undefined ||
+      event.withoutSpace !== undefined ||
       (event.mailbox ?? 'uploading') !== 'uploading';
     const isTooSoon = last !== undefined && clock.nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
     if (isTooSoon && !isLast) return;

@@ -225,8 +225,8 @@ class Downloads {
     const { id, size, transfer } = entry;
     this.#states.set(id, 'requesting');
     // A download that cannot end would take the space that other files need.
-    const room = transfer.lacksRoom && (await blobs.room().catch(() => undefined));
-    if (room !== undefined && size - transfer.bytesHeld > room - RESERVE_BYTES) {
+    const freeBytes = transfer.lacksSpace && (await blobs.freeBytes().catch(() => undefined));
+    if (freeBytes !== undefined && size - transfer.bytesHeld > freeBytes - RESERVE_BYTES) {
       this.#states.set(id, diskFull(entry));
     } else {
       const result = await rockpool.fetchFile(pool, id);

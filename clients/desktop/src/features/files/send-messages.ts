@@ -54,7 +54,7 @@ export function refusedMessage(file: string, why: 'tooLarge' | 'noRoom'): string
   return `${reason}, so it goes directly, while a recipient is online.`;
 }
 
-export function noRoomMessage(file: string, person: string): string {
+export function noSpaceMessage(file: string, person: string): string {
   return `A device of ${person} has too little free space for ${file}. The file waits until somebody makes room there and asks for it.`;
 }
 

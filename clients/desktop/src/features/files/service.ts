@@ -31,7 +31,7 @@ export async function start(deps: AgentDeps, rockpool: Rockpool): Promise<Servic
   const saved = await SavedFiles.load(platform.store);
   const lost = await LostOriginals.load(platform.store);
   const fileLimits = new FileLimits(rockpool);
-  const missingRoom = new MissingRoomReport();
+  const missingSpace = new MissingSpaceReport();
   let told = 0;
   return {
     provides: { saved, fileLimits },
@@ -49,8 +49,8 @@ export async function start(deps: AgentDeps, rockpool: Rockpool): Promise<Servic
       if (severity > told) tell(cacheFullNotice(excessBytes ?? 0, isStorageFull));
       told = severity;
       for (const { pool, entry } of lost.update(view)) tell(lostNotice(pool, entry));
-      for (const { pool, entry } of missingRoom.update(view))
-        if (!isStorageFull) tell(noRoomNotice(pool, entry));
+      for (const { pool, entry } of missingSpace.update(view))
+        if (!isStorageFull) tell(noSpaceNotice(pool, entry));
     },
   };
 }
@@ -71,7 +71,7 @@ function lostNotice(pool: PoolView, entry: FileEntry): Notice {
   };
 }
 
-function noRoomNotice(pool: PoolView, entry: FileEntry): Notice {
+function noSpaceNotice(pool: PoolView, entry: FileEntry): Notice {
   const file = `${entry.folder?.name ?? entry.name} (${bytesInWords(entry.size)}) in ${pool.name}`;
   return {
     json: { event: 'noRoom', ...factsOf(pool, entry) },
@@ -116,25 +116,25 @@ class FileLimits {
   }
 }
 
-interface FileWithoutRoom {
+interface FileWithoutSpace {
   readonly pool: PoolView;
   readonly entry: FileEntry;
 }
 
 /** Reports each file of this run that does not come because the disk is almost full. */
-export class MissingRoomReport {
+export class MissingSpaceReport {
   readonly #reported = new Set<Id>();
   readonly #checked = new WeakSet<PoolView['files']>();
 
   /** Returns the files that are new in this view. */
-  update(view: ClientView): readonly FileWithoutRoom[] {
-    const news: FileWithoutRoom[] = [];
+  update(view: ClientView): readonly FileWithoutSpace[] {
+    const news: FileWithoutSpace[] = [];
     for (const pool of allPools(view)) {
       if (this.#checked.has(pool.files)) continue;
       this.#checked.add(pool.files);
       for (const entry of pool.files) {
-        const { lacksRoom, state } = entry.transfer;
-        if (!lacksRoom) this.#reported.delete(entry.id);
+        const { lacksSpace, state } = entry.transfer;
+        if (!lacksSpace) this.#reported.delete(entry.id);
         else if ((!entry.wasStored || state === 'failed') && !this.#reported.has(entry.id)) {
           this.#reported.add(entry.id);
           news.push({ pool, entry });

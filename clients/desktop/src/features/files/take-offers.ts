@@ -14,7 +14,7 @@ import { limitedProgress } from './limited-progress.ts';
 
 /** A pipe ends with AGENT_DISK_FULL before the store has no space left, which would stop the agent. */
 const FREE_BYTES_MIN = 64 * 1024 * 1024;
-const ROOM_CHECK_BYTES = 16 * SLICE_BYTES_MAX;
+const SPACE_CHECK_BYTES = 16 * SLICE_BYTES_MAX;
 
 interface Offer extends Addressing {
   readonly name: string;
@@ -37,7 +37,10 @@ export async function takePipe(input: Offer, context: RequestContext): Promise<O
   let size = 0;
   let isDiskFull = false;
   const read: StreamSource['read'] = async (offset, length) => {
-    if (offset % ROOM_CHECK_BYTES === 0 && ((await blobs.room()) ?? Infinity) < FREE_BYTES_MIN) {
+    if (
+      offset % SPACE_CHECK_BYTES === 0 &&
+      ((await blobs.freeBytes()) ?? Infinity) < FREE_BYTES_MIN
+    ) {
       isDiskFull = true;
       throw new AgentError('AGENT_DISK_FULL');
     }

@@ -12,7 +12,7 @@ import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
 
 /** The most names in `withoutRoom` of one progress event. */
-const WITHOUT_ROOM_MAX = 10;
+const WITHOUT_SPACE_MAX = 10;
 const CHECK_INTERVAL_MS = 1000;
 /** The check of a large folder takes seconds. The pause after it is this many times as long. */
 const CHECK_PAUSE_FACTOR = 20;
@@ -76,7 +76,7 @@ function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<Ag
 
 function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const { id, name, size, transfer } = entry;
-  const { bytesPerSecond, holders = [], isOriginalLost, withoutRoom } = transfer;
+  const { bytesPerSecond, holders = [], isOriginalLost, withoutSpace } = transfer;
   let { delivery } = transfer;
   if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
   // The bytes may be those of another device.
@@ -85,6 +85,6 @@ function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const lost = isOriginalLost &&
     delivery.devices === 0 &&
     holders.length === 0 && { isOriginalLost };
-  const lacking = withoutRoom && { withoutRoom: withoutRoom.slice(0, WITHOUT_ROOM_MAX) };
+  const lacking = withoutSpace && { withoutSpace: withoutSpace.slice(0, WITHOUT_SPACE_MAX) };
   return { entry: id, name, size, bytesPerSecond, ...delivery, ...lost, ...lacking };
 }

@@ -22,8 +22,8 @@ export function isInBackup(
 }
 
 /** False also if an owner has paused the backup, or the operator has ended it. */
-function hasBackup({ backup, room }: FolderMail): boolean {
-  return backup.isOn && !['paused', 'absent'].includes(room.view().backup?.trouble ?? '');
+function hasBackup({ backup, openPool }: FolderMail): boolean {
+  return backup.isOn && !['paused', 'absent'].includes(openPool.view().backup?.trouble ?? '');
 }
 
 /** Whether this device has all changes of the backup. Undefined unless that keeps the folder. */
@@ -43,14 +43,14 @@ export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHe
   const { settings, parts } = folder;
   const mail = folders.mailOf(settings.pool);
   if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !parts.mayWrite()) return undefined;
-  const { records, backup, room } = mail;
+  const { records, backup, openPool } = mail;
   if (!records.mayBackUp(settings.id)) return 'notTheirs';
   const mayEnd = records.mayEnd(settings.id, settings.definition);
   if (records.backupOf(settings.id) && !mayEnd) return undefined;
   // The answer may be among the records that are still to come.
   const isOpen =
     backup.isRead && !folder.isBeingShared && records.backupOf(settings.id) === undefined;
-  return isOpen && mayEnd && records.sharerOf(settings.id) === room.userId ? 'asked' : 'theirs';
+  return isOpen && mayEnd && records.sharerOf(settings.id) === openPool.userId ? 'asked' : 'theirs';
 }
 
 /** Undefined if the servers do not tell their room. */
@@ -59,6 +59,6 @@ export async function backupFit(
   pool: string,
   bytes: number,
 ): Promise<BackupFit | undefined> {
-  const roomBytes = await folders.mailOf(pool)?.backup.room();
-  return roomBytes === undefined ? undefined : { bytes, roomBytes };
+  const spaceBytes = await folders.mailOf(pool)?.backup.freeBytes();
+  return spaceBytes === undefined ? undefined : { bytes, roomBytes: spaceBytes };
 }

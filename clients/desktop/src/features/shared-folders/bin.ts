@@ -147,9 +147,9 @@ export class Bin {
   }
 
   /** How many more bytes fit into the bin. Only files of these worths count, because the others are dropped first. */
-  roomBytes(limitBytes: number, worths: readonly Worth[] = ['last']): number {
+  spaceBytes(limitBytes: number, worths: readonly Worth[] = ['last']): number {
     const kept = this.#weighed().filter(({ worth }) => worths.includes(worth));
-    return kept.reduce((room, { bytes }) => room - bytes, limitBytes);
+    return kept.reduce((freeBytes, { bytes }) => freeBytes - bytes, limitBytes);
   }
 
   /**

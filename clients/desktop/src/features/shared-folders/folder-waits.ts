@@ -134,7 +134,7 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
   await scan(task);
   // The last listing may be half an hour old. This makes a new one, unless the backup does not answer.
   const mail = backupOf(folders, folder) && folders.mailOf(folder.settings.pool);
-  await mail?.backup.room();
+  await mail?.backup.freeBytes();
   const asked = new Set<Following>();
   await until(task, () => {
     const [{ root }, others] = [folder.settings, folders.followings(folder)];

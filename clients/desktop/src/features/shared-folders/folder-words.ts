@@ -202,12 +202,12 @@ function backupLines({
   if (!isBackedUp) return [];
   const keeps = "The pool's backup keeps this folder, encrypted.";
   if (backupFit === undefined) return [keeps];
-  const [size, room] = [bytesInWords(backupFit.bytes), bytesInWords(backupFit.roomBytes)];
+  const [size, freeBytes] = [bytesInWords(backupFit.bytes), bytesInWords(backupFit.roomBytes)];
   return [
     `${keeps} \`rockpool folders set ${shortId(id)} --no-backup\` ends that.`,
     backupFit.bytes <= backupFit.roomBytes
-      ? `It fits: it has ${size}, and the backup has room for ${room}.`
-      : `It does not fit: it has ${size}, and the backup has room for ${room}. The rest stays only on computers.`,
+      ? `It fits: it has ${size}, and the backup has room for ${freeBytes}.`
+      : `It does not fit: it has ${size}, and the backup has room for ${freeBytes}. The rest stays only on computers.`,
   ];
 }
 

@@ -196,8 +196,8 @@ export class Following implements Source {
   async onRecalled({ batches, hasMore, sinceMs }: Frame<'recalled'>): Promise<void> {
     const recall = this.#recall;
     if (recall === undefined) return;
-    const room = Math.max(0, HISTORY_BATCHES_MAX - recall.listed.length);
-    recall.listed.push(...batches.slice(0, room).map((it) => this.#listed(...it)));
+    const space = Math.max(0, HISTORY_BATCHES_MAX - recall.listed.length);
+    recall.listed.push(...batches.slice(0, space).map((it) => this.#listed(...it)));
     if (hasMore === 1) return;
     this.#recall = undefined;
     const known = await this.folder.parts.ledger.batches.replaced();

@@ -21,8 +21,8 @@ export function isOpenDatabase(tree: Tree, path: string): boolean {
   if (!LISTS_FILE_LOCKS) return false;
   const database = path.replace(COMPANION, '');
   // With a suffix, a longer name would exceed the file system's limit, and `stat` would fail.
-  const hasRoom = Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) < 248;
-  const has = (suffix: string) => hasRoom && tree.stat(path + suffix) !== undefined;
+  const hasSpace = Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) < 248;
+  const has = (suffix: string) => hasSpace && tree.stat(path + suffix) !== undefined;
   if (database === path && !has('-wal') && !has('-journal')) return false;
   // The cached list is dropped, because the lock may be newer than it.
   read = undefined;

@@ -84,8 +84,8 @@ export class Losses {
 
   /** Whether the burst is still small, even if `unread` more files turn out to be overwritten. */
   areFew(unread: number): boolean {
-    const room = BURST.fewFiles - unread - this.toldFiles;
-    return this.size <= room && this.files().length <= room;
+    const space = BURST.fewFiles - unread - this.toldFiles;
+    return this.size <= space && this.files().length <= space;
   }
 
   /** Whether the burst takes a large share of the folder. Files that were moved or copied are not lost. */

@@ -76,7 +76,7 @@ export class PartAnswers {
       bufferedBytes: () => via.bulkBufferedBytes,
     };
     const sender = new Sender(outlet, this.#deps.limits);
-    while (via.bulkOpen && sender.hasRoom && this.#sendNext(via, sender)) {
+    while (via.bulkOpen && sender.hasSpace && this.#sendNext(via, sender)) {
       if (performance.now() < endMs) continue;
       setImmediate(() => this.send());
       break;
@@ -109,8 +109,8 @@ export class PartAnswers {
     let { offset } = answer;
     do {
       if (this.#filled + FOLDER_PIECE_HEADER_BYTES >= frame.length) this.#flush(via);
-      const room = frame.length - this.#filled - FOLDER_PIECE_HEADER_BYTES;
-      const data = content.subarray(offset, offset + room);
+      const freeBytes = frame.length - this.#filled - FOLDER_PIECE_HEADER_BYTES;
+      const data = content.subarray(offset, offset + freeBytes);
       if (data.length > 0 && sender?.maySend(data.length) === false) return { ...answer, offset };
       this.#filled = writeFolderPiece(frame, this.#filled, {
         request,

@@ -136,7 +136,7 @@ export class Puller {
     const parts = this.#parts;
     const { ledger, bin } = parts;
     const { binBytes } = parts.settings();
-    let room = paths.length === 0 || binBytes === 0 ? Infinity : bin.roomBytes(binBytes);
+    let freeBytes = paths.length === 0 || binBytes === 0 ? Infinity : bin.spaceBytes(binBytes);
     for (const path of paths) {
       await this.#attempt(path, async ({ action }) => {
         const held = ledger.held(path);
@@ -145,10 +145,11 @@ export class Puller {
         if (held.kind === 'folder' && this.#hasReasonToStay(path)) return;
         const [, twin] = ledger.pathsOf(held.data);
         const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
-        if (bytes > Math.max(0, room) && !this.#allowed.has(path)) throw new Problem('binFull');
+        if (bytes > Math.max(0, freeBytes) && !this.#allowed.has(path))
+          throw new Problem('binFull');
         await followOthers(parts, [path], () => remove(parts, path));
         this.#allowed.delete(path);
-        room -= bytes;
+        freeBytes -= bytes;
       });
     }
   }

@@ -62,10 +62,10 @@ export class Spares {
     // Files that were only moved in must leave room for those on which the person works.
     const isRecent = Date.now() - held.modifiedMs < DAY_MS;
     const share = isRecent ? 1 : 0.5;
-    const room = share * SPARES.shareOfBin * binBytes() - countedBytes(held);
+    const freeBytes = share * SPARES.shareOfBin * binBytes() - countedBytes(held);
     const filesMax = share * SPARES.filesMax - 1;
-    if (isRecent && room >= 0) this.#dropOldest(room, filesMax);
-    if (this.#bytes > room || this.#copies.size > filesMax) return;
+    if (isRecent && freeBytes >= 0) this.#dropOldest(freeBytes, filesMax);
+    if (this.#bytes > freeBytes || this.#copies.size > filesMax) return;
     try {
       this.#copy(path, held);
     } catch (error) {
@@ -83,14 +83,14 @@ export class Spares {
     bin.nextVersion();
     // [FOLD-15] They must not push out what is left of files that others have deleted.
     const isTight = bin.bytes + this.#bytes > binBytes();
-    let room = isTight ? bin.roomBytes(binBytes()) : Infinity;
+    let freeBytes = isTight ? bin.spaceBytes(binBytes()) : Infinity;
     for (const [data, [path = '']] of Map.groupBy(copied, (it) => ledger.held(it)?.data ?? '')) {
       const held = ledger.held(path);
       if (held?.kind !== 'file' || stays?.has(data)) continue;
       if (!Iterator.from(ledger.pathsOf(data)).every((it) => paths.has(it))) continue;
-      if (countedBytes(held) <= room && !bin.hasJustGot(data)) {
+      if (countedBytes(held) <= freeBytes && !bin.hasJustGot(data)) {
         await this.#bin(path, held);
-        room -= countedBytes(held);
+        freeBytes -= countedBytes(held);
       }
       this.#drop(data);
     }

@@ -48,7 +48,7 @@ export class Upkeep {
     await spares.prune(SPARES.shareOfBin * binBytes);
     // A spare copy is a future previous version, so only older versions give way to it.
     if (spares.bytes > 0 && bin.bytes + spares.bytes > binBytes)
-      await spares.prune(bin.roomBytes(binBytes, ['last', 'previous']));
+      await spares.prune(bin.spaceBytes(binBytes, ['last', 'previous']));
     await this.#prune(binBytes - spares.bytes, 2 * timing.retryMs);
     this.hasOtherTool = ledger.generation.hasOtherTool();
     if (isWhole) await ledger.batches.prune(clock.isRight() ? clock.nowMs() : undefined);
@@ -82,7 +82,7 @@ export class Upkeep {
     this.lasting = lasting;
     this.#puller.retry('inUse');
     await this.#fallBack(orphans);
-    await this.#makeRoom();
+    await this.#makeSpace();
     return this.#problems.values().some(({ reason, sinceMs }) => {
       return reason === 'inUse' || nowMs - sinceMs < this.#parts.timing.lastingMs;
     });
@@ -119,7 +119,7 @@ export class Upkeep {
   }
 
   /** On a full disk, deletes spare copies and then files from the bin, if that frees enough room for the smallest waiting file. */
-  async #makeRoom(): Promise<void> {
+  async #makeSpace(): Promise<void> {
     const { ledger, tree, bin, spares } = this.#parts;
     let smallest = Infinity;
     for (const [path, reason] of this.#puller.problems) {

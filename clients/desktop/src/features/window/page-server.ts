@@ -128,8 +128,8 @@ export class PageServer {
       headers.origin === `http://${this.#ownHost}` &&
       url === WINDOW_SOCKET_PATH &&
       protocol === WINDOW_SUBPROTOCOL;
-    const hasRoom = this.#windows.size < WINDOWS_MAX;
-    const admission = isOwnPage && hasRoom ? this.#admissions.admit(secret ?? '') : undefined;
+    const hasSpace = this.#windows.size < WINDOWS_MAX;
+    const admission = isOwnPage && hasSpace ? this.#admissions.admit(secret ?? '') : undefined;
     if (admission === undefined) {
       socket.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => socket.destroy());
       return;

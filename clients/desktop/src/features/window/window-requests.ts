@@ -65,7 +65,7 @@ export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
       // A copy stays when the person moves the original, so only what would take over half of the free space is read in place.
       const isCopied =
         source.size < IN_PLACE_BYTES_MIN ||
-        2 * source.size <= ((await context.blobs.room()) ?? Infinity);
+        2 * source.size <= ((await context.blobs.freeBytes()) ?? Infinity);
       const file = isCopied ? source : { ...source, original };
       const task = windowTask(context, onProgress);
       const read: FileSource['read'] = async (offset, length) => {

@@ -36,7 +36,7 @@ const realDisk: Disk = {
 export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
   const files = new OpenFiles();
   const originals = new InPlaceOriginals(directory);
-  const ifRoom = diskReserve(directory, () => disk.freeBytes(directory));
+  const ifSpace = diskReserve(directory, () => disk.freeBytes(directory));
   const rethrow = (error: unknown) => {
     throw isDiskFull(error) ? new DiskFullError(directory, { cause: error }) : error;
   };
@@ -45,7 +45,7 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
     async write(name, offset, data) {
       const path = pathOf(directory, name);
       const write = (file: OpenFile) =>
-        ifRoom(data.length, () => writeAll(file, data, offset, disk));
+        ifSpace(data.length, () => writeAll(file, data, offset, disk));
       await files.use(path, 'write', write).catch(rethrow);
     },
     async read(name, offset, length) {
@@ -61,7 +61,7 @@ export function fileBlobs(directory: string, disk: Disk = realDisk): FileBlobs {
     async flush(name) {
       await files.flush(pathOf(directory, name)).catch(rethrow);
     },
-    room: () => disk.freeBytes(directory),
+    freeBytes: () => disk.freeBytes(directory),
     async size(name) {
       if (await originals.has(name)) return originals.size(name);
       return (await stat(pathOf(directory, name)).catch(ignoreMissing))?.size;

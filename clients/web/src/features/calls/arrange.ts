@@ -31,41 +31,41 @@ const CORNER_SHARE = 0.3;
 const AVATAR_SHAPE = 4 / 3;
 
 /** The boxes are in the order of `shapes`. Without the index of a `large` tile, all are alike. */
-export function arrange(room: Size, shapes: readonly Shape[], large?: number): readonly Box[] {
-  if (large === undefined) return centred(pack(room, shapes), room);
+export function arrange(area: Size, shapes: readonly Shape[], large?: number): readonly Box[] {
+  if (large === undefined) return centred(pack(area, shapes), area);
   const others = shapes.toSpliced(large, 1);
   const [main, ...rest] =
     others.length > 1
-      ? centred(withStrip(room, shapes[large] ?? AVATAR_SHAPE, others), room)
+      ? centred(withStrip(area, shapes[large] ?? AVATAR_SHAPE, others), area)
       : [
-          ...centred(fitted(room, shapes[large]), room),
-          ...others.map((shape) => inCorner(room, shape)),
+          ...centred(fitted(area, shapes[large]), area),
+          ...others.map((shape) => inCorner(area, shape)),
         ];
   return main === undefined ? [] : rest.toSpliced(large, 0, main);
 }
 
 /** A tile without a picture takes all the room. */
-function fitted(room: Size, shape: Shape): Block {
-  const width = shape === undefined ? room.width : Math.min(room.width, room.height * shape);
-  const size = { width, height: shape === undefined ? room.height : width / shape };
+function fitted(area: Size, shape: Shape): Block {
+  const width = shape === undefined ? area.width : Math.min(area.width, area.height * shape);
+  const size = { width, height: shape === undefined ? area.height : width / shape };
   return { ...size, boxes: [{ x: 0, y: 0, ...size }] };
 }
 
-function inCorner(room: Size, shape: Shape = 1): Box {
-  const height = (CORNER_SHARE * Math.min(room.width, room.height)) / Math.sqrt(shape);
+function inCorner(area: Size, shape: Shape = 1): Box {
+  const height = (CORNER_SHARE * Math.min(area.width, area.height)) / Math.sqrt(shape);
   const width = height * shape;
-  return { x: room.width - width - GAP_PX, y: room.height - height - GAP_PX, width, height };
+  return { x: area.width - width - GAP_PX, y: area.height - height - GAP_PX, width, height };
 }
 
 /** The small tiles go below or beside the large one, whichever leaves it larger. */
-function withStrip(room: Size, shape: number, others: readonly Shape[]): Block {
-  const stripWidth = Math.max(STRIP_WIDTH_PX, room.width * STRIP_SHARE);
-  const left = fitted({ ...room, width: Math.max(0, room.width - stripWidth - GAP_PX) }, shape);
-  const above = fitted({ ...room, height: room.height * (1 - STRIP_SHARE) - GAP_PX }, shape);
+function withStrip(area: Size, shape: number, others: readonly Shape[]): Block {
+  const stripWidth = Math.max(STRIP_WIDTH_PX, area.width * STRIP_SHARE);
+  const left = fitted({ ...area, width: Math.max(0, area.width - stripWidth - GAP_PX) }, shape);
+  const above = fitted({ ...area, height: area.height * (1 - STRIP_SHARE) - GAP_PX }, shape);
   const isBeside = areaOf(left) > areaOf(above);
   const main = isBeside ? left : above;
   const [x, y] = isBeside ? [main.width + GAP_PX, 0] : [0, main.height + GAP_PX];
-  const free = { width: room.width - x, height: room.height - y };
+  const free = { width: area.width - x, height: area.height - y };
   const strip = pack(free, others, areaOf(main) * SMALL_SHARE);
   const width = Math.max(main.width, x + strip.width);
   const height = Math.max(main.height, y + strip.height);
@@ -75,23 +75,23 @@ function withStrip(room: Size, shape: number, others: readonly Shape[]): Block {
 }
 
 /** Tries each length of the rows, and takes the one whose smallest tile is largest. */
-function pack(room: Size, shapes: readonly Shape[], areaMax = Number.POSITIVE_INFINITY): Block {
+function pack(area: Size, shapes: readonly Shape[], areaMax = Number.POSITIVE_INFINITY): Block {
   const squared = shapes.map((shape) => shape ?? 1);
   const smallest = ({ boxes }: Block) => Math.min(...boxes.map(areaOf));
-  const tried = shapes.map((_, at) => inRows(room, squared, shapes.length - at, areaMax));
+  const tried = shapes.map((_, at) => inRows(area, squared, shapes.length - at, areaMax));
   return tried.reduce((best, next) => (smallest(next) > smallest(best) ? next : best));
 }
 
-function inRows(room: Size, shapes: readonly number[], perRow: number, areaMax: number): Block {
+function inRows(area: Size, shapes: readonly number[], perRow: number, areaMax: number): Block {
   const rows = Array.from({ length: Math.ceil(shapes.length / perRow) }, (_, at) =>
     shapes.slice(at * perRow, (at + 1) * perRow),
   );
   const gaps = (count: number) => (count - 1) * GAP_PX;
   const sum = (row: readonly number[]) => row.reduce((a, b) => a + b, 0);
   const limits = [
-    (room.height - gaps(rows.length)) / rows.length,
+    (area.height - gaps(rows.length)) / rows.length,
     Math.sqrt(areaMax / Math.max(...shapes)),
-    ...rows.map((row) => (room.width - gaps(row.length)) / sum(row)),
+    ...rows.map((row) => (area.width - gaps(row.length)) / sum(row)),
   ];
   const height = Math.max(0, Math.min(...limits));
   const widthOf = (row: readonly number[]) => height * sum(row) + gaps(row.length);
@@ -107,8 +107,8 @@ function inRows(room: Size, shapes: readonly number[], perRow: number, areaMax: 
   return { width, height: height * rows.length + gaps(rows.length), boxes };
 }
 
-function centred({ boxes, width, height }: Block, room: Size): readonly Box[] {
-  return moved(boxes, (room.width - width) / 2, (room.height - height) / 2);
+function centred({ boxes, width, height }: Block, area: Size): readonly Box[] {
+  return moved(boxes, (area.width - width) / 2, (area.height - height) / 2);
 }
 
 function moved(boxes: readonly Box[], x: number, y: number): readonly Box[] {

@@ -28,12 +28,12 @@ const USUAL_SHAPE = 16 / 9;
 export function CallTiles({ call, pool }: CallProps) {
   const { partners, isLarge, ...keys } = useHeld(call.state);
   const { tracks, sent } = useHeld(call.media.state);
-  const [list, room] = useRoom();
+  const [list, area] = useArea();
   const [shapes, setShapes] = useState<Readonly<Record<string, number>>>({});
   const tiles = tilesOf(partners, sent.hasCamera ? tracks.camera : undefined);
   const large = isLarge ? largeOf(tiles, keys) : undefined;
   const boxes = arrange(
-    room,
+    area,
     tiles.map(({ key, track }) => track && (shapes[key] ?? USUAL_SHAPE)),
     large && tiles.indexOf(large),
   );
@@ -71,15 +71,15 @@ function placeOf(box: Box | undefined) {
   return box && { insetInlineStart: box.x, top: box.y, width: box.width, height: box.height };
 }
 
-function useRoom() {
+function useArea() {
   const list = useRef<HTMLUListElement>(null);
-  const [room, setRoom] = useState<Size>({ width: 0, height: 0 });
+  const [area, setArea] = useState<Size>({ width: 0, height: 0 });
   useLayoutEffect(() => {
-    const observer = new ResizeObserver(([entry]) => entry && setRoom(sizeOf(entry.contentRect)));
+    const observer = new ResizeObserver(([entry]) => entry && setArea(sizeOf(entry.contentRect)));
     if (list.current) observer.observe(list.current);
     return () => observer.disconnect();
   }, []);
-  return [list, room] as const;
+  return [list, area] as const;
 }
 
 /** The fields of a `DOMRect` are getters, which a spread would leave out. */

@@ -58,12 +58,12 @@ export function noteWords(
 ): string | undefined {
   const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
   if (isOriginalLost && count === 0) return t('attachAgain');
-  if (transfer.onRequest && transfer.lacksRoom) return t('lacksRoom');
+  if (transfer.onRequest && transfer.lacksSpace) return t('lacksRoom');
   if (transfer.onRequest && count === 0 && inBackup) return inBackup;
   if (transfer.onRequest)
     return count === 0 && isInMailbox ? t('inMailbox') : t('peopleOnline', { count });
-  if (mine && transfer.withoutRoom)
-    return t('withoutRoom', { names: withCommas(transfer.withoutRoom) });
+  if (mine && transfer.withoutSpace)
+    return t('withoutRoom', { names: withCommas(transfer.withoutSpace) });
   if (isOriginal && isUnsent) return t('originalUnsent');
   return isKept ? t('kept') : undefined;
 }

@@ -43,9 +43,9 @@ function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): F
   return fit;
 }
 
-function fitInWords({ bytes, roomBytes }: NonNullable<Fit>): string {
-  const sizes = { size: bytesInWords(bytes), room: bytesInWords(roomBytes) };
-  return t(bytes === 0 ? 'room' : bytes <= roomBytes ? 'fits' : 'fitsNot', sizes);
+function fitInWords({ bytes, roomBytes: spaceBytes }: NonNullable<Fit>): string {
+  const sizes = { size: bytesInWords(bytes), room: bytesInWords(spaceBytes) };
+  return t(bytes === 0 ? 'room' : bytes <= spaceBytes ? 'fits' : 'fitsNot', sizes);
 }
 
 function FitNote(props: Measured) {

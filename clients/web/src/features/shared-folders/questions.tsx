@@ -33,8 +33,8 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
   };
   const { files = 0, names = [] } = props.details?.heldBack ?? {};
   const some = withCommas(names.slice(0, NAMES_SHOWN).map(nameOf));
-  const room = props.details?.bin.bytesMax ?? 0;
-  const moreRoom = BIN_SIZES.find((it) => it > room) ?? 2 * room;
+  const freeBytes = props.details?.bin.bytesMax ?? 0;
+  const moreSpace = BIN_SIZES.find((it) => it > freeBytes) ?? 2 * freeBytes;
   const lost = question === 'emptied' && files > 0 && t('lost', { count: files, names: some });
   return (
     <>
@@ -43,9 +43,9 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
           <Button
             look="primary"
             busy={busy || props.details === undefined}
-            onClick={() => request('setFolderBin', { folder: id, bytes: moreRoom })}
+            onClick={() => request('setFolderBin', { folder: id, bytes: moreSpace })}
           >
-            {t('moreRoom', { size: bytesInWords(moreRoom) })}
+            {t('moreRoom', { size: bytesInWords(moreSpace) })}
           </Button>
         ) : (
           <Button

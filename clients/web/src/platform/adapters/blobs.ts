@@ -71,7 +71,7 @@ export function browserBlobs(): BrowserBlobs {
     async flush(name) {
       await ask({ op: 'flush', name });
     },
-    async room() {
+    async freeBytes() {
       const { quota, usage } = await navigator.storage.estimate();
       return quota === undefined || usage === undefined ? undefined : quota - usage;
     },

@@ -7,7 +7,7 @@ class BorrowedBlobs extends MemoryBlobs implements BrowserBlobs {
   override bytesMax = FILES_BYTES_MAX;
 
   /** Reports no free space, so that files are downloaded only on request. */
-  override async room(): Promise<number> {
+  override async freeBytes(): Promise<number> {
     return 0;
   }
 

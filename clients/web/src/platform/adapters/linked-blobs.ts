@@ -48,7 +48,7 @@ export async function linkedBlobs(
     async link(name, original) {
       const { content, handle, doesNotFit } = original as Original;
       if (content.size < LINKED_BYTES_MIN) return false;
-      if (!doesNotFit && content.size <= ((await blobs.room()) ?? content.size)) return false;
+      if (!doesNotFit && content.size <= ((await blobs.freeBytes()) ?? content.size)) return false;
       if (stored && handle && content instanceof File) {
         const kept = { handle, size: content.size, lastModified: content.lastModified };
         const isStored = await stored.put(name, kept).then(
@@ -82,7 +82,7 @@ export async function linkedBlobs(
     flush: async (name) => (links.has(name) ? undefined : blobs.flush(name)),
     names: async () => [...((await blobs.names?.()) ?? []), ...links.keys()],
     write: (name, offset, data) => blobs.write(name, offset, data),
-    room: () => blobs.room(),
+    freeBytes: () => blobs.freeBytes(),
     close: () => blobs.close(),
   };
 }

@@ -14,7 +14,7 @@ export const workerBlobs: BrowserBlobs = {
   remove: async (name) => (await folder()).removeEntry(name).catch(ignoreMissing),
   write: () => Promise.reject(new Error('the service worker cannot write files')),
   flush: async () => {},
-  room: async () => undefined,
+  freeBytes: async () => undefined,
   close() {},
 };
 

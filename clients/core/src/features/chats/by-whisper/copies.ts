@@ -1,7 +1,7 @@
 // The records that say which messages of a chat stand for whispers.
 
 import type { Message } from '../../../pool/notes/marked-entry.ts';
-import type { Room } from '../../../pool/room.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { NewestRecords } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import { settingIn } from '../setting-in.ts';
@@ -17,22 +17,26 @@ export interface Copy {
   readonly timeMs: number;
 }
 
-export function readCopies(room: Room): NewestRecords<Copy> {
-  return room.newestRecords({
+export function readCopies(openPool: OpenPool): NewestRecords<Copy> {
+  return openPool.newestRecords({
     read: (record) => {
-      const [author, value = ''] = settingIn(room, record, COPY_KEY) ?? [];
+      const [author, value = ''] = settingIn(openPool, record, COPY_KEY) ?? [];
       const [whisperId = '', copyId = '', time] = value.split(' ');
       const timeMs = Number(time);
       if (author === undefined || !Number.isSafeInteger(timeMs) || timeMs < 0) return undefined;
       return [`${author}/${copyId}`, { author, whisperId, copyId, timeMs }];
     },
-    changed: room.changed,
+    changed: openPool.changed,
   });
 }
 
-export async function writeCopy(room: Room, { id, timeMs }: Message, copyId: Id): Promise<void> {
+export async function writeCopy(
+  openPool: OpenPool,
+  { id, timeMs }: Message,
+  copyId: Id,
+): Promise<void> {
   const value = `${id} ${copyId} ${Math.floor(timeMs)}`;
-  await room.writeSecond('setting', { v: 1, key: COPY_KEY, value });
+  await openPool.writeSecond('setting', { v: 1, key: COPY_KEY, value });
 }
 
 export function copyOf(copies: readonly Copy[], { id, author }: Message): Copy | undefined {

@@ -12,5 +12,5 @@ export function nextStep(
   const theirs = invites.findLast(({ whisper }) => !whisper.mine);
   // With two open invites, only the person whose pool has the higher id joins.
   const isUsable = theirs?.kind === 'released' && mayTry(theirs);
-  return isUsable && (!main.hasOpenInvite || theirs.poolId < main.room.id) ? theirs : undefined;
+  return isUsable && (!main.hasOpenInvite || theirs.poolId < main.openPool.id) ? theirs : undefined;
 }

@@ -37,16 +37,16 @@ export class Resender {
   }
 
   #stranded({ main, partner, threads }: Chat): readonly Message[] {
-    const { rooms, session } = this.#engine;
+    const { openPools, session } = this.#engine;
     // Any open pool of the person knows their devices.
     const isOfThisDevice = (it: Message) =>
       it.mine &&
-      [...rooms.values()].some(
+      [...openPools.values()].some(
         ({ members, deviceId }) => members.deviceInUse(it.deviceId, session.nowMs()) === deviceId,
       );
     return threads.flatMap(({ poolId, messages }) => {
       const shared = this.#list.pool(poolId);
-      if (shared?.room.isMember && shared.has(partner)) return [];
+      if (shared?.openPool.isMember && shared.has(partner)) return [];
       const { copies } = main;
       return messages.filter((it) => isOfThisDevice(it) && !copyOf(copies, it));
     });
@@ -54,12 +54,12 @@ export class Resender {
 
   /** The copies come first, because a message that is shown twice is better than one that is hidden. */
   async #resend({ main }: OpenChat, whispers: readonly Message[]): Promise<void> {
-    const { id } = main.room;
+    const { id } = main.openPool;
     const ids = whispers.map((it) => it.id);
     const copied = await forward(this.#engine, id, ids, id, { isQuiet: true });
     if (!copied.ok) throw new Error(copied.error.code);
     await Promise.all(
-      whispers.map((it, at) => writeCopy(main.room, it, copied.value.entryIds[at] ?? '')),
+      whispers.map((it, at) => writeCopy(main.openPool, it, copied.value.entryIds[at] ?? '')),
     );
   }
 }

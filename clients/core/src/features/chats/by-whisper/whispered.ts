@@ -25,17 +25,21 @@ export async function asWhisper(
   { main, through, partner: userId, threads, state }: OpenChat,
   replyTo: Id | undefined,
 ): Promise<Whisper | undefined> {
-  const shared = through?.room;
+  const shared = through?.openPool;
   const partner = shared?.view().members.find((it) => it.userId === userId);
   if (!shared || !joinsOnRequest(partner)) return undefined;
   const thread = threads.find(({ poolId }) => poolId === shared.id);
   const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
-  const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;
+  const answersOwn = replyTo !== undefined && main.openPool.entry(replyTo) !== undefined;
   if ((state === 'open' && answered === undefined) || (main.hasPartner && answersOwn))
     return undefined;
   let invite = thread?.invites.at(-1)?.id;
   if (!main.hasPartner && (invite === undefined || !main.hasOpenInvite)) {
-    const invited = await whisperInvite(engine, 'released', { room: main.room, shared, userId });
+    const invited = await whisperInvite(engine, 'released', {
+      openPool: main.openPool,
+      shared,
+      userId,
+    });
     // Without a server, the message still travels beside an earlier invite.
     if (!invited.ok && invite === undefined) return invited;
     if (invited.ok) invite = invited.value.entryId;
@@ -48,13 +52,13 @@ export async function asWhisper(
 
 /** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
 export function uncopiedIn(
-  { rooms }: FeatureContext,
+  { openPools }: FeatureContext,
   { main, threads }: Chat,
   poolId: Id,
 ): readonly Id[] {
   const isCopied = (whisper: Message) => {
     const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
-    return seq < (rooms.get(main.room.id)?.logs.log(logKey)?.length ?? 0);
+    return seq < (openPools.get(main.openPool.id)?.logs.log(logKey)?.length ?? 0);
   };
   return threads
     .filter((it) => it.poolId === poolId && !it.messages.every(isCopied))
@@ -63,11 +67,11 @@ export function uncopiedIn(
 
 /** [CHAT-6] The copies of the whispers that the person has read, each with its pool. */
 export function copiesOfRead(
-  { main: { room, copies }, threads }: Chat,
+  { main: { openPool, copies }, threads }: Chat,
   isUnread: (poolId: Id, entryId: Id) => boolean,
 ) {
   return threads
     .flatMap(({ poolId, messages }) => messages.filter(({ id }) => !isUnread(poolId, id)))
     .flatMap((whisper) => copyOf(copies, whisper) ?? [])
-    .map(({ copyId }) => [room.id, copyId] as const);
+    .map(({ copyId }) => [openPool.id, copyId] as const);
 }

@@ -49,8 +49,8 @@ export class BackupDebts {
     return this.#stored.listed().filter((it) => !backup.isNamed(it));
   }
 
-  fits(size: number, room = this.#backup.lastRoom ?? Infinity): boolean {
-    return packedBytesOf(size) <= Math.min(room, this.#backup.bytesMax - OVERHEAD_BYTES);
+  fits(size: number, freeBytes = this.#backup.lastFreeBytes ?? Infinity): boolean {
+    return packedBytesOf(size) <= Math.min(freeBytes, this.#backup.bytesMax - OVERHEAD_BYTES);
   }
 
   /** The batches of which something can go. */
@@ -64,7 +64,11 @@ export class BackupDebts {
   /** A batch follows all of its content that can go, so that the backup names no file that it is yet to get. */
   pack(ids: readonly string[], usualBytes: number) {
     const [batches, files, owed] = [[] as Bytes[], new Map<string, number>(), this.owed()];
-    let [bytes, manifestBytes, room] = [2 * LINE_BYTES, 0, this.#backup.lastRoom ?? Infinity];
+    let [bytes, manifestBytes, freeBytes] = [
+      2 * LINE_BYTES,
+      0,
+      this.#backup.lastFreeBytes ?? Infinity,
+    ];
     const takes = (added: number, line: number) => {
       [bytes, manifestBytes] = [bytes + added + line, manifestBytes + line];
       const isOver =
@@ -79,10 +83,10 @@ export class BackupDebts {
     const large = new Set(ids.filter((id) => sizesOf(id).some((it) => it > IN_BACKUP.usualBytes)));
     for (const id of [...ids.filter((it) => !large.has(it)), ...large]) {
       for (const [hash, size] of owed.get(id)?.files ?? []) {
-        if (files.has(hash) || !this.fits(size, room)) continue;
+        if (files.has(hash) || !this.fits(size, freeBytes)) continue;
         if (!takes(packedBytesOf(size), LINE_BYTES)) return { batches, files, isFull: true };
         files.set(hash, size);
-        room -= packedBytesOf(size);
+        freeBytes -= packedBytesOf(size);
       }
       const batch = this.#isOwed(id, there) ? this.#copy.batch(id) : undefined;
       if (batch && !takes(0, batch.length + LINE_BYTES)) return { batches, files, isFull: true };

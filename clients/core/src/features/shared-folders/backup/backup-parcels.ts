@@ -6,7 +6,7 @@ import type { BackupInPool } from '../../../mailbox/backup/in-pool.ts';
 import { KEY_WAIT_MS } from '../../../mailbox/backup/limits.ts';
 import { boxesOf } from '../../../mailbox/pool-boxes.ts';
 import { NotNow, Task } from '../../../mailbox/task.ts';
-import type { Room } from '../../../pool/room.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../../records/logs/second-body.ts';
@@ -39,7 +39,7 @@ export type Upload = Pick<SealedParcel, 'name' | 'secret'>;
 
 export class BackupParcels implements RecordReader {
   readonly streams: SealedParcels;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #backup: BackupInPool;
   readonly #changed: () => void;
@@ -52,13 +52,13 @@ export class BackupParcels implements RecordReader {
   readonly #begun = new Set<string>();
   readonly #ending: Task;
 
-  constructor(room: Room, records: FolderRecords, changed: () => void) {
-    this.#room = room;
+  constructor(openPool: OpenPool, records: FolderRecords, changed: () => void) {
+    this.#openPool = openPool;
     this.#records = records;
     this.#changed = changed;
-    this.#backup = boxesOf(room).backup;
-    this.streams = new SealedParcels(room, this.#backup.visit.files.box);
-    this.#ending = new Task(room.scope, () => this.#dropEnded());
+    this.#backup = boxesOf(openPool).backup;
+    this.streams = new SealedParcels(openPool, this.#backup.visit.files.box);
+    this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
   /** The pool's backup. */
@@ -78,8 +78,10 @@ export class BackupParcels implements RecordReader {
 
   /** Whether this device has all records that wait on the servers, and so knows all parcels. */
   get isRead(): boolean {
-    const room = this.#room;
-    return room.isRead && this.#backup.visit.hasFetchedAll && !boxesOf(room).mail.isBehind();
+    const openPool = this.#openPool;
+    return (
+      openPool.isRead && this.#backup.visit.hasFetchedAll && !boxesOf(openPool).mail.isBehind()
+    );
   }
 
   /** Whether `isNamed` has an answer. */
@@ -94,12 +96,12 @@ export class BackupParcels implements RecordReader {
   }
 
   /** [BKP-19] As of the last look. Undefined before it, and if the servers do not say. */
-  get lastRoom(): number | undefined {
-    return this.#backup.visit.files.box.room;
+  get lastFreeBytes(): number | undefined {
+    return this.#backup.visit.files.box.freeBytes;
   }
 
   /** The bytes that folders may still add. Undefined if the servers do not say. */
-  async room(): Promise<number | undefined> {
+  async freeBytes(): Promise<number | undefined> {
     if (!this.isOn || !this.isReachable) return undefined;
     try {
       await this.look();
@@ -107,7 +109,7 @@ export class BackupParcels implements RecordReader {
       if (cause instanceof NotNow) return undefined;
       throw cause;
     }
-    return this.lastRoom;
+    return this.lastFreeBytes;
   }
 
   async look(): Promise<void> {
@@ -124,7 +126,8 @@ export class BackupParcels implements RecordReader {
   all(folder?: string): readonly BackupParcel[] {
     const found = [...this.#known.values()].filter(
       (it) =>
-        (folder ?? it.folder) === it.folder && !this.#room.logs.isUnconfirmed(recordPlace(it.id)),
+        (folder ?? it.folder) === it.folder &&
+        !this.#openPool.logs.isUnconfirmed(recordPlace(it.id)),
     );
     return [...new Map(found.map((it) => [it.key, it])).values()].sort(
       (a, b) => a.timeMs - b.timeMs,
@@ -136,7 +139,7 @@ export class BackupParcels implements RecordReader {
    * stream without a record proves nothing by itself, because its upload may have been interrupted.
    */
   awaitedAccounts(): readonly Bytes[] {
-    const [{ logs, members, deps }, { parts, visit }] = [this.#room, this.#backup];
+    const [{ logs, members, deps }, { parts, visit }] = [this.#openPool, this.#backup];
     const short = new Set(parts.fetcher.shortLogs().map(deviceOf));
     if (short.size === 0 && !parts.index.hasLocked) return [];
     // A log that is here may still lack its end, as one that came in a welcome does.
@@ -163,11 +166,11 @@ export class BackupParcels implements RecordReader {
   }
 
   isOwn({ device }: BackupParcel): boolean {
-    return this.#room.members.newestId(device) === this.#room.deviceId;
+    return this.#openPool.members.newestId(device) === this.#openPool.deviceId;
   }
 
   mayDrop({ account }: BackupParcel): boolean {
-    return this.#room.isOwner || toHex(account) === this.#room.userId;
+    return this.#openPool.isOwner || toHex(account) === this.#openPool.userId;
   }
 
   /**
@@ -175,7 +178,7 @@ export class BackupParcels implements RecordReader {
    * too, because a removal ends a log at its first gap. A time limit deletes whole items, and spares only the layer `headers`.
    */
   isNamed({ id }: BackupParcel): boolean {
-    const [[log, seq], { logs, rules }] = [recordPlace(id), this.#room];
+    const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
     const ranges = this.#backup.parts.index
       .ofLog(log)
       .filter(({ layer }) => layer === 'headers' || rules.current.keptDays === 0)
@@ -194,7 +197,7 @@ export class BackupParcels implements RecordReader {
 
   add(record: HeldRecord): void {
     const body = record.header.kind === 'backupParcel' ? secondBodyOf(record) : undefined;
-    const user = body && this.#room.authors.authorOf(record);
+    const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'backupParcel' || user === undefined) return;
     const { name, secret, hash, head, size } = body;
     const id = entryId(record.logKey, record.header.seq);
@@ -220,7 +223,7 @@ export class BackupParcels implements RecordReader {
   }
 
   begin(earlier?: Upload): Upload {
-    const { random } = this.#room.deps.platform;
+    const { random } = this.#openPool.deps.platform;
     const name = concatBytes(this.#namePrefix, random.bytes(RANDOM_BYTES));
     const upload = earlier ?? { name, secret: random.bytes(SECRET_BYTES) };
     this.#begun.add(toHex(upload.name));
@@ -234,11 +237,16 @@ export class BackupParcels implements RecordReader {
 
   /** The record comes last, so it never names a parcel that was not whole. */
   async send(folder: string, upload: Upload, file: ReturnType<typeof packParcel>): Promise<void> {
-    const { self, deps } = this.#room;
+    const { self, deps } = this.#openPool;
     const named = { ...upload, head: file.head.length, size: file.size };
     await this.streams.put({ ...named, account: self.user[1] }, file);
     const hash = await deps.platform.crypto.sha256(file.head);
-    await this.#room.writeSecond('backupParcel', { v: 1, folder: bytesOf(folder), hash, ...named });
+    await this.#openPool.writeSecond('backupParcel', {
+      v: 1,
+      folder: bytesOf(folder),
+      hash,
+      ...named,
+    });
   }
 
   /** The streams go first, because nobody can find them once their records are retracted. */
@@ -246,13 +254,13 @@ export class BackupParcels implements RecordReader {
     const keys = new Set(parcels.map(({ key }) => key));
     await this.streams.drop(parcels);
     const records = [...this.#known.values()].filter(({ key }) => keys.has(key));
-    await Promise.all(records.map(({ id }) => this.#room.retract(id)));
+    await Promise.all(records.map(({ id }) => this.#openPool.retract(id)));
   }
 
   /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
   async dropUnfinished(): Promise<void> {
     if (!this.isRead || this.#backup.parts.fetcher.hasGap) return;
-    const [{ box }, { self }] = [this.#backup.visit.files, this.#room];
+    const [{ box }, { self }] = [this.#backup.visit.files, this.#openPool];
     const named = new Set([...this.#known.values()].map(({ key }) => key));
     const unfinished = [...box.streams.values()].filter(
       ({ id, account, name }) =>
@@ -269,14 +277,14 @@ export class BackupParcels implements RecordReader {
   }
 
   get #namePrefix(): Bytes {
-    return this.#room.self.device.subarray(0, DEVICE_BYTES);
+    return this.#openPool.self.device.subarray(0, DEVICE_BYTES);
   }
 
   /** [FOLD-23] */
   #ended(): readonly BackupParcel[] {
     if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
       return [];
-    const beforeMs = this.#room.deps.session.nowMs() - IN_BACKUP.endedMs;
+    const beforeMs = this.#openPool.deps.session.nowMs() - IN_BACKUP.endedMs;
     return [...this.#known.values()].filter(
       (it) => (this.#records.backupEndedMs(it.folder) ?? Infinity) < beforeMs && this.mayDrop(it),
     );

@@ -56,7 +56,7 @@ export class BackupSender {
 
   /** Whether the backup has refused something for lack of room. */
   get isRefused(): boolean {
-    return this.#deps.room.scope.nowMs() < this.#fullUntilMs || this.#deps.backup.isFull;
+    return this.#deps.openPool.scope.nowMs() < this.#fullUntilMs || this.#deps.backup.isFull;
   }
 
   /** Sends one parcel. False if none is due. Other devices may have filled the backup, and so it looks first. */
@@ -69,7 +69,7 @@ export class BackupSender {
       await look();
       const { batches, files, isFull } = debts.pack(due(), this.#usualBytes);
       if (batches.length + files.size === 0) return false;
-      const nowMs = Math.floor(this.#deps.room.deps.session.nowMs());
+      const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
       this.#copy.onSending?.(isFull);
       this.#begin({ batches, files, times: batches.map(() => nowMs), get: this.#copy.get });
       this.#remember();
@@ -79,10 +79,10 @@ export class BackupSender {
 
   /** Resolves with whether it has changed anything. `isShort`: something has no room. */
   async tidy(isShort: boolean, look: () => Promise<void>): Promise<boolean> {
-    const [{ backup, room }, stored] = [this.#deps, this.#stored];
+    const [{ backup, openPool }, stored] = [this.#deps, this.#stored];
     const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
     const isDue =
-      room.scope.nowMs() >= this.#tidiedMs + (isShort ? IN_BACKUP.lookMs : IN_BACKUP.tidyMs) ||
+      openPool.scope.nowMs() >= this.#tidiedMs + (isShort ? IN_BACKUP.lookMs : IN_BACKUP.tidyMs) ||
       small() > Math.max(IN_BACKUP.smallCountMax, this.#smallCount + IN_BACKUP.smallCountMax / 2) ||
       this.#replacedLost().length > 0;
     const isSettled = () =>
@@ -96,7 +96,7 @@ export class BackupSender {
       return head ? [[it, head] as const] : [];
     });
     if (parcels.length < listed.length || !isSettled()) return false;
-    const nowMs = room.deps.session.nowMs();
+    const nowMs = openPool.deps.session.nowMs();
     const { needless, successor } = await planTidying({
       ...{ stored, parcels: parcels.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
       inUse: itemsOf(this.#copy.index),
@@ -111,7 +111,7 @@ export class BackupSender {
     if (gone.length > 0) await backup.drop(gone);
     await backup.dropUnfinished();
     if (gone.length > 0) await look();
-    [this.#tidiedMs, this.#smallCount] = [room.scope.nowMs(), small()];
+    [this.#tidiedMs, this.#smallCount] = [openPool.scope.nowMs(), small()];
     if (successor) this.#begin(successor);
     if (successor && (await this.#send())) this.#tidiedMs = -Infinity;
     return gone.length > 0 || successor !== undefined;
@@ -178,7 +178,7 @@ export class BackupSender {
 
   /** False if the backup has no room for it. */
   async #send(): Promise<boolean> {
-    const [{ backup, room }, begun] = [this.#deps, this.#begun];
+    const [{ backup, openPool }, begun] = [this.#deps, this.#begun];
     if (begun === undefined) return false;
     const file = packParcel(begun.content);
     try {
@@ -189,8 +189,8 @@ export class BackupSender {
       // Most often a file has changed while it was packed. One that keeps changing must not hold back the others.
       this.#usualBytes = Math.min(this.#usualBytes, file.size) / 2;
       // Each further attempt is an upload for nothing, unless the servers say how much room there is.
-      const pauseMs = backup.lastRoom === undefined ? IN_BACKUP.lookMs : IN_BACKUP.pauseMs;
-      if (cause instanceof NotNow) this.#fullUntilMs = room.scope.nowMs() + pauseMs;
+      const pauseMs = backup.lastFreeBytes === undefined ? IN_BACKUP.lookMs : IN_BACKUP.pauseMs;
+      if (cause instanceof NotNow) this.#fullUntilMs = openPool.scope.nowMs() + pauseMs;
       await backup.dropUnfinished();
       if (cause instanceof NotNow) return false;
       throw cause;

@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderDefinition } from '@rockpool/protocol/live';
-import type { Room } from '../../../pool/room.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { acceptedChanges } from '../batch-rules.ts';
 import type { FolderIndex } from '../folder-index/folder-index.ts';
 import type { FolderRecords } from '../folder-records.ts';
@@ -10,7 +10,7 @@ import type { ParcelContent } from '../parcel-file.ts';
 import type { BackupParcels } from './backup-parcels.ts';
 
 export interface BackupDeps {
-  readonly room: Room;
+  readonly openPool: OpenPool;
   readonly records: FolderRecords;
   readonly backup: BackupParcels;
 }

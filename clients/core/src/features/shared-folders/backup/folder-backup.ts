@@ -40,7 +40,7 @@ export class FolderBackup {
   constructor(deps: BackupDeps, copy: Copy) {
     this.#deps = deps;
     this.#copy = copy;
-    this.stored = new StoredFolder(deps.room, deps.backup, copy);
+    this.stored = new StoredFolder(deps.openPool, deps.backup, copy);
     this.#sender = new BackupSender(deps, this.stored, copy);
     this.#tasks = {
       read: this.#task('read', () => this.#read()),
@@ -53,11 +53,11 @@ export class FolderBackup {
   }
 
   get reading(): FolderBackupState['reading'] {
-    const [{ records, room }, { stored }] = [this.#deps, this];
+    const [{ records, openPool }, { stored }] = [this.#deps, this];
     if (!this.#knowsAll || !this.#isReachable) return 'coming';
     const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
     const mayCome = (it: BackupParcel) =>
-      !stored.isLost(it) || senders.has(room.members.newestId(it.device));
+      !stored.isLost(it) || senders.has(openPool.members.newestId(it.device));
     return stored.unread().some(mayCome) || stored.awaitsLog ? 'missing' : 'done';
   }
 
@@ -138,7 +138,7 @@ export class FolderBackup {
 
   get #mayWrite(): boolean {
     const { topic, definition } = this.#copy;
-    return this.#deps.records.mayWrite && isWriter(topic, definition, this.#deps.room.deviceId);
+    return this.#deps.records.mayWrite && isWriter(topic, definition, this.#deps.openPool.deviceId);
   }
 
   get #isReachable(): boolean {
@@ -162,7 +162,7 @@ export class FolderBackup {
   }
 
   #task(name: Work, work: () => Promise<void>): Task {
-    return new Task(this.#deps.room.scope, async () => {
+    return new Task(this.#deps.openPool.scope, async () => {
       if (this.#isClosed || !this.isOn) return void this.#failing.delete(name);
       try {
         await work();
@@ -176,34 +176,34 @@ export class FolderBackup {
   }
 
   #lookWithin(delayMs: number): void {
-    const atMs = this.#deps.room.scope.nowMs() + delayMs;
+    const atMs = this.#deps.openPool.scope.nowMs() + delayMs;
     if (this.#nextLookMs !== undefined) this.#nextLookMs = Math.min(this.#nextLookMs, atMs);
     this.#tasks.read.runAfter(delayMs);
   }
 
   readonly #look = async (): Promise<void> => {
     await this.#deps.backup.look();
-    this.#nextLookMs = this.#deps.room.scope.nowMs() + IN_BACKUP.lookMs;
+    this.#nextLookMs = this.#deps.openPool.scope.nowMs() + IN_BACKUP.lookMs;
   };
 
   async #read(): Promise<void> {
-    const [{ backup, room }, { stored }] = [this.#deps, this];
+    const [{ backup, openPool }, { stored }] = [this.#deps, this];
     await stored.load();
     if (!backup.isReachable) this.#nextLookMs = undefined;
     if (!backup.isReachable || !this.#copy.mayWork('read')) return;
     const hasNew = stored.unread().some((it) => !stored.hasFailed(it));
-    if (hasNew || room.scope.nowMs() >= (this.#nextLookMs ?? 0)) {
+    if (hasNew || openPool.scope.nowMs() >= (this.#nextLookMs ?? 0)) {
       await Promise.all([stored.read(), this.#look()]);
       // A batch may wait for the chain of its author.
       if (stored.unread().some((it) => !stored.isLost(it))) this.#lookWithin(IN_BACKUP.pauseMs);
       this.#copy.onChanged(true);
       void this.#tasks.write.run();
     }
-    this.#tasks.read.runAfter((this.#nextLookMs ?? 0) - room.scope.nowMs());
+    this.#tasks.read.runAfter((this.#nextLookMs ?? 0) - openPool.scope.nowMs());
   }
 
   async #write(): Promise<void> {
-    const [sender, { write }, { scope }] = [this.#sender, this.#tasks, this.#deps.room];
+    const [sender, { write }, { scope }] = [this.#sender, this.#tasks, this.#deps.openPool];
     const may = (work: 'send' | 'tidy') =>
       !this.#isClosed &&
       this.isOn &&

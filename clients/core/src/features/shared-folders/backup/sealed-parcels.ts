@@ -10,7 +10,7 @@ import { Cipher } from '../../../mailbox/cipher.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../../../mailbox/limits.ts';
 import { Pace } from '../../../mailbox/offers.ts';
 import { NotNow } from '../../../mailbox/task.ts';
-import type { Room } from '../../../pool/room.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 
 export interface SealedParcel {
   readonly account: Bytes;
@@ -35,7 +35,7 @@ const CACHED_ITEMS = 32;
 const READ_PAUSES_MS = [500, 2_000];
 
 export class SealedParcels {
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #pace: Pace;
   readonly #ciphers = new WeakMap<Bytes, Cipher>();
@@ -45,10 +45,10 @@ export class SealedParcels {
   readonly #queue: Wanted[] = [];
   #reads = 0;
 
-  constructor(room: Room, box: Box) {
-    this.#room = room;
+  constructor(openPool: OpenPool, box: Box) {
+    this.#openPool = openPool;
     this.#box = box;
-    this.#pace = new Pace(room.deps.platform.clock, PUT_BLOCKS_MAX);
+    this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
   }
 
   /** Whether the last listing has all its items. */
@@ -75,7 +75,7 @@ export class SealedParcels {
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
       items = [];
-      await this.#room.deps.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
+      await this.#openPool.deps.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
       await this.#pace.time(() => this.#box.put(some));
     }
   }
@@ -130,7 +130,7 @@ export class SealedParcels {
   }
 
   async #fetch(wanted: readonly Wanted[]): Promise<void> {
-    const { transferLimits } = this.#room.deps.platform;
+    const { transferLimits } = this.#openPool.deps.platform;
     await transferLimits?.turn(
       'down',
       wanted.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -150,7 +150,7 @@ export class SealedParcels {
   }
 
   async #ask(wanted: readonly Wanted[]) {
-    const { platform, session } = this.#room.deps;
+    const { platform, session } = this.#openPool.deps;
     for (const pauseMs of READ_PAUSES_MS) {
       try {
         return await this.#box.read(wanted);
@@ -163,7 +163,8 @@ export class SealedParcels {
   }
 
   #cipher({ name, secret }: SealedParcel): Cipher {
-    const cipher = this.#ciphers.get(secret) ?? new Cipher(this.#room.deps.platform, name, secret);
+    const cipher =
+      this.#ciphers.get(secret) ?? new Cipher(this.#openPool.deps.platform, name, secret);
     this.#ciphers.set(secret, cipher);
     return cipher;
   }

@@ -4,7 +4,7 @@ import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import { type FolderChange, readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
 import { Turns } from '../../../base/turns.ts';
 import { NotNow } from '../../../mailbox/task.ts';
-import type { Room } from '../../../pool/room.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 import { acceptedChanges } from '../batch-rules.ts';
 import { type Items, isOutranked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
@@ -25,7 +25,7 @@ export class StoredFolder {
   isLoaded = false;
   /** As it was when the folder opened. */
   begunRow: Bytes | undefined;
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #parcels: BackupParcels;
   readonly #copy: Copy;
   /** The parcels that have been read, by their key. */
@@ -40,8 +40,8 @@ export class StoredFolder {
   /** The last two results of `items`, by the keys of their parcels. */
   readonly #items = new Map<string, Items>();
 
-  constructor(room: Room, parcels: BackupParcels, copy: Copy) {
-    this.#room = room;
+  constructor(openPool: OpenPool, parcels: BackupParcels, copy: Copy) {
+    this.#openPool = openPool;
     this.#parcels = parcels;
     this.#copy = copy;
     this.#outranked = new MatchingPaths(copy.index);
@@ -232,14 +232,14 @@ export class StoredFolder {
   }
 
   async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {
-    const [copy, { platform, session }] = [this.#copy, this.#room.deps];
+    const [copy, { platform, session }] = [this.#copy, this.#openPool.deps];
     if (!head || !equalBytes(await platform.crypto.sha256(head), parcel.hash)) return false;
     const { batches, times } = await this.unpack(parcel, head);
     // [FOLD-24] The record has fixed the batches while its author was a writer.
     const read = await Promise.all(
       batches.map((bytes) => acceptedChanges(copy.topic, copy, undefined, bytes)),
     );
-    if (this.#room.scope.isClosed) throw new NotNow('later');
+    if (this.#openPool.scope.isClosed) throw new NotNow('later');
     if (read.includes('newer')) copy.onNewer?.();
     const added = batches.map((bytes, at) => {
       const [changes, timeMs] = [read[at], Math.min(times?.[at] ?? Infinity, parcel.timeMs)];

@@ -54,9 +54,9 @@ export class GuestBackup extends FolderBackup {
   readonly #own: OwnParcels;
 
   constructor(deps: GuestDeps, guest: GuestIndex) {
-    const { room, records, topic } = deps;
-    const { platform, writer } = room.deps;
-    const [prefix, own] = [rowKeys.folderHeads(room.ref[1], guest.id), new OwnParcels()];
+    const { openPool, records, topic } = deps;
+    const { platform, writer } = openPool.deps;
+    const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], guest.id), new OwnParcels()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
       (this.state()?.trouble === 'noRoom' ||
@@ -75,7 +75,7 @@ export class GuestBackup extends FolderBackup {
         put: (key, head) => writer.putUnawaited(prefix + key, head),
       },
       add: (bytes, changes) => {
-        if (!guest.hasRoom) return false;
+        if (!guest.hasSpace) return false;
         guest.add(bytes, changes);
         return true;
       },

@@ -88,24 +88,27 @@ export class GuestFolder {
   #searched: readonly [revision: number, there: object] | undefined;
 
   private constructor(deps: GuestDeps, id: string, definition: FolderDefinition) {
-    const { room, topic } = deps;
+    const { openPool, topic } = deps;
     this.#deps = deps;
     this.guest = new GuestIndex(id, definition, {
       topic: topic.deps,
-      after: (delayMs, run) => room.scope.after(delayMs, run),
+      after: (delayMs, run) => openPool.scope.after(delayMs, run),
       onBatch: (batch, bytes) =>
-        room.deps.writer.putUnawaited(rowKeys.folderBatches(room.ref[1], id) + batch, bytes),
-      onChanged: room.changed,
+        openPool.deps.writer.putUnawaited(
+          rowKeys.folderBatches(openPool.ref[1], id) + batch,
+          bytes,
+        ),
+      onChanged: openPool.changed,
     });
     this.left = new LeftParcels(this.guest, topic, deps.parcels);
     this.backup = new GuestBackup(deps, this.guest);
   }
 
   static async open(deps: GuestDeps, id: string, definition: FolderDefinition) {
-    const { room, topic, parcels } = deps;
+    const { openPool, topic, parcels } = deps;
     const folder = new GuestFolder(deps, id, definition);
-    const prefix = rowKeys.folderBatches(room.ref[1], id);
-    for (const [key, bytes] of await room.deps.platform.store.list(prefix))
+    const prefix = rowKeys.folderBatches(openPool.ref[1], id);
+    for (const [key, bytes] of await openPool.deps.platform.store.list(prefix))
       folder.guest.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
     // The page may have stopped between a parcel and the rows of its batches.
     for (const parcel of folder.#waiting()) {
@@ -147,20 +150,20 @@ export class GuestFolder {
 
   /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */
   async keepOutranked(): Promise<void> {
-    const [{ topic, room }, { id, index, revision }] = [this.#deps, this.guest];
+    const [{ topic, openPool }, { id, index, revision }] = [this.#deps, this.guest];
     if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
       return;
     const there = this.backup.stored.items();
     if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
     this.#searched = [revision, there];
-    await room.deps.writer.settled();
+    await openPool.deps.writer.settled();
     for (const file of await this.backup.stored.outranked()) {
-      const batch = await room.deps.platform.store.get(
-        rowKeys.folderBatches(room.ref[1], id) + file.batch,
+      const batch = await openPool.deps.platform.store.get(
+        rowKeys.folderBatches(openPool.ref[1], id) + file.batch,
       );
       const origin = originOf(
         file,
-        topic.deps.describe(batch ? decoded(batch).author : room.deviceId),
+        topic.deps.describe(batch ? decoded(batch).author : openPool.deviceId),
       );
       await this.#change((writer) => {
         const [to] = index.versions(file.path).includes(file)
@@ -172,7 +175,7 @@ export class GuestFolder {
   }
 
   async readLeft(): Promise<void> {
-    if (await this.left.read()) this.#deps.room.changed();
+    if (await this.left.read()) this.#deps.openPool.changed();
   }
 
   list({ path = '', words = '', link, count }: GuestListing): GuestPage {
@@ -216,7 +219,7 @@ export class GuestFolder {
     if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
     const file = isEarlier ? await this.#savedBefore(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
-    const { crypto } = this.#deps.room.deps.platform;
+    const { crypto } = this.#deps.openPool.deps.platform;
     const own = await this.#parcelHolders(file.data);
     try {
       const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
@@ -233,7 +236,7 @@ export class GuestFolder {
     modifiedMs: number | undefined,
     ifTaken: IfTaken = 'keepBoth',
   ): Acted<'isThere' | undefined> {
-    const { platform, session } = this.#deps.room.deps;
+    const { platform, session } = this.#deps.openPool.deps;
     const { size } = source;
     const { data, get } = await hashed(platform.crypto, source);
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
@@ -283,7 +286,7 @@ export class GuestFolder {
   async delete(path: string): Acted {
     const [{ index }, { parcels }] = [this.guest, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
-    const nowMs = Math.floor(this.#deps.room.deps.session.nowMs());
+    const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
     const deleted = await this.#change((writer) => deleting(index, path, writer, nowMs));
     if (!deleted.ok) return deleted;
     for (const { data } of versionsIn(index, '')) hashes.delete(data);
@@ -398,7 +401,7 @@ export class GuestFolder {
   }
 
   async #isBinned(version: Version): Promise<boolean> {
-    const { crypto } = this.#deps.room.deps.platform;
+    const { crypto } = this.#deps.openPool.deps.platform;
     try {
       await readerOf(crypto, version, () => this.#holders(version.data, []));
       this.#binned.add(version);
@@ -419,9 +422,9 @@ export class GuestFolder {
     changesBy: (writer: number) => readonly FolderChange[] | keyof typeof REFUSALS,
     carried: Carried = { files: new Map(), get: async () => undefined },
   ): Acted {
-    const { room, topic, parcels } = this.#deps;
+    const { openPool, topic, parcels } = this.#deps;
     return this.#changes.run(async () => {
-      const drawn = room.deps.platform.random.bytes(4);
+      const drawn = openPool.deps.platform.random.bytes(4);
       const changes = changesBy(drawn.reduce((number, byte) => number * 256 + byte, 0));
       if (typeof changes === 'string') return failed(REFUSALS[changes]);
       const groups = inBatches(changes);
@@ -431,7 +434,7 @@ export class GuestFolder {
       if (!fitsParcel(batches)) return failed('FOLDER_CHANGE_TOO_LARGE');
       if (batches.length > 0) await parcels.send(this.guest.id, { ...carried, batches });
       for (const [at, bytes] of batches.entries()) this.guest.add(bytes, groups[at] ?? []);
-      room.changed();
+      openPool.changed();
       return succeeded();
     });
   }
@@ -473,7 +476,7 @@ export class GuestFolder {
   }
 
   async #waitWhile(holds: () => boolean, msMax: number): Promise<void> {
-    const { clock } = this.#deps.room.deps.platform;
+    const { clock } = this.#deps.openPool.deps.platform;
     for (let ms = 0; holds() && ms < msMax; ms += POLL_MS)
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
   }

@@ -61,7 +61,7 @@ export class GuestIndex {
     this.#deps = deps;
   }
 
-  get hasRoom(): boolean {
+  get hasSpace(): boolean {
     return this.index.size < GUEST_VERSIONS_MAX;
   }
 
@@ -113,7 +113,7 @@ export class GuestIndex {
   #onListed(): void {
     this.isCurrent = true;
     this.isPartial = this.#hasMissed;
-    if (!this.#hasMissed || !this.hasRoom) return;
+    if (!this.#hasMissed || !this.hasSpace) return;
     this.#cancelAgain ??= this.#deps.after(this.#againMs, () => this.#listAll());
     this.#againMs = Math.min(2 * this.#againMs, LIST_AGAIN_MS.longest);
   }
@@ -131,12 +131,12 @@ export class GuestIndex {
   }
 
   async #fetch({ requests, device }: ComputerLink, id: string): Promise<void> {
-    const bytes = this.hasRoom
+    const bytes = this.hasSpace
       ? await requests.get(bytesOf(this.id), id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX)
       : undefined;
     // The computer has dropped it for newer batches, which it lists next.
     if (bytes?.length === 0) return;
-    const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && this.hasRoom;
+    const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && this.hasSpace;
     const changes = isValid ? await acceptedChanges(this.#deps.topic, this, device, bytes) : 'lost';
     if (typeof changes === 'string') this.#hasMissed = true;
     else if (bytes && changes) this.add(bytes, changes);

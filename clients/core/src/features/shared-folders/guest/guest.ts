@@ -10,8 +10,8 @@ import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import { Turns } from '../../../base/turns.ts';
 import type { Acted, PoolPartOf } from '../../../engine/feature.ts';
 import type { Peer } from '../../../net/mesh/peer.ts';
+import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { PartHandlers } from '../../../pool/pool-part.ts';
-import type { Room } from '../../../pool/room.ts';
 import type { RecordReader } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
@@ -51,7 +51,7 @@ export class Guest implements Part {
     deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
   };
   readonly readers: readonly RecordReader[];
-  readonly #room: Room;
+  readonly #openPool: OpenPool;
   readonly #topic: GuestTopic;
   readonly #records: FolderRecords;
   readonly #parcels: Parcels;
@@ -68,25 +68,25 @@ export class Guest implements Part {
   #recorded: readonly string[] = [];
   #view: Partial<PoolView> = {};
 
-  constructor(room: Room) {
-    const log = logOf(room.deps.platform, 'folders');
+  constructor(openPool: OpenPool) {
+    const log = logOf(openPool.deps.platform, 'folders');
     const changed = () => {
-      room.changed();
+      openPool.changed();
       this.#tidying.request();
     };
-    this.#room = room;
-    this.#tidying = new Soon(room.scope, 0, () =>
+    this.#openPool = openPool;
+    this.#tidying = new Soon(openPool.scope, 0, () =>
       log.spawn(
         this.#turns.run(() => this.#tidy()),
         'What a shared folder needs no more was not deleted.',
       ),
     );
-    this.#topic = room.topics.add('folders', (deps) => new GuestTopic(depsOf(room, deps)));
-    this.#records = new FolderRecords(room, changed);
-    this.#parcels = new Parcels(room, this.#records, changed);
+    this.#topic = openPool.topics.add('folders', (deps) => new GuestTopic(depsOf(openPool, deps)));
+    this.#records = new FolderRecords(openPool, changed);
+    this.#parcels = new Parcels(openPool, this.#records, changed);
     this.#parcels.isGuest = true;
     this.#parcels.isCovered = (parcel) => this.#isCovered(parcel);
-    this.#backup = new BackupParcels(room, this.#records, changed);
+    this.#backup = new BackupParcels(openPool, this.#records, changed);
     this.#changed = changed;
     this.readers = [this.#parcels, this.#backup];
   }
@@ -152,7 +152,7 @@ export class Guest implements Part {
       // Only a computer that writes records reads parcels.
       const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
-        this.#records.mayWrite && isWriter(topic.deps, definition, this.#room.deviceId);
+        this.#records.mayWrite && isWriter(topic.deps, definition, this.#openPool.deviceId);
       const waiting = folder?.waiting() ?? parcels.untaken(id);
       const isStuck = ({ id }: Parcel) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
@@ -192,11 +192,11 @@ export class Guest implements Part {
   }
 
   async #with<T>(id: string, run: (folder: GuestFolder) => Acted<T>): Acted<T> {
-    await this.#room.allEntries();
+    await this.#openPool.allEntries();
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
     const deps = {
-      ...{ room: this.#room, topic: this.#topic, parcels: this.#parcels },
+      ...{ openPool: this.#openPool, topic: this.#topic, parcels: this.#parcels },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
     // Most people never open a folder.
@@ -217,8 +217,8 @@ export class Guest implements Part {
   }
 
   async #start(typed: string, isReadOnly = false): Acted<Id> {
-    const [{ deps, ref, userId }, name] = [this.#room, typed.normalize('NFC').trim()];
-    const owners = this.#room.view().members.filter(({ role }) => role === 'owner');
+    const [{ deps, ref, userId }, name] = [this.#openPool, typed.normalize('NFC').trim()];
+    const owners = this.#openPool.view().members.filter(({ role }) => role === 'owner');
     const writers = [...new Set([userId, ...owners.map((it) => it.userId)])];
     const definition = {
       name,
@@ -233,7 +233,7 @@ export class Guest implements Part {
     if (!this.#backup.isOn) return failed('FOLDER_NEEDS_BACKUP');
     if (name !== portableFileName(name) || !readAnnouncedFolders(encodeCbor([definition])).ok)
       return failed('FOLDER_NAME_INVALID');
-    await this.#room.allEntries();
+    await this.#openPool.allEntries();
     if ([...this.#definitions().values()].some((it) => it.name === name))
       return failed('FOLDER_NAME_TAKEN');
     await this.#records.setBackup(definition, true);
@@ -265,14 +265,14 @@ export class Guest implements Part {
   }
 
   #mayWrite(id: string): boolean {
-    return this.#room.view().guestFolders?.find((it) => it.id === id)?.mayWrite === true;
+    return this.#openPool.view().guestFolders?.find((it) => it.id === id)?.mayWrite === true;
   }
 
   /** An index cannot take a batch back, so the whole list is fetched again. */
   async #beginAnew(id: string): Promise<void> {
     await this.#forget(id);
     await this.#with(id, async () => succeeded());
-    this.#room.changed();
+    this.#openPool.changed();
   }
 
   async #forget(id: string): Promise<void> {
@@ -285,7 +285,7 @@ export class Guest implements Part {
   }
 
   async #erase(id: string): Promise<void> {
-    const { ref, deps } = this.#room;
+    const { ref, deps } = this.#openPool;
     await deps.writer.settled();
     const prefixes = [rowKeys.folderHeads, rowKeys.folderBatches].map((it) => it(ref[1], id));
     const rows = await Promise.all(prefixes.map((it) => deps.platform.store.list(it)));
@@ -294,14 +294,14 @@ export class Guest implements Part {
 
   /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
   async #tidy(): Promise<void> {
-    const [room, parcels] = [this.#room, this.#parcels];
-    const { platform } = room.deps;
-    await room.allEntries();
+    const [openPool, parcels] = [this.#openPool, this.#parcels];
+    const { platform } = openPool.deps;
+    await openPool.allEntries();
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
     for (const id of gone) await this.#forget(id);
     for (const [id, folder] of [...this.#opened]) if (folder.isOutlived) await this.#beginAnew(id);
-    if (!this.#records.mayWrite || room.scope.isClosed) return;
+    if (!this.#records.mayWrite || openPool.scope.isClosed) return;
     const own = parcels.all().filter((it) => parcels.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {
       if (!this.#records.isBackedUp(id)) continue;
@@ -317,9 +317,9 @@ export class Guest implements Part {
     if (taken.length > WITHDRAWALS.atOnce)
       await new Promise<void>((resolve) => platform.clock.after(WITHDRAWALS.pauseMs, resolve));
     const old = untaken.filter((it) => parcels.isOld(it) && this.#recorded.includes(it.folder));
-    for (const parcel of room.view().mailbox?.isOn ? old : []) {
+    for (const parcel of openPool.view().mailbox?.isOn ? old : []) {
       const content = await parcels.open(parcel);
-      if (!content?.batches.length || room.scope.isClosed) continue;
+      if (!content?.batches.length || openPool.scope.isClosed) continue;
       await parcels.send(parcel.folder, content);
       await parcels.withdraw(parcel);
     }

@@ -61,7 +61,7 @@ export class LeftParcels {
         deps.describe(parcel.device).id,
         bytes,
       );
-      if (typeof changes === 'string' || !this.#index.hasRoom) this.isPartial = true;
+      if (typeof changes === 'string' || !this.#index.hasSpace) this.isPartial = true;
       else if (changes) this.#index.add(bytes, changes);
     }
     this.#read.set(parcel, content);

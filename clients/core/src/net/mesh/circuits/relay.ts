@@ -63,7 +63,7 @@ export class Relay {
     const id = offer.circuit;
     for (const held of this.#of(from)) if (held.ends[1].peer === to) this.#end(held);
     const isValid = to !== undefined && to !== from && toHex(offer.from) === from.device;
-    if (!isValid || !this.#hasRoom(from, to) || this.#circuits.has(toHex(id))) {
+    if (!isValid || !this.#hasSpace(from, to) || this.#circuits.has(toHex(id))) {
       from.send({ type: 'circuitEnd', circuit: id });
       return;
     }
@@ -117,7 +117,7 @@ export class Relay {
     for (const relayed of peer ? this.#of(peer) : [...this.#circuits.values()]) this.#end(relayed);
   }
 
-  #hasRoom(from: Peer, to: Peer): boolean {
+  #hasSpace(from: Peer, to: Peer): boolean {
     // A full buffer refuses new circuits, because each would get fresh credit, however much earlier circuits have left there.
     if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
     if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;

@@ -13,7 +13,7 @@ const RANKS: Readonly<Record<Worth, number>> = { last: 0, previous: 1, surplus: 
 
 /** Among files of equal worth the small ones stay, so that one large file that is saved often pushes out only itself. */
 export function overflowOf<T extends Weighed>(files: readonly T[], limitBytes: number): T[] {
-  let room = limitBytes;
+  let freeBytes = limitBytes;
   return files
     .toSorted((a, b) => {
       return (
@@ -21,8 +21,8 @@ export function overflowOf<T extends Weighed>(files: readonly T[], limitBytes: n
       );
     })
     .filter(({ bytes }) => {
-      const fits = bytes <= room;
-      if (fits) room -= bytes;
+      const fits = bytes <= freeBytes;
+      if (fits) freeBytes -= bytes;
       return !fits;
     });
 }

@@ -107,7 +107,7 @@ export class GuestParcelSender {
     const { ledger, stop, wake } = folder.parts;
     const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));
     const had = { has: (hash: string) => !chosen.has(hash) };
-    const packed = await pack(ledger, { ids, stop, had, bytesMax, roomFor: () => bytesMax });
+    const packed = await pack(ledger, { ids, stop, had, bytesMax, freeBytesFor: () => bytesMax });
     this.pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
     if (packed.batches.length === 0) return;
     await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), { to: [] });
@@ -126,12 +126,12 @@ function newestContent(index: FolderIndex, bytesMax: number): ReadonlySet<string
     .filter(({ kind, size }) => kind === 'file' && size <= FOR_GUESTS.fileBytes)
     .sort((a, b) => b.modifiedMs - a.modifiedMs);
   const chosen = new Set<string>();
-  let room = bytesMax;
+  let freeBytes = bytesMax;
   for (const [hash, files] of Map.groupBy(small, ({ data }) => data)) {
     const bytes = files.reduce((sum, { size }) => sum + size + FILE_OVERHEAD_BYTES, 0);
-    if (bytes > room) continue;
+    if (bytes > freeBytes) continue;
     chosen.add(hash);
-    room -= bytes;
+    freeBytes -= bytes;
   }
   return chosen;
 }

@@ -28,7 +28,7 @@ export interface Packing {
   /** The largest parcel that can ever go. A file that does not fit beside its batch is left out. */
   readonly bytesMax: number;
   /** The room that a batch has now. One that needs more waits. */
-  roomFor(id: string): number;
+  freeBytesFor(id: string): number;
   /** Content that is left out, most often because the recipients have it. */
   readonly had: Pick<ReadonlySet<string>, 'has'>;
   readonly stop: AbortSignal;
@@ -44,7 +44,7 @@ export async function pack(ledger: Ledger, packing: Packing): Promise<Packed> {
     const files = [...filesOf(ledger, id, batch, packing)].filter(([it]) => !packed.files.has(it));
     const lines = batch.length + LINE_BYTES * (1 + files.length);
     const added = files.reduce((sum, [, size]) => sum + packedBytesOf(size), lines);
-    if (bytes + added > Math.min(packing.bytesMax, packing.roomFor(id))) continue;
+    if (bytes + added > Math.min(packing.bytesMax, packing.freeBytesFor(id))) continue;
     packed.batches.push(batch);
     for (const [hash, size] of files) packed.files.set(hash, size);
     [bytes, manifestBytes] = [bytes + added, manifestBytes + lines];

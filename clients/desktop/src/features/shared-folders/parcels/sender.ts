@@ -34,7 +34,7 @@ export class ParcelSender {
   readonly #deps: ParcelsDeps;
   readonly #backup: FolderBackup;
   /** What the last attempt that found no room has depended on, and the revision of the debts then. */
-  #withoutRoom: { readonly basis: string; readonly revision: number } | undefined;
+  #withoutSpace: { readonly basis: string; readonly revision: number } | undefined;
   /** Own parcels whose batches are to go again, together. */
   readonly #merged = new WeakSet<Parcel>();
 
@@ -73,7 +73,7 @@ export class ParcelSender {
     const isByMail = mail.fileBytesMax() !== undefined && mail.parcels.isAway(device);
     const packed = isByMail ? (obstacle ?? 'sending') : 'needsComputer';
     // The computer must first fetch what waits for it.
-    const isOverBudget = this.#withoutRoom?.revision === owed.revision;
+    const isOverBudget = this.#withoutSpace?.revision === owed.revision;
     const unpacked = packed === 'sending' && isOverBudget ? 'needsComputer' : packed;
     const all = new Map<string, Delivery>([...owed.to(number)].map((id) => [id, unpacked]));
     for (const parcel of this.#addressedTo(number)) {
@@ -118,12 +118,12 @@ export class ParcelSender {
     if (due.size === 0) this.pace.onNothingDue();
     if (!fileBytesMax || due.size === 0 || !this.pace.isTime()) return;
     const budget = 2 * largestParcel(fileBytesMax);
-    const room = this.#current().reduce((left, { size }) => left - size, budget);
+    const freeBytes = this.#current().reduce((left, { size }) => left - size, budget);
     const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.parts];
     const to = computers.map(({ number }) => number);
     const { revision } = ledger.owed;
-    const basis = [revision, room, fileBytesMax, ...to].join();
-    if (basis === this.#withoutRoom?.basis) return;
+    const basis = [revision, freeBytes, fileBytesMax, ...to].join();
+    if (basis === this.#withoutSpace?.basis) return;
     const madeMsOf = (id: string) => ledger.batches.madeMsOf(id);
     const ids = [...new Set([...due.values()].flat())].sort((a, b) => madeMsOf(b) - madeMsOf(a));
     const joinedMs = Math.max(...computers.map(({ ms }) => ms));
@@ -133,9 +133,9 @@ export class ParcelSender {
     const packed = await pack(ledger, {
       ...{ ids, stop, had, bytesMax: largestParcel(fileBytesMax) },
       // What a new computer lacks from before its time must leave room for new changes.
-      roomFor: (id) => (madeMsOf(id) < joinedMs ? room - budget / 2 : room),
+      freeBytesFor: (id) => (madeMsOf(id) < joinedMs ? freeBytes - budget / 2 : freeBytes),
     });
-    this.#withoutRoom = packed.batches.length === 0 ? { basis, revision } : undefined;
+    this.#withoutSpace = packed.batches.length === 0 ? { basis, revision } : undefined;
     if (packed.batches.length === 0) return;
     this.pace.onSending(packed.batches.length < ids.length);
     await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), {
@@ -243,13 +243,13 @@ export class ParcelSender {
     const isOfUse = (it: Parcel) =>
       (mail.parcels.isLeft(it) || mail.parcels.isOld(it)) &&
       waiting.some((copy) => it.to?.includes(copy) && !mail.parcels.receiptsOf(it).has(copy));
-    let room = 2 * largestParcel(mail.mailbox().limitBytes ?? Infinity);
+    let freeBytes = 2 * largestParcel(mail.mailbox().limitBytes ?? Infinity);
     const kept = outdated
       .filter(isOfUse)
       .reverse()
       .filter(({ size }, at) => {
-        room -= size;
-        return room >= 0 && at < PARCELS.countMax;
+        freeBytes -= size;
+        return freeBytes >= 0 && at < PARCELS.countMax;
       });
     return outdated.filter((it) => !kept.includes(it));
   }

@@ -21,7 +21,7 @@ interface Props {
 }
 
 /** Lets a person at the limit of devices choose which to remove. Their names are sealed, so only kinds and dates are known here. */
-export function MakeRoom({ error: first, signIn, onClose }: Props) {
+export function RemoveDevices({ error: first, signIn, onClose }: Props) {
   const { busy, error, run } = useAction();
   const [devices, setDevices] = useState(first.devices ?? []);
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({});

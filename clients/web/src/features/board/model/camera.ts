@@ -49,8 +49,8 @@ export function zoomed(camera: Camera, factor: number, at?: Point): Camera {
 /** Centres the camera on a box, and zooms to fit it, but not beyond 100 %. */
 export function fittedTo(camera: Camera, box: Box): Camera {
   const [x, y] = middleOf(box);
-  const room = Math.min(camera.width / (box[2] || 1), camera.height / (box[3] || 1));
-  return { ...camera, x, y, zoom: clamp(room * FITTED_SHARE, ZOOM_MIN, 1) };
+  const space = Math.min(camera.width / (box[2] || 1), camera.height / (box[3] || 1));
+  return { ...camera, x, y, zoom: clamp(space * FITTED_SHARE, ZOOM_MIN, 1) };
 }
 
 /** Pans just enough to bring the point on the screen, with a margin. */

@@ -46,10 +46,10 @@ export function describeAlbum(
   const { lacking, untilMs } = announced(files);
   if (first === undefined || (lacking > 0 && Date.now() < untilMs)) return undefined;
   const hasLine = (file: FileEntry) => {
-    const { state, isOriginalLost, lacksRoom } = file.transfer;
+    const { state, isOriginalLost, lacksSpace } = file.transfer;
     return state === 'complete'
       ? noteWords(file)
-      : state === 'failed' || isOriginalLost || lacksRoom;
+      : state === 'failed' || isOriginalLost || lacksSpace;
   };
   if (files.some(hasLine)) return undefined;
   return {

@@ -77,7 +77,7 @@ export function Arrival(props: {
   return (
     <>
       {line}
-      {next.transfer.lacksRoom && <p className="soft small">{noteWords(next)}</p>}
+      {next.transfer.lacksSpace && <p className="soft small">{noteWords(next)}</p>}
     </>
   );
 }

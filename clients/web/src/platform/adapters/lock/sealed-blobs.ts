@@ -58,7 +58,7 @@ export function sealedBlobs(
       return found;
     },
     flush: (name) => blobs.flush(name + SUFFIX),
-    room: () => blobs.room(),
+    freeBytes: () => blobs.freeBytes(),
     remove: (name) => blobs.remove(name + SUFFIX),
     names: async () => (await storedNames(blobs)).sealed,
   };
@@ -147,7 +147,7 @@ export function partlySealedBlobs(blobs: Blobs, seal: Seal, open: ReadonlySet<st
     flush: (name) => placeOf(name).flush(name),
     size: (name) => placeOf(name).size(name),
     remove: (name) => placeOf(name).remove(name),
-    room: () => blobs.room(),
+    freeBytes: () => blobs.freeBytes(),
     names: async () => Object.values(await storedNames(blobs)).flat(),
   };
 }

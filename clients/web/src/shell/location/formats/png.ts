@@ -111,10 +111,10 @@ function inProfile(erase: Eraser): Eraser {
     if (header === undefined) throw new Doubt('a profile has no header');
     const lines = await profile.read(header.length);
     // `filter` would take eight bytes for each digit.
-    const room = new Uint8Array(lines.length);
+    const space = new Uint8Array(lines.length);
     let length = 0;
-    for (const byte of lines) if (isDigit(byte)) room[length++] = byte;
-    const digits = room.subarray(0, length);
+    for (const byte of lines) if (isDigit(byte)) space[length++] = byte;
+    const digits = space.subarray(0, length);
     if (/[^0-9a-f]/i.test(textOf(digits))) throw new Doubt('a profile is damaged');
     const nibble = (at: number) => ((digits[at] ?? 0) & 15) + ((digits[at] ?? 0) > 0x39 ? 9 : 0);
     const bytes = new Uint8Array(digits.length >> 1).map(

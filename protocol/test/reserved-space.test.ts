@@ -4,7 +4,7 @@ import {
   CHAIN_LINKS_MAX,
   CHAIN_RESERVED_BYTES,
   CHAIN_RESERVED_LINKS,
-  checkReservedRoom,
+  checkReservedSpace,
   validatePoolLink,
   validateUserLink,
 } from '../src/index.ts';
@@ -21,7 +21,7 @@ t.test('[USR-14] the end of a chain is left for links that take something back',
     const checked = validateUserLink(anna.state, envelope, NOW);
     if (!checked.ok) throw new Error(checked.code);
     const { state } = checked.value;
-    return checkReservedRoom({ ...checked.value, state: { ...state, ...place } })?.code;
+    return checkReservedSpace({ ...checked.value, state: { ...state, ...place } })?.code;
   };
   const add = anna.deviceAdd().envelope;
   t.equal(user(add, { seq: lastSeq, chainBytes: lastByte }), undefined);
@@ -33,5 +33,5 @@ t.test('[USR-14] the end of a chain is left for links that take something back',
   const invited = validatePoolLink(pool.state, pool.invite(anna).envelope, NOW, anna.state);
   if (!invited.ok) throw new Error(invited.code);
   const state = { ...invited.value.state, ...full };
-  t.equal(checkReservedRoom({ ...invited.value, state })?.code, 'CHAIN_QUOTA');
+  t.equal(checkReservedSpace({ ...invited.value, state })?.code, 'CHAIN_QUOTA');
 });

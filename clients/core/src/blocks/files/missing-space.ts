@@ -2,11 +2,11 @@
 
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audienceAmong } from './audience.ts';
-import { type FileState, lacksRoom } from './file-state.ts';
+import { type FileState, lacksSpace } from './file-state.ts';
 
 /** If the file does not fit here, tells the devices among `peers` that have the whole file. */
-export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
-  if (!lacksRoom(fileState)) return;
+export function tellIfNoSpace(fileState: FileState, peers: Iterable<Peer>): void {
+  if (!lacksSpace(fileState)) return;
   for (const peer of peers) {
     if (fileState.connectedHolders.has(peer))
       peer.send({ type: 'noRoom', root: fileState.file.root });
@@ -14,16 +14,16 @@ export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void 
 }
 
 /** Records whether the device has said that it lacks room for these files. */
-export function setNoRoom(
+export function setNoSpace(
   files: Iterable<FileState>,
   peer: Peer,
   isLacking: boolean,
   deps: { onChanged(id: string): void },
 ): void {
-  for (const { file, pools, withoutRoom } of files) {
-    if (withoutRoom.has(peer) === isLacking || !audienceAmong(pools, peer)) continue;
-    if (isLacking) withoutRoom.add(peer);
-    else withoutRoom.delete(peer);
+  for (const { file, pools, withoutSpace } of files) {
+    if (withoutSpace.has(peer) === isLacking || !audienceAmong(pools, peer)) continue;
+    if (isLacking) withoutSpace.add(peer);
+    else withoutSpace.delete(peer);
     deps.onChanged(file.id);
   }
 }

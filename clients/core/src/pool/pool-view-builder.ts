@@ -15,15 +15,15 @@ import { membershipChange } from './members/membership-change.ts';
 import type { PoolAlarm } from './members/pool-alarm.ts';
 import type { Programs } from './members/programs.ts';
 import { wearAlarm } from './members/wear.ts';
+import type { PoolForPeers, PoolPeers } from './pool-peers.ts';
 import type { PoolValues } from './pool-values.ts';
-import type { PeersRoom, RoomPeers } from './room-peers.ts';
 import type { Rules } from './rules/rules.ts';
 import { say } from './texts.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
 const OWN_POOL_NAME = worded({ name: say('ownPool') });
 
-export interface ViewedRoom extends PeersRoom {
+export interface PoolForView extends PoolForPeers {
   readonly isOwner: boolean;
   readonly values: PoolValues;
   readonly rules: Rules;
@@ -32,34 +32,34 @@ export interface ViewedRoom extends PeersRoom {
   readonly unread: UnreadMessages;
   readonly known: KnownLengths;
   readonly alarm: PoolAlarm;
-  readonly peers: RoomPeers;
+  readonly peers: PoolPeers;
   readonly history: StoredHistory;
 }
 
-export class RoomView {
+export class PoolViewBuilder {
   readonly members: MemberViews;
-  readonly #room: ViewedRoom;
+  readonly #openPool: PoolForView;
   #last: PoolView | undefined;
   #isCurrent = false;
   #cancelExpiry: (() => void) | undefined;
   #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
   #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
 
-  constructor(room: ViewedRoom) {
-    const { deps, ref: pool, members, entries } = room;
-    this.#room = room;
+  constructor(openPool: PoolForView) {
+    const { deps, ref: pool, members, entries } = openPool;
+    this.#openPool = openPool;
     this.members = new MemberViews({
       isDeleted: (user) => deps.chains.isDeleted(user),
       pool,
       members,
       people: entries.people,
-      deviceNames: room.deviceNames,
-      programs: room.programs,
+      deviceNames: openPool.deviceNames,
+      programs: openPool.programs,
       additions: (user) =>
-        Object.assign({}, ...[...room.parts.values()].map((part) => part.memberView?.(user))),
+        Object.assign({}, ...[...openPool.parts.values()].map((part) => part.memberView?.(user))),
       mesh: deps.mesh,
-      selfUser: room.userId,
-      selfDevice: room.deviceId,
+      selfUser: openPool.userId,
+      selfDevice: openPool.deviceId,
       inviteAt(seq) {
         const chain = deps.chains.pool(pool);
         const change = chain && membershipChange(chain, seq);
@@ -77,7 +77,7 @@ export class RoomView {
   current(): PoolView {
     if (this.#isCurrent && this.#last !== undefined) return this.#last;
     const view = this.#build();
-    for (const part of this.#room.parts.values()) Object.assign(view, part.view?.(view));
+    for (const part of this.#openPool.parts.values()) Object.assign(view, part.view?.(view));
     this.#isCurrent = true;
     this.#last = reuseIfSameFields(this.#last, view);
     return this.#last;
@@ -85,8 +85,8 @@ export class RoomView {
 
   /** The newest entries. The own pool leaves out renames and settings, because nobody needs to be told of their own. */
   #newest(): readonly Entry[] {
-    const all = this.#room.entries.newest();
-    if (!this.#room.members.isOwn) return all;
+    const all = this.#openPool.entries.newest();
+    if (!this.#openPool.members.isOwn) return all;
     if (this.#own?.all !== all) {
       this.#own = { all, shown: all.filter((it) => !isMinorChange(it)) };
     }
@@ -94,7 +94,7 @@ export class RoomView {
   }
 
   #older(): Partial<PoolView> {
-    const { entries, members } = this.#room;
+    const { entries, members } = this.#openPool;
     const { window } = entries;
     const late = window.late();
     const isShown = (entry: Entry) => !members.isOwn || !isMinorChange(entry);
@@ -107,7 +107,7 @@ export class RoomView {
   }
 
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
-    const { rules, keeping, peers } = this.#room;
+    const { rules, keeping, peers } = this.#openPool;
     const from = [people, peers.met];
     if (!this.#unheard?.from.every((part, at) => part === from[at])) {
       this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
@@ -121,33 +121,42 @@ export class RoomView {
 
   /** Returns the open invites, and sets a timer that rebuilds the view when the first one expires. */
   #invites(): PoolView['invites'] {
-    const { deps, members, changed } = this.#room;
+    const { deps, members, changed } = this.#openPool;
     const nowMs = deps.session.nowMs();
     const invites = members.openInvites(nowMs);
     this.#cancelExpiry?.();
     if (invites.length > 0) {
       const firstMs = Math.min(...invites.map(({ expiryMs }) => expiryMs));
-      this.#cancelExpiry = this.#room.scope.after(Math.ceil(firstMs - nowMs), changed);
+      this.#cancelExpiry = this.#openPool.scope.after(Math.ceil(firstMs - nowMs), changed);
     }
     return invites;
   }
 
   #build(): PoolView {
-    const { deps, ref: pool, members, values, entries, history, recipients, peers } = this.#room;
+    const {
+      deps,
+      ref: pool,
+      members,
+      values,
+      entries,
+      history,
+      recipients,
+      peers,
+    } = this.#openPool;
     const people = this.members.list();
     if (people !== this.#last?.members || entries.holders.isOutdated) entries.devicesChanged();
     entries.marks.refresh();
     const mine = this.members.own;
     const alarm =
-      this.#room.alarm.current() ?? reuseIfEqual(this.#last?.alarm, wearAlarm(this.#room));
+      this.#openPool.alarm.current() ?? reuseIfEqual(this.#last?.alarm, wearAlarm(this.#openPool));
     const name = members.isOwn ? OWN_POOL_NAME.name : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {
-      rule: this.#room.rules.current.history,
-      beforeMs: (user) => this.#room.keeping.hiddenBeforeMs(user),
+      rule: this.#openPool.rules.current.history,
+      beforeMs: (user) => this.#openPool.keeping.hiddenBeforeMs(user),
     });
-    const missing = this.#room.known.missing();
-    const questions = this.#room.review.questions();
+    const missing = this.#openPool.known.missing();
+    const questions = this.#openPool.review.questions();
     return {
       id: toHex(pool[1]),
       name: name ?? friendlyPoolName(pool[1]),
@@ -156,8 +165,8 @@ export class RoomView {
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),
       createdMs: deps.chains.pool(pool)?.states[0]?.timeMs ?? 0,
-      joinedMs: this.#room.authors.joiningOf(this.#room.userId)?.timeMs ?? 0,
-      role: this.#room.isOwner ? 'owner' : 'member',
+      joinedMs: this.#openPool.authors.joiningOf(this.#openPool.userId)?.timeMs ?? 0,
+      role: this.#openPool.isOwner ? 'owner' : 'member',
       ...(questions.length > 0 && {
         unconfirmed: reuseIfEqual(this.#last?.unconfirmed, questions),
       }),
@@ -168,9 +177,9 @@ export class RoomView {
       ...(missing > 0 ? { missing } : {}),
       files: entries.fileEntries(),
       ...(history.hasUnreadFiles && { hasOlderFiles: true }),
-      ...this.#room.unread.view(),
+      ...this.#openPool.unread.view(),
       ...(delivery.length > 0 ? { delivery } : {}),
-      ignored: this.#room.ignored.view(entries.people, members),
+      ignored: this.#openPool.ignored.view(entries.people, members),
       invites: this.#invites(),
       ...(alarm === undefined ? {} : { alarm }),
     };

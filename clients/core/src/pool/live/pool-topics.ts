@@ -9,12 +9,12 @@ import { letsWrite } from '../../view/default-rules.ts';
 import type { IgnoredPeople } from '../members/ignored-people.ts';
 import type { Members } from '../members/members.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
-import type { PoolRoomDeps } from '../pool-room-deps.ts';
+import type { PoolInstanceDeps } from '../pool-instance-deps.ts';
 import type { Rules } from '../rules/rules.ts';
 import { Topics } from './topics.ts';
 
-interface LiveRoom {
-  readonly deps: PoolRoomDeps;
+interface PoolForTopics {
+  readonly deps: PoolInstanceDeps;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
@@ -25,8 +25,8 @@ interface LiveRoom {
   changed(): void;
 }
 
-export function createTopics(room: LiveRoom): Topics {
-  const { deps, scope, ref, members, authors, rules, ignored, changed } = room;
+export function createTopics(openPool: PoolForTopics): Topics {
+  const { deps, scope, ref, members, authors, rules, ignored, changed } = openPool;
   const { clock, random, crypto } = scope.platform;
   const userOf = (device: string) => authors.userOf(device) ?? '';
   const isOwner = (device: string) =>
@@ -35,14 +35,14 @@ export function createTopics(room: LiveRoom): Topics {
     ...{ scope, clock, random, crypto, isOwner, changed },
     log: logOf(deps.platform, 'live'),
     pool: ref[1],
-    self: room.deviceId,
+    self: openPool.deviceId,
     sign: (message) => deps.sign(message),
     serverMs: () => deps.session.nowMs(),
     device: (id) => members.activeDevice(id, deps.session.nowMs()),
     isReachable: (device) => deps.mesh.isReachable(toHex(ref[1]), device),
     mayWrite: (device) => letsWrite(rules.current, userOf(device)) || isOwner(device),
     whyUnwritable: () =>
-      rules.current.silenced?.includes(userOf(room.deviceId))
+      rules.current.silenced?.includes(userOf(openPool.deviceId))
         ? 'POOL_SILENCED'
         : 'POOL_OWNERS_WRITE',
     isBlocked: (device) => ignored.isBlocked(userOf(device)),

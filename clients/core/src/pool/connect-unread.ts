@@ -10,13 +10,13 @@ import type { PoolEntries } from './entries/pool-entries.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { PoolValues } from './pool-values.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
-interface Room {
-  readonly deps: Pick<PoolRoomDeps, 'writer'>;
+interface OpenPool {
+  readonly deps: Pick<PoolInstanceDeps, 'writer'>;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
@@ -31,28 +31,33 @@ interface Room {
   changed(): void;
 }
 
-export function createUnread(room: Room): UnreadMessages {
-  const { deps, scope, values, members, ignored } = room;
+export function createUnread(openPool: OpenPool): UnreadMessages {
+  const { deps, scope, values, members, ignored } = openPool;
   return new UnreadMessages({
-    ...{ platform: scope.platform, writer: deps.writer, pool: room.ref, changed: room.changed },
+    ...{
+      platform: scope.platform,
+      writer: deps.writer,
+      pool: openPool.ref,
+      changed: openPool.changed,
+    },
     values,
     // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
       !isImported(entry) &&
-      (members.isOwn ? entry.deviceId !== room.deviceId : ignored.isNews(entry)),
-    isBlocked: (logKey) => ignored.isBlocked(room.authors.userOf(deviceOf(logKey)) ?? ''),
-    logs: () => room.logs,
+      (members.isOwn ? entry.deviceId !== openPool.deviceId : ignored.isNews(entry)),
+    isBlocked: (logKey) => ignored.isBlocked(openPool.authors.userOf(deviceOf(logKey)) ?? ''),
+    logs: () => openPool.logs,
     onRead: (lengths) => {
-      for (const part of room.parts.values()) part.onRead?.(lengths);
+      for (const part of openPool.parts.values()) part.onRead?.(lengths);
     },
   });
 }
 
 /** Reads the counts of unread messages that releases up to 0.2.0 stored, and finds those messages. */
-export async function migrateUnread(room: Room): Promise<void> {
-  const { window } = await room.allEntries();
+export async function migrateUnread(openPool: OpenPool): Promise<void> {
+  const { window } = await openPool.allEntries();
   await window.filled;
   const stored = window.timeline.items().filter(({ entry }) => entry.wasStored);
-  if (!window.isClosed) room.unread.migrate(stored.map(({ entry }) => entry));
+  if (!window.isClosed) openPool.unread.migrate(stored.map(({ entry }) => entry));
 }

@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import { isTextOrFile, type Marker, type Message } from '../../pool/notes/marked-entry.ts';
-import type { Room } from '../../pool/room.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
@@ -20,13 +20,13 @@ import { settingIn } from './setting-in.ts';
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
 
-export class ChatRoom implements ChatPool {
-  readonly room: Room;
+export class PoolChats implements ChatPool {
+  readonly openPool: OpenPool;
   readonly marker: Marker = {
     notes: [],
     fields: ['isChatInvite', 'addsTo'],
     mark: ({ entry, origin }) => {
-      const invite = inviteIn(this.room.id, entry);
+      const invite = inviteIn(this.openPool.id, entry);
       if (invite || origin.answers !== undefined) this.#mayHaveThreads = true;
       if (invite === undefined) return {};
       const { kind, isRequest, poolId, link } = invite;
@@ -44,37 +44,40 @@ export class ChatRoom implements ChatPool {
   /** Chats show these until the room has read its whispers again. */
   #remembered: readonly Message[] | undefined;
 
-  constructor(room: Room, memo: ChatMemo | undefined) {
+  constructor(openPool: OpenPool, memo: ChatMemo | undefined) {
     this.#remembered = memo?.whispers;
-    this.room = room;
-    this.#named = room.newestRecords({
+    this.openPool = openPool;
+    this.#named = openPool.newestRecords({
       read: (record) => {
-        const found = settingIn(room, record, PARTNER_KEY);
+        const found = settingIn(openPool, record, PARTNER_KEY);
         return found && [found[0], { partner: found[1], device: deviceOf(record.logKey) }];
       },
       changed: () => {
-        room.authors.setChatPartner(this.#named.of(room.userId)?.partner);
+        openPool.authors.setChatPartner(this.#named.of(openPool.userId)?.partner);
         this.nameInvitee();
-        room.changed();
+        openPool.changed();
       },
     });
-    this.#mailbox = room.newestRecords({ read: (it) => settingIn(room, it, MAILBOX_SETTING) });
-    this.#keptDays = room.newestRecords({ read: (it) => settingIn(room, it, 'keptDays') });
-    this.#copies = readCopies(room);
+    this.#mailbox = openPool.newestRecords({
+      read: (it) => settingIn(openPool, it, MAILBOX_SETTING),
+    });
+    this.#keptDays = openPool.newestRecords({ read: (it) => settingIn(openPool, it, 'keptDays') });
+    this.#copies = readCopies(openPool);
   }
 
   /** Undefined unless the pool is a private chat. It is none if somebody other than the named partner has used the invite. */
   get partner(): Id | undefined {
-    const { room } = this;
-    const people = room.authors.chatPeople;
+    const { openPool } = this;
+    const people = openPool.authors.chatPeople;
     return (
-      people && (people.find((id) => id !== room.userId) ?? this.#named.of(room.userId)?.partner)
+      people &&
+      (people.find((id) => id !== openPool.userId) ?? this.#named.of(openPool.userId)?.partner)
     );
   }
 
   /** [CHAT-10] To be called when the partner may have changed. */
   nameInvitee(): void {
-    this.room.members.setInvitee(this.partner);
+    this.openPool.members.setInvitee(this.partner);
   }
 
   get hasChosenMailbox(): boolean {
@@ -86,16 +89,16 @@ export class ChatRoom implements ChatPool {
   }
 
   get isMadeHere(): boolean {
-    const { members, userId, deviceId } = this.room;
+    const { members, userId, deviceId } = this.openPool;
     return members.newestId(this.#named.of(userId)?.device ?? '') === deviceId;
   }
 
   get hasAlias(): boolean {
-    return this.room.people.aliases.of(this.room.userId) !== undefined;
+    return this.openPool.people.aliases.of(this.openPool.userId) !== undefined;
   }
 
   get leftMs(): number {
-    const { deps, ref, members, userId, isMember } = this.room;
+    const { deps, ref, members, userId, isMember } = this.openPool;
     const absent = isMember ? this.partner : userId;
     const end = absent && members.state.former?.findLast(({ user }) => toHex(user[1]) === absent);
     return (end && deps.chains.pool(ref)?.links[end.endedSeq]?.time) || 0;
@@ -103,7 +106,7 @@ export class ChatRoom implements ChatPool {
 
   get waiting(): ChatMemo['waiting'] {
     if (this.partner === undefined || this.hasPartner) return undefined;
-    const { entries, members, deviceId } = this.room;
+    const { entries, members, deviceId } = this.openPool;
     const last = entries
       .newest()
       .filter(isTextOrFile)
@@ -114,11 +117,11 @@ export class ChatRoom implements ChatPool {
 
   get person(): PersonView | undefined {
     const { partner } = this;
-    return partner === undefined ? undefined : this.room.people.person(partner);
+    return partner === undefined ? undefined : this.openPool.people.person(partner);
   }
 
   get wasJoined(): boolean {
-    return this.partner !== undefined && this.room.authors.chatPeople?.length === 2;
+    return this.partner !== undefined && this.openPool.authors.chatPeople?.length === 2;
   }
 
   get hasPartner(): boolean {
@@ -126,11 +129,11 @@ export class ChatRoom implements ChatPool {
   }
 
   has(userId: Id): boolean {
-    return this.room.members.all().has(userId);
+    return this.openPool.members.all().has(userId);
   }
 
   get isOpen(): boolean {
-    const { logs, authors } = this.room;
+    const { logs, authors } = this.openPool;
     const { partner } = this;
     return (
       this.hasPartner &&
@@ -139,14 +142,15 @@ export class ChatRoom implements ChatPool {
   }
 
   get hasOpenInvite(): boolean {
-    return this.room.members.openInvites(this.room.deps.session.nowMs()).length > 0;
+    return this.openPool.members.openInvites(this.openPool.deps.session.nowMs()).length > 0;
   }
 
   reaches(userId: Id): boolean {
-    const { room } = this;
-    const role = room.members.all().get(userId)?.entry.role;
-    const mayWrite = letsWrite(room.rules.current, room.userId) || room.isOwner || role === 'owner';
-    const isUsable = room.isMember && !room.isSendingPaused;
+    const { openPool } = this;
+    const role = openPool.members.all().get(userId)?.entry.role;
+    const mayWrite =
+      letsWrite(openPool.rules.current, openPool.userId) || openPool.isOwner || role === 'owner';
+    const isUsable = openPool.isMember && !openPool.isSendingPaused;
     return role !== undefined && mayWrite && isUsable;
   }
 
@@ -155,7 +159,7 @@ export class ChatRoom implements ChatPool {
   }
 
   get whispers(): readonly Message[] {
-    const { entries, isRead } = this.room;
+    const { entries, isRead } = this.openPool;
     if (isRead) this.#remembered = undefined;
     if (this.#remembered !== undefined) return this.#remembered;
     if (!this.#mayHaveThreads) return [];
@@ -163,12 +167,12 @@ export class ChatRoom implements ChatPool {
   }
 
   wasWhisper(entryId: Id): boolean {
-    return this.room.logs.isSecond(recordPlace(entryId)[0]);
+    return this.openPool.logs.isSecond(recordPlace(entryId)[0]);
   }
 
   summary({ entries }: PoolView): PartSummary {
-    const { room, partner, person, wasJoined, isOpen, hasOpenInvite, copies } = this;
-    const threads = threadsIn(room.id, this.whispers, { has: () => true });
+    const { openPool, partner, person, wasJoined, isOpen, hasOpenInvite, copies } = this;
+    const threads = threadsIn(openPool.id, this.whispers, { has: () => true });
     const whispers = [
       ...threads.flatMap(({ invites, messages }) => [...invites, ...messages]),
       ...this.whispers.filter((it) => it.addsTo),

@@ -13,7 +13,7 @@ import type { PoolStatement, UserStatement } from './statements.ts';
 import type { ValidatedLink } from './validated-link.ts';
 
 /** Why a node may not append this link, although it is valid; undefined if it may. */
-export function checkReservedRoom({
+export function checkReservedSpace({
   state,
   statement,
 }: ValidatedLink<Position, UserStatement | PoolStatement>): Refusal | undefined {

@@ -18,14 +18,14 @@ import type { Topics } from './live/topics.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomDeps } from './pool-room-deps.ts';
 import type { Review } from './removal/review.ts';
 import type { Keeping } from './rules/keeping.ts';
 import { say } from './texts.ts';
 
-export interface PeersRoom {
-  readonly deps: PoolRoomDeps;
+export interface PoolForPeers {
+  readonly deps: PoolInstanceDeps;
   readonly scope: Scope;
   readonly ref: Ref;
   readonly userId: string;
@@ -45,12 +45,12 @@ export interface PeersRoom {
   changed(): void;
 }
 
-export class RoomPeers {
+export class PoolPeers {
   /** The devices (hex) that have told this one what they have, since it came online. Replaced when it changes. */
   met: ReadonlySet<string> = new Set();
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
-  readonly #room: PeersRoom;
+  readonly #openPool: PoolForPeers;
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
   /** The devices (hex) that were online when their path last changed. */
@@ -59,23 +59,23 @@ export class RoomPeers {
   readonly #forked = new Set<string>();
   #hasCaughtUp = false;
 
-  constructor(room: PeersRoom) {
-    const { deps, ref: pool, logs: log, entries, recipients, changed } = room;
-    const { platform } = room.scope;
-    const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
-    this.#room = room;
+  constructor(openPool: PoolForPeers) {
+    const { deps, ref: pool, logs: log, entries, recipients, changed } = openPool;
+    const { platform } = openPool.scope;
+    const isOwn = (logKey: string) => openPool.authors.userOf(deviceOf(logKey)) === openPool.userId;
+    this.#openPool = openPool;
     this.deliveries = new Deliveries({
       platform,
       writer: deps.writer,
       pool,
-      device: room.deviceId,
+      device: openPool.deviceId,
       recipients,
       // Nobody is shown who has a reaction. Own logs count in full, because their private messages may not be read yet.
       lengthOf: (key) =>
         log.isSecond(key) && !isOwn(key)
-          ? Math.min(this.#lengthOf(key), room.privateMessages?.endOf(key) ?? 0)
+          ? Math.min(this.#lengthOf(key), openPool.privateMessages?.endOf(key) ?? 0)
           : this.#lengthOf(key),
-      authorDevices: (key) => this.#onlineDevices(room.authors.userOf(deviceOf(key)) ?? ''),
+      authorDevices: (key) => this.#onlineDevices(openPool.authors.userOf(deviceOf(key)) ?? ''),
       // The view shows the deliveries of this person's messages only.
       changed: (key) => {
         if (!isOwn(key)) return;
@@ -84,14 +84,14 @@ export class RoomPeers {
       },
     });
     this.sync = new PoolSync({
-      scope: room.scope,
+      scope: openPool.scope,
       clock: {
         nowMs: () => deps.session.nowMs(),
         after: (delayMs, run) => platform.clock.after(delayMs, run),
       },
       log,
-      sentTo: (device, records) => room.keeping.sentTo(device, records),
-      isAuthor: (device, key) => speaksFor(room, device, deviceOf(key)),
+      sentTo: (device, records) => openPool.keeping.sentTo(device, records),
+      isAuthor: (device, key) => speaksFor(openPool, device, deviceOf(key)),
       refreshChains: () => deps.refreshChains(pool),
       onHeld: (device, held) => {
         entries.heardOf(device, deps.session.nowMs());
@@ -101,7 +101,7 @@ export class RoomPeers {
       onSuspect: (device, result) => {
         for (const { logKey } of result.contradicting) this.#forked.add(logKey);
         if (!this.#hasCaughtUp) changed();
-        for (const part of room.parts.values()) part.onRefused?.(device, result);
+        for (const part of openPool.parts.values()) part.onRefused?.(device, result);
       },
       onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
       onStoreFailed: () => deps.notify('bad', joined(say('notStored'), FREE_SPACE)),
@@ -109,16 +109,16 @@ export class RoomPeers {
   }
 
   #lengthOf(logKey: string): number {
-    return this.#room.logs.log(logKey)?.length ?? 0;
+    return this.#openPool.logs.log(logKey)?.length ?? 0;
   }
 
   #onlineDevices(user: string): readonly string[] {
-    const devices = [...(this.#room.members.all().get(user)?.devices.keys() ?? [])];
+    const devices = [...(this.#openPool.members.all().get(user)?.devices.keys() ?? [])];
     return devices.filter((device) => this.#isOnline(device));
   }
 
   #isOnline(device: string): boolean {
-    const { deps, ref, deviceId } = this.#room;
+    const { deps, ref, deviceId } = this.#openPool;
     return deps.mesh.path(toHex(ref[1]), device).path !== 'offline' || device === deviceId;
   }
 
@@ -133,7 +133,7 @@ export class RoomPeers {
 
   /** Whether some device has said that a member (hex) has this record. */
   isDelivered(user: string, [logKey, seq]: Position): boolean {
-    const recipient = this.#room.recipients.ofUser(user);
+    const recipient = this.#openPool.recipients.ofUser(user);
     return recipient !== undefined && seq < this.deliveries.lengthAt(recipient, logKey);
   }
 
@@ -143,7 +143,9 @@ export class RoomPeers {
       const missing = entries.filter(([device, incarnation, length]) => {
         const key = logKeyOf(device, incarnation);
         if (this.#forked.has(key)) return false;
-        return Math.min(length, this.#room.logs.endOf(key)?.count ?? length) > this.#lengthOf(key);
+        return (
+          Math.min(length, this.#openPool.logs.endOf(key)?.count ?? length) > this.#lengthOf(key)
+        );
       });
       this.#missing.set(peer, missing);
       this.#hasCaughtUp ||= missing.length === 0;
@@ -153,7 +155,7 @@ export class RoomPeers {
 
   /** [CHAT-7] A third person may know the ids of the chat's files, because releases up to 0.3.0 passed them on. */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
-    const { keeping, entries, history } = this.#room;
+    const { keeping, entries, history } = this.#openPool;
     if (keeping.chatClosedTo(user) === undefined) return false;
     const offers = entries.files.offersOf(fileId);
     // No entry offers the files of a shared folder. But the entry may also be among those that are not read yet.
@@ -163,15 +165,15 @@ export class RoomPeers {
 
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
-    const { review, topics } = this.#room;
-    const { exchange } = this.#room.deps.swarm;
+    const { review, topics } = this.#openPool;
+    const { exchange } = this.#openPool.deps.swarm;
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
     withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
     exchange.addPeer(peer);
     topics.addPeer(peer);
-    const ofParts = [...this.#room.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
+    const ofParts = [...this.#openPool.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
     return {
       onFrame: (frame, via) => {
         for (const part of ofParts) part.onFrame?.(frame, via);
@@ -179,10 +181,10 @@ export class RoomPeers {
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
           this.met = new Set(this.met).add(peer.device);
-          this.#room.deps.followUpRemovalsSoon();
-          this.#room.changed();
+          this.#openPool.deps.followUpRemovalsSoon();
+          this.#openPool.changed();
         }
-        if (frame.type === 'draft' && this.#room.ignored.isBlocked(peer.user)) return;
+        if (frame.type === 'draft' && this.#openPool.ignored.isBlocked(peer.user)) return;
         if (frame.type === 'delivered') deliveries.onDelivered(peer, frame.logs);
         else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
       },
@@ -209,7 +211,7 @@ export class RoomPeers {
         for (const part of ofParts) part.onClosed?.();
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
-        if (!this.#room.deps.session.online) this.met = new Set();
+        if (!this.#openPool.deps.session.online) this.met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         review.removePeer(peer);
@@ -221,7 +223,11 @@ export class RoomPeers {
 }
 
 /** Whether a device is the author (both hex), maybe with new keys. Once the author has ended, its person's other devices count. */
-function speaksFor({ members, authors, deps }: PeersRoom, device: string, author: string): boolean {
+function speaksFor(
+  { members, authors, deps }: PoolForPeers,
+  device: string,
+  author: string,
+): boolean {
   const inUse = members.deviceInUse(author, deps.session.nowMs());
   return inUse === undefined ? authors.userOf(device) === authors.userOf(author) : inUse === device;
 }

@@ -1,8 +1,8 @@
 // A room as features see it. They cannot open, wire or close it, nor get at each other's parts.
 
 import type { Scope } from '../base/scope.ts';
+import type { PoolInstance } from './pool-instance.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoom } from './pool-room.ts';
 import type { KnownPool } from './sleep/sleeping-pool.ts';
 
 type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId' | 'personKeys';
@@ -21,21 +21,24 @@ type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'on
 type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
 type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';
 
-export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
+export interface OpenPool extends Readonly<Pick<PoolInstance, Offered | 'activate'>> {
   readonly scope: Scope;
   readonly deps: Pick<
-    PoolRoom['deps'],
+    PoolInstance['deps'],
     Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
-  readonly topics: Pick<PoolRoom['topics'], 'add'>;
+  readonly topics: Pick<PoolInstance['topics'], 'add'>;
   readonly history: Pick<
-    PoolRoom['history'],
+    PoolInstance['history'],
     'read' | 'readOffersOf' | 'settle' | 'hasSettled' | 'hasUnreadFiles' | 'isReadingSettled'
   >;
-  readonly review: Pick<PoolRoom['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
-  readonly peers: Pick<PoolRoom['peers'], 'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'>;
+  readonly review: Pick<PoolInstance['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
+  readonly peers: Pick<
+    PoolInstance['peers'],
+    'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'
+  >;
   readonly parts: { values(): Iterable<Pick<PoolPart, Told | Delivery>> };
-  current(): Promise<Room>;
+  current(): Promise<OpenPool>;
 }
 
 /** A pool that may be asleep, as features see it. */

@@ -21,6 +21,8 @@ import { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
+import { createLogs } from './connect-logs.ts';
+import { createUnread, migrateUnread } from './connect-unread.ts';
 import { KnownLengths } from './delivery/known-lengths.ts';
 import { Recipients } from './delivery/recipients.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
@@ -28,7 +30,7 @@ import { PoolEntries } from './entries/pool-entries.ts';
 import type { PoolFiles } from './entries/pool-files.ts';
 import { StoredHistory } from './entries/stored-history.ts';
 import { AwayDevices } from './live/away.ts';
-import { createTopics } from './live/room-topics.ts';
+import { createTopics } from './live/pool-topics.ts';
 import type { Topics } from './live/topics.ts';
 import { IgnoredPeople } from './members/ignored-people.ts';
 import { Members } from './members/members.ts';
@@ -37,26 +39,24 @@ import { PoolAlarm } from './members/pool-alarm.ts';
 import { deviceNameIn } from './members/pool-names.ts';
 import { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import type { PoolPart } from './pool-part.ts';
-import type { PoolRoomDeps } from './pool-room-deps.ts';
+import { PoolPeers } from './pool-peers.ts';
 import { PoolValues } from './pool-values.ts';
+import { PoolViewBuilder } from './pool-view-builder.ts';
 import { ChainEnds } from './removal/chain-ends.ts';
 import { RemovalExchange } from './removal/removal-exchange.ts';
 import type { Review } from './removal/review.ts';
 import { createReview } from './removal/rulers.ts';
 import type { Suspensions } from './removal/suspensions.ts';
-import { createLogs } from './room-logs.ts';
-import { RoomPeers } from './room-peers.ts';
-import { createUnread, migrateUnread } from './room-unread.ts';
-import { RoomView } from './room-view.ts';
 import { Keeping } from './rules/keeping.ts';
 import { Rules } from './rules/rules.ts';
 import { say } from './texts.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
-type Deps = PoolRoomDeps & { readonly rooms: ReadonlyMap<string, PoolRoom> };
+type Deps = PoolInstanceDeps & { readonly openPools: ReadonlyMap<string, PoolInstance> };
 
-export class PoolRoom {
+export class PoolInstance {
   readonly deps: Deps;
   readonly scope: OwnScope;
   readonly ref: Ref;
@@ -87,14 +87,14 @@ export class PoolRoom {
   readonly review: Review;
   readonly topics: Topics;
   readonly away: AwayDevices;
-  readonly peers: RoomPeers;
+  readonly peers: PoolPeers;
   /** By the name of their feature. */
   readonly parts = new Map<string, PoolPart>();
   privateMessages: PrivateMessages | undefined;
   /** The room has opened only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
   isPassive = true;
   readonly #readers: RecordReader[] = [];
-  readonly #view: RoomView;
+  readonly #view: PoolViewBuilder;
   readonly #log: Log;
   readonly #stateReads: Turns;
   #state: 'loading' | 'open' | 'closed' = 'loading';
@@ -180,8 +180,8 @@ export class PoolRoom {
     this.review = createReview(this, (body) => this.writeSecond('ruling', body));
     this.topics = createTopics(this);
     this.away = this.topics.add('away', (topic) => new AwayDevices(topic, this));
-    this.peers = new RoomPeers(this);
-    this.#view = new RoomView(this);
+    this.peers = new PoolPeers(this);
+    this.#view = new PoolViewBuilder(this);
     scope.own(this.peers.sync, this.topics, this.history, this.review);
   }
 
@@ -457,9 +457,9 @@ export class PoolRoom {
     body: RecordBodies[K],
     batch?: RecordBatch,
   ): Promise<string> {
-    const room = await this.current();
-    const { logKey, header } = await room.logs.write(kind, body, batch);
-    room.peers.sync.onWritten([logKey]);
+    const openPool = await this.current();
+    const { logKey, header } = await openPool.logs.write(kind, body, batch);
+    openPool.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
 
@@ -470,17 +470,17 @@ export class PoolRoom {
     flags?: number,
     rowsOf?: RecordBatch['rowsOf'],
   ): Promise<string> {
-    const room = await this.current();
-    const { logKey, header } = await room.logs.writeSecond(kind, body, flags, rowsOf);
-    room.peers.sync.onWritten([logKey]);
+    const openPool = await this.current();
+    const { logKey, header } = await openPool.logs.writeSecond(kind, body, flags, rowsOf);
+    openPool.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
 
   /** The pool's current room. This one may have been closed, by sleep or for new keys, and must then write nothing. */
-  async current(): Promise<PoolRoom> {
+  async current(): Promise<PoolInstance> {
     await this.deps.replacing;
     if (this.deps.platform.poolsSleep) await this.deps.wake(this.id);
-    return this.deps.rooms.get(this.id) ?? this;
+    return this.deps.openPools.get(this.id) ?? this;
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */

@@ -14,7 +14,7 @@ import type { Notice } from '../view/client.ts';
 import type { PoolView } from '../view/pool.ts';
 import type { SentMessages } from './sent-messages.ts';
 
-export interface PoolRoomDeps {
+export interface PoolInstanceDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly sent: SentMessages;
@@ -45,6 +45,6 @@ export interface PoolRoomDeps {
   /** Resolves with the room of a pool (hex), which is opened if it sleeps. */
   wake(pool: string): Promise<unknown>;
   /** The view has changed, maybe because of a room (hex). */
-  changed(room?: string): void;
+  changed(poolId?: string): void;
   notify(tone: Notice['tone'], text: Text): void;
 }

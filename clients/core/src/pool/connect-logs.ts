@@ -9,16 +9,16 @@ import type { RecordReader } from '../records/readers.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';
 import type { StoredHistory } from './entries/stored-history.ts';
-import { logRules, type RoomWithChains } from './log-rules.ts';
-import type { PoolRoomDeps } from './pool-room-deps.ts';
+import { logRules, type PoolWithChains } from './log-rules.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
+import type { PoolPeers } from './pool-peers.ts';
 import type { Review } from './removal/review.ts';
-import type { RoomPeers } from './room-peers.ts';
 import type { Keeping } from './rules/keeping.ts';
 import type { Rules } from './rules/rules.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
-interface Room extends RoomWithChains {
-  readonly deps: PoolRoomDeps;
+interface OpenPool extends PoolWithChains {
+  readonly deps: PoolInstanceDeps;
   readonly self: Account;
   readonly rules: Rules;
   readonly keeping: Keeping;
@@ -27,52 +27,53 @@ interface Room extends RoomWithChains {
   readonly known: KnownLengths;
   readonly logs: PoolLogs;
   readonly review: Review;
-  readonly peers: RoomPeers;
+  readonly peers: PoolPeers;
   readonly history: Pick<StoredHistory, 'readOffersOf'>;
   allEntries(): Promise<PoolEntries>;
   onReadFailed(cause: unknown): void;
   changed(): void;
 }
 
-export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLogs {
-  const { deps, ref: pool, self, keeping } = room;
+export function createLogs(openPool: OpenPool, readers: readonly RecordReader[]): PoolLogs {
+  const { deps, ref: pool, self, keeping } = openPool;
   const { platform, writer, session } = deps;
   return new PoolLogs({
-    ...recordEvents(room, readers),
-    ...logRules(room),
+    ...recordEvents(openPool, readers),
+    ...logRules(openPool),
     ...{ platform, writer, pool: pool[1], self: self.device },
     sign: (message) => deps.sign(message),
     hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),
     isPrivate: ({ header }) =>
-      keeping.isPrivate(header) && !room.authors.openedChat?.people.includes(toHex(self.user[1])),
+      keeping.isPrivate(header) &&
+      !openPool.authors.openedChat?.people.includes(toHex(self.user[1])),
     isClockRight: () => session.isClockRight,
-    lengthElsewhere: (logKey) => room.entries.holders.lengthElsewhere(logKey),
-    onWritten: (logKey) => room.peers.sync.onWritten([logKey]),
-    onShortened: (log) => room.peers.sync.requestLost(log),
+    lengthElsewhere: (logKey) => openPool.entries.holders.lengthElsewhere(logKey),
+    onWritten: (logKey) => openPool.peers.sync.onWritten([logKey]),
+    onShortened: (log) => openPool.peers.sync.requestLost(log),
     onAwaitedChanged: () => {
-      room.peers.sync.onAwaitedChanged();
-      room.changed();
+      openPool.peers.sync.onAwaitedChanged();
+      openPool.changed();
     },
-    onEndsChanged: (isShownChanged) => onEndsChanged(room, isShownChanged),
-    onEndsFailed: room.onReadFailed,
+    onEndsChanged: (isShownChanged) => onEndsChanged(openPool, isShownChanged),
+    onEndsFailed: openPool.onReadFailed,
     onWriteFailed: (cause) => deps.fail('A record could not be stored.', cause),
   });
 }
 
 /** Passes the records on to the readers, the entries and the count of unread messages. */
-function recordEvents(room: Room, readers: readonly RecordReader[]) {
-  const { deps, entries, unread } = room;
+function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
+  const { deps, entries, unread } = openPool;
   const log = logOf(deps.platform, 'pool');
   const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
   const isHistory = ({ header }: HeldRecord) =>
-    room.keeping.isHistoryFor(toHex(room.self.device), header);
+    openPool.keeping.isHistoryFor(toHex(openPool.self.device), header);
   // A record that loses its body is removed and stored again, which is no arrival.
   const removed = new WeakSet<HeldRecord['header']>();
   return {
     onEarly: (record) => {
-      room.known.addEarly(record);
+      openPool.known.addEarly(record);
       unread.add(entries.addEarly(record), isHistory(record));
     },
     onEarlyRemoved: (record) => {
@@ -81,11 +82,12 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     },
     onStored: (record, wasEarly) => {
       for (const reader of readers) reader.add(record, true);
-      const isArrival = !removed.has(record.header) && !room.logs.ownKeys.includes(record.logKey);
+      const isArrival =
+        !removed.has(record.header) && !openPool.logs.ownKeys.includes(record.logKey);
       if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly), isHistory(record));
       if (record.header.kind === 'moved') unread.judgeVacated();
-      if (!room.members.mayWrite(deviceOf(record.logKey))) deps.followUpRemovalsSoon();
+      if (!openPool.members.mayWrite(deviceOf(record.logKey))) deps.followUpRemovalsSoon();
       if (record.wire.body === undefined || ['retract', 'moved'].includes(record.header.kind))
         deps.onDeleted();
     },
@@ -95,9 +97,9 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     },
     onRemoved: (record) => {
       removed.add(record.header);
-      if (room.logs.isDeleted(record)) {
+      if (openPool.logs.isDeleted(record)) {
         const deleting = entries.deleteFileOf(record, (root) =>
-          room.history.readOffersOf(root).then(() => room.allEntries()),
+          openPool.history.readOffersOf(root).then(() => openPool.allEntries()),
         );
         log.spawn(deleting, 'The file of a deleted message could not be deleted.');
       }
@@ -108,10 +110,10 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     onCut: (logKey, length) => {
       // A log that is only read again keeps its length, and its unread messages. It also keeps its rules, because an earlier
       // time limit would delete in the meantime.
-      const held = room.logs.log(logKey)?.length ?? 0;
+      const held = openPool.logs.log(logKey)?.length ?? 0;
       for (const reader of [...readers, entries])
-        reader.cut?.(logKey, reader === room.rules ? held : length);
-      const firstLoose = room.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
+        reader.cut?.(logKey, reader === openPool.rules ? held : length);
+      const firstLoose = openPool.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
       unread.remove(logKey, [held, firstLoose]);
     },
   } satisfies Partial<PoolLogsDeps>;
@@ -122,14 +124,14 @@ function isUnshown({ header: { kind }, wire }: HeldRecord): boolean {
   return kind === 'whisper' || (wire.body === undefined && (kind === 'text' || kind === 'file'));
 }
 
-function onEndsChanged(room: Room, isShownChanged: boolean): void {
-  room.rules.update();
-  room.peers.sync.onEndsChanged();
-  room.review.update();
-  room.deps.followUpRemovalsSoon();
+function onEndsChanged(openPool: OpenPool, isShownChanged: boolean): void {
+  openPool.rules.update();
+  openPool.peers.sync.onEndsChanged();
+  openPool.review.update();
+  openPool.deps.followUpRemovalsSoon();
   if (isShownChanged) {
-    room.entries.marks.outdateAll();
-    room.deps.mesh.updateConnections(room.ref);
+    openPool.entries.marks.outdateAll();
+    openPool.deps.mesh.updateConnections(openPool.ref);
   }
-  room.changed();
+  openPool.changed();
 }

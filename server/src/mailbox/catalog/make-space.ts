@@ -31,7 +31,7 @@ export interface Arrival {
 }
 
 /** Undefined if there is no room, whatever may be evicted. */
-export function makeRoom(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
+export function makeSpace(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
   const plan = new Plan(arrival);
   const { all, box } = arrival;
   // The narrow quotas come first, because what they evict also makes room in the wider ones.
