@@ -52,7 +52,7 @@ for (const commit of ReleasedData.commits()) {
     const tree = new Tree(join(more, 'home', 'Copy'), settings.writer);
     t.ok(tree.hasMarker());
     const folder = await Folder.open(settings, { store, tree, timing: FOLDER_TIMING });
-    const { ledger, bin, stop } = folder.parts;
+    const { ledger, bin, stop } = folder.context;
     t.same([...new Map(ledger.allHeld()).keys()], ['plan.txt']);
     t.same((await bin.list('', stop)).map(({ path }) => path).sort(), ['map.txt', 'plan.txt']);
     await folder.close();

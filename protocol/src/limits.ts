@@ -269,7 +269,7 @@ export const MAILBOX_STREAMS_MAX = 16_384;
 /** Ranges that the mailbox lists for one stream. It lists the last ones. */
 export const MAILBOX_RANGES_MAX = 256;
 /** Parts in one `read` or `drop`. */
-export const MAILBOX_PARTS_MAX = 256;
+export const MAILBOX_SLICES_MAX = 256;
 /** How long the mailbox holds a `wait`. Proxies end idle requests after 30 seconds or more. */
 export const MAILBOX_WAIT_MAX_MS = 25_000;
 /** How long a deletion in a backup can be undone. */

@@ -91,7 +91,7 @@ export interface RunningNode {
 
 type Closer = () => Promise<void> | void;
 
-interface Parts {
+interface Deps {
   readonly settings: LiveSettings;
   readonly app: FastifyInstance;
   readonly cluster: Cluster;
@@ -133,35 +133,35 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     urls: () => [...settings.config.stunUrls, ...settings.config.turn.urls],
     isSilent: watch.isSilent,
   });
-  const parts = compose(options, { app, cluster, settings, mailboxes, watch, addresses });
-  const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
+  const deps = compose(options, { app, cluster, settings, mailboxes, watch, addresses });
+  const greetAnew = () => deps.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
     greetAnew();
   });
   cluster.nodes.onPeerChange(({ connected }) => {
-    if (connected && connectedPeers(cluster).length === 1) parts.gateway.checkSockets();
+    if (connected && connectedPeers(cluster).length === 1) deps.gateway.checkSockets();
   });
-  const announce = announceGrace(cluster, parts.clock.nowMs, () => parts.gateway.sendToFrontDoor());
+  const announce = announceGrace(cluster, deps.clock.nowMs, () => deps.gateway.sendToFrontDoor());
   cluster.onEvent(({ event }) => {
     const decoded = decodeEvent(event);
     if (!decoded.ok || decoded.value.event !== 'graceChanged') return;
-    parts.lost.clear();
+    deps.lost.clear();
     announce().catch((err) => app.log.warn({ err }, 'the grace period could not be announced'));
   });
   const closers: Closer[] = [
     () => cluster.stop(),
-    parts.clock.start(greetAnew),
+    deps.clock.start(greetAnew),
     addresses.start(cluster, network.addressesOf),
     // Devices ask for the keys once for each connection.
-    parts.pushSecret.start(greetAnew),
+    deps.pushSecret.start(greetAnew),
     new CutOffWatch(cluster, () => {
-      parts.gateway.sendToFrontDoor();
-      parts.apps.sendToFrontDoor();
+      deps.gateway.sendToFrontDoor();
+      deps.apps.sendToFrontDoor();
     }).start(),
   ];
   try {
-    const node = await startServices(parts, closers, options);
+    const node = await startServices(deps, closers, options);
     closers.push(watch.start((err) => app.log.warn({ err }, 'the services could not be checked')));
     closers.push(logWhenReady(cluster, app.log, options.onReady).stop);
     await keepServedHost(config).catch((err) => {
@@ -176,8 +176,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
 
 function compose(
   options: NodeOptions,
-  base: Pick<Parts, 'app' | 'cluster' | 'settings' | 'mailboxes' | 'watch' | 'addresses'>,
-): Parts {
+  base: Pick<Deps, 'app' | 'cluster' | 'settings' | 'mailboxes' | 'watch' | 'addresses'>,
+): Deps {
   const { app, cluster, settings, addresses } = base;
   const { config } = settings;
   const metrics = new Metrics();
@@ -257,13 +257,13 @@ function compose(
   return { ...base, metrics, view, commands, pushSecret, tickets, ...forClients };
 }
 
-function relaysOf({ settings, addresses }: Pick<Parts, 'settings' | 'addresses'>) {
+function relaysOf({ settings, addresses }: Pick<Deps, 'settings' | 'addresses'>) {
   const access = settings.relays();
   return { ...access, urls: addresses.addTo(access.urls) };
 }
 
 function composeApps(
-  { app, settings, addresses }: Pick<Parts, 'app' | 'settings' | 'addresses'>,
+  { app, settings, addresses }: Pick<Deps, 'app' | 'settings' | 'addresses'>,
   ports: Pick<AppPorts, 'commands' | 'rooms' | 'limits' | 'counters'>,
 ): AppGateway {
   return new AppGateway({
@@ -289,20 +289,20 @@ async function settingsForHello(view: DirectoryView, { publicOrigin, hidesPaperO
 }
 
 async function startServices(
-  parts: Parts,
+  deps: Deps,
   closers: Closer[],
   { env, keepsLevel }: NodeOptions,
 ): Promise<RunningNode> {
-  const { settings, app, cluster, metrics, signaling, gateway } = parts;
+  const { settings, app, cluster, metrics, signaling, gateway } = deps;
   const { config } = settings;
   signaling.start();
   closers.push(async () => signaling.stop());
-  const background = startBackgroundWork(cluster, parts.clock.nowMs, app.log);
+  const background = startBackgroundWork(cluster, deps.clock.nowMs, app.log);
   closers.push(() => background.stop());
-  const askPeers = () => parts.administration.peers();
+  const askPeers = () => deps.administration.peers();
   const setting = () => settings.config.backup.publicKey;
   const key = new ClusterBackupKey({ dataDir: config.dataDir, setting, askPeers });
-  const backup = (isEncrypted: boolean) => parts.pushSecret.backup(isEncrypted);
+  const backup = (isEncrypted: boolean) => deps.pushSecret.backup(isEncrypted);
   const backups = startBackups(settings, { cluster, backup, key, log: app.log });
   closers.push(backups.stop);
   const upgrade = new Upgrade({ cluster, backups, log: app.log });
@@ -322,30 +322,30 @@ async function startServices(
     sockets: () => gateway.counts(),
     presence: () => signaling.presenceCounts(),
     stun: async () => stun?.metrics() ?? askStunCounters(env),
-    services: () => parts.watch.services,
-    grace: () => graceStatus(cluster, parts.clock.nowMs()),
-    lostChains: () => parts.lost.status()?.chains ?? 0,
+    services: () => deps.watch.services,
+    grace: () => graceStatus(cluster, deps.clock.nowMs()),
+    lostChains: () => deps.lost.status()?.chains ?? 0,
     backup: backups.state,
   });
   const listener = await startMetrics(config, metrics);
   if (listener !== undefined) closers.push(() => listener.close());
-  await listenHttp(parts, health);
+  await listenHttp(deps, health);
   gateway.start();
-  const stopApps = parts.apps.start(cluster);
+  const stopApps = deps.apps.start(cluster);
   closers.push(async () => {
     gateway.drain();
     stopApps();
     await app.close();
   });
   const status = async (): Promise<NodeStatus> => ({
-    ...(await nodeStatus(parts, backups, key)),
+    ...(await nodeStatus(deps, backups, key)),
     ...(stun === undefined ? {} : { stun: stunStatus(stun, stunSinceMs) }),
   });
   const peers = async () => (await Promise.all([askPeers(), key.learn()]))[0];
-  const control = await startControl({ ...parts, log: app.log, status, peers, upgrade });
+  const control = await startControl({ ...deps, log: app.log, status, peers, upgrade });
   closers.push(() => control.close());
-  parts.administration.start(control);
-  if (config.alertWebhook) closers.push(parts.administration.startAlerts(config));
+  deps.administration.start(control);
+  if (config.alertWebhook) closers.push(deps.administration.startAlerts(config));
   let stopped: Promise<void> | undefined;
   return {
     httpPort: (app.server.address() as AddressInfo).port,
@@ -360,13 +360,13 @@ async function startServices(
 }
 
 async function nodeStatus(
-  parts: Parts,
+  deps: Deps,
   backups: RunningBackups,
   key: ClusterBackupKey,
 ): Promise<NodeStatus> {
-  const { cluster, view, gateway, settings, watch } = parts;
-  const grace = await graceStatus(cluster, parts.clock.nowMs());
-  const lost = parts.lost.status();
+  const { cluster, view, gateway, settings, watch } = deps;
+  const grace = await graceStatus(cluster, deps.clock.nowMs());
+  const lost = deps.lost.status();
   const [unclaimed, ready] = [await view.unclaimed(), await cluster.ready()];
   const status = await cluster.status();
   const [backup, backupKey] = [backups.state(status), key.current];
@@ -386,8 +386,8 @@ async function nodeStatus(
   };
 }
 
-async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
-  const { settings, app, cluster, metrics, gateway, limits } = parts;
+async function listenHttp(deps: Deps, health: HealthOptions): Promise<void> {
+  const { settings, app, cluster, metrics, gateway, limits } = deps;
   const { config } = settings;
   await app.register(healthRoutes, health);
   await app.register(openapiRoute);
@@ -397,27 +397,27 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
   });
   await websocketRoute(app, {
     gateway,
-    apps: parts.apps,
+    apps: deps.apps,
     limits,
     origins: pageOrigins(config),
-    addressOf: (request) => parts.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.visitorOf(request),
     refused: (code) => metrics.refused(code),
   });
   await app.register(notifyRoute, {
-    ...parts,
+    ...deps,
     config,
-    addressOf: (request) => parts.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.visitorOf(request),
     counted: (outcome) => metrics.pushed(outcome),
   });
-  parts.tickets.addRoutes(app);
-  await app.register(endedRoute, { commands: parts.commands, secret: config.forming.secret });
-  await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
-  addPrivacyRoute(app, parts.view);
+  deps.tickets.addRoutes(app);
+  await app.register(endedRoute, { commands: deps.commands, secret: config.forming.secret });
+  await app.register(deps.mailboxes.routes, { secret: config.forming.secret });
+  addPrivacyRoute(app, deps.view);
   addAppOriginRoute(app, () => settings.config.appOrigins ?? []);
   await app.register(installersRoutes, {
     place: config.installers,
     limits,
-    addressOf: (request) => parts.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.visitorOf(request),
   });
   await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });

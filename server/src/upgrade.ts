@@ -10,7 +10,7 @@ const BACKUP_WAIT_MS = 30_000;
 /** A node without a backup folder leaves this much time to the nodes that have one. */
 const OTHERS_WAIT_MS = 3 * CHECK_MS;
 
-export interface UpgradeParts {
+export interface UpgradeDeps {
   readonly cluster: Pick<Cluster, 'status' | 'raiseLevel'>;
   readonly backups: Pick<RunningBackups, 'writeBeforeRise'>;
   readonly log: { warn(fields: object, message: string): void };
@@ -18,19 +18,19 @@ export interface UpgradeParts {
 }
 
 export class Upgrade {
-  readonly #parts: UpgradeParts;
+  readonly #deps: UpgradeDeps;
   #timer: NodeJS.Timeout | undefined;
   #backup: Promise<unknown> | undefined;
   #isStopped = false;
 
-  constructor(parts: UpgradeParts) {
-    this.#parts = parts;
+  constructor(deps: UpgradeDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
     this.#check().catch((err) => {
       if (this.#isStopped) return;
-      this.#parts.log.warn({ err }, 'the level could not be raised; this is tried again');
+      this.#deps.log.warn({ err }, 'the level could not be raised; this is tried again');
       this.#checkLater();
     });
   }
@@ -42,7 +42,7 @@ export class Upgrade {
 
   /** Rejects as `Cluster.raiseLevel` does. */
   async finish(): Promise<void> {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     const { level, peers } = await cluster.status();
     if (isDue(level.risesAtMs)) {
       this.#backup ??= this.#backUp(peers.length > 0);
@@ -52,7 +52,7 @@ export class Upgrade {
   }
 
   async #check(): Promise<void> {
-    const { level } = await this.#parts.cluster.status();
+    const { level } = await this.#deps.cluster.status();
     if (level.cluster >= level.newest) return;
     if (isDue(level.risesAtMs)) await this.finish();
     // A backup from before the pause would lack the changes made during it.
@@ -65,7 +65,7 @@ export class Upgrade {
   }
 
   async #backUp(hasPeers: boolean): Promise<void> {
-    const { backups, backupWaitMs = BACKUP_WAIT_MS } = this.#parts;
+    const { backups, backupWaitMs = BACKUP_WAIT_MS } = this.#deps;
     const wait = (ms: number) => sleep(ms, undefined, { ref: false });
     const writing = backups.writeBeforeRise();
     if (writing !== undefined) await Promise.race([writing, wait(backupWaitMs)]);

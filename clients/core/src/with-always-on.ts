@@ -3,7 +3,7 @@
 import { logOf } from './base/log.ts';
 import type { Platform } from './base/ports.ts';
 import { Engine } from './engine/engine.ts';
-import type { DevicePart } from './engine/feature.ts';
+import type { DevicePlugin } from './engine/feature.ts';
 import { first } from './engine/feature.ts';
 import type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
 import { failed } from './features/always-on/api.ts';
@@ -63,7 +63,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   const log = logOf(engine.platform, 'always-on');
   const inBackground = (work: Promise<unknown>) =>
     log.spawn(work, 'Upkeep has failed, and is tried again at the next check.');
-  const offering: DevicePart = {
+  const offering: DevicePlugin = {
     onOnline: () => inBackground(offer.offer()),
     onServerFrame: (frame) => inBackground(offer.onPush(frame)),
   };

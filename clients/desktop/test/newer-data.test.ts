@@ -163,7 +163,7 @@ const viewOf = ({ folder }: TestDevice) =>
 
 t.test('a folder with a newer batch goes on, but is not up to date', async (t) => {
   const { a, b } = await pair(t, { one: '1' });
-  const [topic, { ledger }] = [a.topic as FolderTopic, a.folder.parts];
+  const [topic, { ledger }] = [a.topic as FolderTopic, a.folder.context];
   const laterKind = ['pipe', [[1, 1]], 5, 0, new Uint8Array(0), 0];
   ledger.addBatch(await topic.sign(a.folder, encodeCbor([laterKind])), [
     { ...FOLDER, path: 'pipe', vector: [[1, 1]] },

@@ -50,7 +50,7 @@ t.test('[FOLD-16] a file comes back that was overwritten, renamed and deleted', 
   await after(() => rmSync(a.at('final')));
   for (const path of ['final', 'plan']) await restore(a, { path });
   await holds(a, { plan: 'second', final: 'second', stays: '' });
-  const { bin, stop } = a.folder.parts;
+  const { bin, stop } = a.folder.context;
   const oldest = (await a.folder.inTurn(() => bin.list('plan', stop))).at(-1);
   await restore(a, { path: 'plan', version: oldest?.version ?? 0 });
   t.ok(a.tree()?.['plan'] === first);
@@ -107,7 +107,7 @@ t.test('[FOLD-16] spare copies stay within the limit, and recent work comes firs
 
 t.test('[FOLD-16] a damaged spare copy is no version, and a needless one goes', async (t) => {
   const { network, a, b } = await pair(t, { plan: 'first', theirs: 'to be replaced' });
-  const { data } = a.folder.parts.ledger.held('plan') ?? {};
+  const { data } = a.folder.context.ledger.held('plan') ?? {};
   a.write(`.rockpool/spare/${data}`, '\0'.repeat(5));
   a.write('plan', 'second');
   b.write('theirs', 'replaced');
@@ -119,7 +119,7 @@ t.test('[FOLD-16] a damaged spare copy is no version, and a needless one goes', 
 t.test('[FOLD-16] on a full disk, spare copies make room for a file', async (t) => {
   const { network, a, b } = await pair(t, { own: 'o'.repeat(40_000) });
   t.strictSame(sparesOf(a), [40_000]);
-  a.folder.parts.tree.freeBytes = () => FREE_BYTES_MIN + 45_000 - (sparesOf(a)[0] ?? 0);
+  a.folder.context.tree.freeBytes = () => FREE_BYTES_MIN + 45_000 - (sparesOf(a)[0] ?? 0);
   b.write('new', 'n'.repeat(30_000));
   t.strictSame(Object.keys(await network.agree()), ['new', 'own']);
 });

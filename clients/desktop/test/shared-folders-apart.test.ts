@@ -175,7 +175,7 @@ t.test('changes are a trouble only while neither mailbox nor computer has them',
   a.write('two', '2');
   await pool.until(
     'it is read',
-    () => a.folder.parts.ledger.counts.files === 2 && !a.folder.isBusy,
+    () => a.folder.context.ledger.counts.files === 2 && !a.folder.isBusy,
   );
   t.strictSame(await troublesAfterDays(), ['noSecondCopy']);
   pool.mailbox.state = 'up';

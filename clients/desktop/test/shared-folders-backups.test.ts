@@ -146,9 +146,9 @@ t.test('so do those that were ignored, and those of a new device', async (t) => 
   const c = await network.add();
   for (const [path, text] of Object.entries(BEFORE)) c.write(path, text);
   b.write('.rockpool/ignore', 'edited\ndeleted\n');
-  await until('they are ignored', () => !b.folder.parts.ledger.held('deleted'));
+  await until('they are ignored', () => !b.folder.context.ledger.held('deleted'));
   goOn(a);
-  const { index } = b.folder.parts.ledger;
+  const { index } = b.folder.context.ledger;
   await until('b knows', () => index.target('deleted')?.kind === 'deleted');
   rmSync(b.at('.rockpool/ignore'));
   await c.join({ isRecovering: true });

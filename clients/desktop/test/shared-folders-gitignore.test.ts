@@ -34,7 +34,7 @@ function write(device: TestDevice, files: Files): void {
 
 async function rest(...devices: readonly TestDevice[]): Promise<void> {
   for (const { folder } of devices) await folder.scanNow();
-  const newest = ({ folder }: TestDevice) => folder.parts.ledger.index.size;
+  const newest = ({ folder }: TestDevice) => folder.context.ledger.index.size;
   await until(
     () => devices.map((it) => it.state).join(),
     () => devices.every((it) => it.state === 'upToDate') && new Set(devices.map(newest)).size === 1,
@@ -42,7 +42,7 @@ async function rest(...devices: readonly TestDevice[]): Promise<void> {
 }
 
 function shared({ folder }: TestDevice): readonly string[] {
-  const { index } = folder.parts.ledger;
+  const { index } = folder.context.ledger;
   return [...index.paths()].filter((it) => index.target(it)?.kind === 'file').sort();
 }
 
@@ -103,7 +103,7 @@ t.test('[FOLD-29] a file that becomes ignored stays everywhere, and nobody lacks
   const { a, b, connect } = await project(t, { '.gitignore': 'x\n', 'dist/app': 'one' });
   await connect();
   a.write('.gitignore', 'x\ndist\n');
-  await until('b ignores it', () => !b.folder.parts.ledger.held('dist/app'));
+  await until('b ignores it', () => !b.folder.context.ledger.held('dist/app'));
   rmSync(a.at('dist'), { recursive: true });
   await rest(a, b);
   t.equal(b.tree()?.['dist/app'], 'one');
@@ -135,7 +135,7 @@ for (const [how, loosen] of Object.entries(LOOSENINGS)) {
     t.strictSame(keys(), []);
     t.strictSame(loosenedOf(a.folder).loosened?.withheld.first, ['in/a.key', 'in/later.key']);
     t.match(folderWarnings(a.folders, a.folder), [/has loosened/]);
-    await a.folder.inTurn(async () => a.folder.parts.gitignores?.confirm());
+    await a.folder.inTurn(async () => a.folder.context.gitignores?.confirm());
     await until('both are shared', () => keys().length === 2);
     t.notOk(isLoosened(a));
   });

@@ -119,7 +119,7 @@ t.test('[FOLD-21] a phone makes a subfolder, replaces a file, and adds none twic
   a.remove('Members.csv');
   await pool.until(
     'a knows',
-    () => a.folder.parts.ledger.index.target('Members.csv')?.kind === 'deleted',
+    () => a.folder.context.ledger.index.target('Members.csv')?.kind === 'deleted',
   );
   await pool.only(phone);
   t.equal(await phone.add('Members.csv', 'Ada, Ben', 'refuse'), 'isThere');
@@ -188,7 +188,7 @@ t.test('[FOLD-21] with computers off, a phone undoes as much as the mailbox has'
   await pool.only(a);
   await pool.until(
     'it has taken all',
-    () => a.folder.parts.ledger.index.target('Trips/film')?.kind === 'deleted',
+    () => a.folder.context.ledger.index.target('Trips/film')?.kind === 'deleted',
   );
   await a.holds({ Trips: '/', 'Trips/plan': 'plan' });
 });
@@ -298,7 +298,10 @@ t.test("a computer that does not fetch a phone's file does not confirm it", asyn
   await pool.only(b, phone);
   await phone.add('photo', 'photo');
   await phone.act((it, ...folder) => it.renameInFolder(...folder, 'photo', 'picture'));
-  await pool.until('b knows it', () => b.folder.parts.ledger.index.target('picture') !== undefined);
+  await pool.until(
+    'b knows it',
+    () => b.folder.context.ledger.index.target('picture') !== undefined,
+  );
   await pool.pass(10_000);
   t.equal(phone.shown?.waiting, 1);
   await pool.only(a, phone);
@@ -328,7 +331,7 @@ t.test('only a computer that writes ends the wait of a parcel', async (t) => {
   await phone.add('photo', 'photo');
   await reader.holds({ photo: 'photo' });
   const { parcels } = reader.folders.mailOf(reader.client.pool.id) ?? {};
-  const copies = [...reader.folder.parts.ledger.owed.copies(), reader.folder.settings.writer];
+  const copies = [...reader.folder.context.ledger.owed.copies(), reader.folder.settings.writer];
   for (const parcel of parcels?.all() ?? []) {
     for (const copy of copies)
       await pool.during(parcels?.confirm(parcel, copy, { files: 0, bytes: 0, misses: 0 }));
@@ -441,7 +444,7 @@ t.test('[FOLD-22] a phone lists and reads while all computers are off', async (t
   b.remove('scan');
   await pool.until(
     'b has deleted it',
-    () => b.folder.parts.ledger.index.target('scan')?.kind !== 'file',
+    () => b.folder.context.ledger.index.target('scan')?.kind !== 'file',
   );
   await b.leavesForGuests();
   await pool.only(phone);

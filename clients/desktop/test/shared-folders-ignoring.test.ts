@@ -17,7 +17,7 @@ t.test('ignored files are neither sent nor fetched nor deleted', async (t) => {
   await holds(b, { 'b.log': 'b', 'keep.log': 'keep.log', stays: '', 'was.log': 'shared' });
   await until(
     'a has the name',
-    () => a.state === 'upToDate' && !!a.folder.parts.ledger.index.target('b.log'),
+    () => a.state === 'upToDate' && !!a.folder.context.ledger.index.target('b.log'),
   );
   t.notOk(existsSync(a.at('b.log')));
   rmSync(a.at('.rockpool/ignore'));
@@ -52,12 +52,12 @@ t.test('rules that vanish with the marker come back with it, also after a restar
   a.write('two', 'two');
   await holds(b, { one: 'one', two: 'two' });
   t.equal(readFileSync(a.at('.rockpool/ignore'), 'utf8'), 'secret\n');
-  t.equal(a.folder.parts.ledger.index.target('secret'), undefined);
+  t.equal(a.folder.context.ledger.index.target('secret'), undefined);
 });
 
 t.test('a rule that is added while its file is read holds for that file', async (t) => {
   const { a, b } = await pair(t, {});
-  const { tree, ledger } = a.folder.parts;
+  const { tree, ledger } = a.folder.context;
   const open = tree.open.bind(tree);
   tree.open = (path, stamp) => {
     if (path === 'secret') a.write('.rockpool/ignore', 'secret\n');
@@ -103,14 +103,17 @@ t.test('rules work as editors save them, or pause the folder', async (t) => {
   a.write('.rockpool/ignore', `${rules}!desktop.ini`);
   for (const path of ['desktop.ini', '.DS_Store']) a.write(path, '');
   await holds(b, { other: '' });
-  await until('a rule brings litter in', () => !!b.folder.parts.ledger.index.target('desktop.ini'));
-  t.equal(b.folder.parts.ledger.index.target('.DS_Store'), undefined);
+  await until(
+    'a rule brings litter in',
+    () => !!b.folder.context.ledger.index.target('desktop.ini'),
+  );
+  t.equal(b.folder.context.ledger.index.target('.DS_Store'), undefined);
 });
 
 t.test("Word's temporary files stay where they are, also those that were shared", async (t) => {
   const { network, a, b } = await pair(t, { plan: 'first' });
   // So did 0.4.0, to which these are ordinary files.
-  for (const it of [a, b]) it.folder.parts.tree.ignoresLitter = false;
+  for (const it of [a, b]) it.folder.context.tree.ignoresLitter = false;
   a.write('~WRL0001.tmp', 'shared');
   const before = { plan: 'first', '~WRL0001.tmp': 'shared' };
   await holds(b, before);
@@ -119,7 +122,7 @@ t.test("Word's temporary files stay where they are, also those that were shared"
   a.write('~WRD0002.TMP', 'private');
   b.write('~WRL0003.tmp', 'by b');
   a.write('notes.tmp', 'notes');
-  const { index } = a.folder.parts.ledger;
+  const { index } = a.folder.context.ledger;
   await until('a rests', () => a.state === 'upToDate' && !!index.target('~WRL0003.tmp'));
   await holds(b, { ...before, '~WRL0003.tmp': 'by b', 'notes.tmp': 'notes' });
   t.strictSame(a.tree(), { ...before, '~WRD0002.TMP': 'private', 'notes.tmp': 'notes' });

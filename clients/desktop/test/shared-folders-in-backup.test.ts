@@ -97,7 +97,7 @@ t.test('[FOLD-24] a replacement joins with a rescue copy', async (t) => {
   await saves(a);
   a.write('edited', 'new');
   a.remove('deleted');
-  await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 2);
+  await pool.until('the deletion is told', () => a.folder.context.ledger.counts.files === 2);
   await saves(a);
 
   await pool.only(b);
@@ -160,7 +160,7 @@ t.test(
 
     await pool.only(a);
     a.remove('first');
-    await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 2);
+    await pool.until('the deletion is told', () => a.folder.context.ledger.counts.files === 2);
     await saves(a);
     await wait(4);
     await pool.only(a);
@@ -186,7 +186,7 @@ t.test('[FOLD-25] old versions stay for 30 days, and small parcels are merged', 
   await saves(a);
   const first = bytes();
   renameSync(join(a.root, 'kept'), join(a.root, 'renamed'));
-  await pool.until('it is renamed', () => !a.folder.parts.ledger.held('kept'));
+  await pool.until('it is renamed', () => !a.folder.context.ledger.held('kept'));
   await saves(a);
   t.ok(bytes() < first + 5_000, 'a rename uploads no content');
   for (let edit = 0; edit < 40; edit++) {
@@ -307,7 +307,7 @@ t.test(
     a.write('film', film);
     await saves(a);
     a.remove('film');
-    await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 1);
+    await pool.until('the deletion is told', () => a.folder.context.ledger.counts.files === 1);
     a.write('large', randomBytes(2_000_000));
     await saves(a);
     await wait(4);
@@ -315,7 +315,7 @@ t.test(
     await pool.until('the old film has gone', () => bytes() < 100_000);
     a.remove('large');
     a.write('notes', 'spoiled');
-    await pool.until('the deletion is told', () => a.folder.parts.ledger.counts.files === 1);
+    await pool.until('the deletion is told', () => a.folder.context.ledger.counts.files === 1);
     await saves(a);
 
     await pool.only(b);

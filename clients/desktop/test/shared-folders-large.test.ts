@@ -51,7 +51,7 @@ t.test('changes pass a huge file that is being read, in both directions', async 
   t.equal(a.state, 'working');
 
   writeZeros(a, 'large', LARGE_FILE_BYTES);
-  await until('it is read first', () => a.folder.parts.ledger.held('large') !== undefined);
+  await until('it is read first', () => a.folder.context.ledger.held('large') !== undefined);
   rmSync(a.at('huge'));
   await arrival(b, 'large');
   const { ino } = statSync(b.at('large'));
@@ -85,7 +85,7 @@ t.test('empty files count against the limit of the bin', async (t) => {
   const { network, a, b } = await pair(t, { 1: '', 2: '', 3: '', stays: '' });
   for (const path of ['1', '2', '3']) rmSync(a.at(path));
   await network.agree();
-  const { bin, stop } = b.folder.parts;
+  const { bin, stop } = b.folder.context;
   await bin.prune(10_000, 0, stop);
   t.equal((await bin.list('', stop)).length, 2);
 });

@@ -64,7 +64,7 @@ for (const other of ['link', 'file']) {
     const work = Array.from({ length: 6 }, (_, at) => `work/${at}`);
     const files = { ...FILES, ...Object.fromEntries(work.map((it) => [it, it])) };
     const { network, a } = await pair(t, files);
-    const { timing } = a.folder.parts;
+    const { timing } = a.folder.context;
     const { deletionQuietMs } = timing;
     timing.deletionQuietMs = 60_000;
     for (const path of work) a.write(path, `edited ${path}`);
@@ -108,7 +108,7 @@ t.test('[FOLD-15] a busy file pushes only its own versions out of the bin', asyn
     if (count < 2) a.write('draft', `draft ${count}`);
     await network.agree();
   }
-  const { bin, stop } = b.folder.parts;
+  const { bin, stop } = b.folder.context;
   const prune = (limit: number) => b.folder.inTurn(() => bin.prune(limit, 0, stop));
   t.strictSame(await prune(100_000), ['surplus', 'surplus', 'surplus']);
   t.strictSame(await binOf(b), ['draft', 'draft', 'mailbox', 'mailbox', 'thesis']);
@@ -125,9 +125,9 @@ t.test('[FOLD-15] a wrong clock empties no bin, and a right one ends the 30 days
     await b.folder.scanNow();
     t.strictSame(await binOf(b), ['thesis']);
   }
-  b.folder.parts.clock.isRight = () => true;
+  b.folder.context.clock.isRight = () => true;
   await b.folder.scanNow();
-  t.strictSame([await binOf(b), await b.folder.parts.ledger.batches.replaced()], [[], new Map()]);
+  t.strictSame([await binOf(b), await b.folder.context.ledger.batches.replaced()], [[], new Map()]);
 });
 
 t.test(
@@ -162,7 +162,7 @@ t.test('on a full disk, the bin makes room for a file', async (t) => {
   const { network, a, b } = await pair(t, { old: 'o'.repeat(40_000), stays: '' });
   rmSync(a.at('old'));
   await network.agree();
-  const { tree, bin } = b.folder.parts;
+  const { tree, bin } = b.folder.context;
   tree.freeBytes = () => FREE_BYTES_MIN + 45_000 - bin.bytes;
   a.write('new', 'n'.repeat(30_000));
   t.strictSame(Object.keys(await network.agree()), ['new', 'stays']);
@@ -212,8 +212,8 @@ t.test('what a program writes to a file that was replaced becomes a conflict cop
 
 t.test('a log that never stops growing arrives', async (t) => {
   const { a, b } = await pair(t, {});
-  a.folder.parts.timing.settleMs = 5_000;
-  t.teardown(() => void Object.assign(a.folder.parts.timing, { settleMs: 12 }));
+  a.folder.context.timing.settleMs = 5_000;
+  t.teardown(() => void Object.assign(a.folder.context.timing, { settleMs: 12 }));
   a.write('log', randomBytes(600_000));
   await turnUntil(async () => {
     appendFileSync(a.at('log'), 'a line\n');

@@ -28,7 +28,7 @@ const signed = (device: TestDevice, changes: readonly FolderChange[]) =>
 
 /** Has the device offer changes that it did not find on its disk. */
 async function offer(device: TestDevice, changes: readonly FolderChange[]): Promise<void> {
-  const { ledger } = device.folder.parts;
+  const { ledger } = device.folder.context;
   ledger.addBatch(await signed(device, changes), changes);
   ledger.touched.clear();
   await ledger.save(async () => {});
@@ -58,7 +58,7 @@ t.test(
       {
         ...DELETED,
         path: 'two',
-        vector: a.folder.parts.ledger.held('two')?.vector.map(([it]) => [it, 9] as const) ?? [],
+        vector: a.folder.context.ledger.held('two')?.vector.map(([it]) => [it, 9] as const) ?? [],
       },
     ];
     const accepts = async (sender: TestDevice, batch: Uint8Array) =>

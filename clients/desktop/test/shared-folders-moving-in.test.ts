@@ -42,7 +42,7 @@ t.test('what other tools keep for themselves is not shared', async (t) => {
   const { a, b } = await joined(t, files, {});
   await until('both rest', () => a.state === 'upToDate' && b.state === 'upToDate');
   await holds(b, { in: '/', ...own });
-  t.equal(a.folder.parts.ledger.counts.files, 3);
+  t.equal(a.folder.context.ledger.counts.files, 3);
 });
 
 for (const [age, time] of Object.entries({ older: 0.9e9, 'as old': 1e9, newer: 1.1e9 })) {

@@ -38,7 +38,7 @@ for (const [name, hinder] of Object.entries(HINDRANCES)) {
     // A paused device cannot tell what it lacks, and nobody guesses it.
     const lacks = name === 'a pause' ? undefined : { files: 1, bytes: 5 };
     const isTold = () =>
-      a.folder.parts.ledger.held('new') && isDeepStrictEqual(othersOf(a)[0]?.lacks, lacks);
+      a.folder.context.ledger.held('new') && isDeepStrictEqual(othersOf(a)[0]?.lacks, lacks);
     await until('a knows', () => isTold() === true && a.state === 'waiting');
     t.match(othersOf(a), [{ name: 'device 2', isConnected: true, inStepMs: Number }]);
     t.notOk(isCopied(a));
@@ -67,7 +67,7 @@ t.test('[FOLD-13] nobody lacks a lost file whose name a directory has taken', as
   rmSync(a.at('name'), { recursive: true });
   a.write('name', 'lost');
   b.write('name/new', '1');
-  await until('a knows', () => a.folder.parts.ledger.held('name')?.kind === 'file');
+  await until('a knows', () => a.folder.context.ledger.held('name')?.kind === 'file');
   await a.folders.leave(a.folder);
   rmSync(a.at('name'));
   await a.join({ isRecovering: true });
@@ -90,7 +90,7 @@ t.test(
     a.write('plan', '1');
     await until('b asks for the batch', () => has('get'));
     a.write('plan', '22');
-    await until('a has replaced it', () => a.folder.parts.ledger.held('plan')?.size === 2);
+    await until('a has replaced it', () => a.folder.context.ledger.held('plan')?.size === 2);
     for (const { pass } of held.splice(0)) pass();
     await until('b lists again', () => has('list') && !b.folder.isBusy);
     t.equal(b.state, 'working');
@@ -106,7 +106,7 @@ t.test('[FOLD-4] a new file does not replace the freed one whose name it takes',
   network.cut(a, b);
   for (const text of ['new', 'edited']) {
     a.write('plan', text);
-    await until('a knows', () => a.folder.parts.ledger.held('plan')?.size === text.length);
+    await until('a knows', () => a.folder.context.ledger.held('plan')?.size === text.length);
   }
   await want(taskOf(a), '');
   network.connect(a, b);
@@ -120,7 +120,7 @@ t.test('[FOLD-13] a lost file is lacked once, and only while the folder has it',
   rmSync(a.at('deleted'));
   a.write('edited', 'new');
   const isTold = () => a.state === 'waiting' && a.folders.followings(a.folder)[0]?.progress;
-  await until('b has answered', () => a.folder.parts.ledger.counts.bytes === 4 && !!isTold());
+  await until('b has answered', () => a.folder.context.ledger.counts.bytes === 4 && !!isTold());
   t.equal(othersOf(a)[0]?.lacks?.files, 2);
 });
 
@@ -133,7 +133,7 @@ t.test('the report of a device that is away holds until a file changes here', as
   t.match(othersOf(a), [{ isConnected: false, lacks: { files: 0 }, inStepMs: Number }]);
   t.notOk(isCopied(a), 'nobody knows whether it still has its disk');
   a.write('new', '123');
-  await until('a has read it', () => a.folder.parts.ledger.held('new') !== undefined);
+  await until('a has read it', () => a.folder.context.ledger.held('new') !== undefined);
   t.strictSame(
     othersOf(a).map(({ lacks }) => lacks),
     [undefined],
@@ -210,7 +210,7 @@ async function afterLostDevice(test: Parameters<typeof pair>[0]) {
   const { network, a, b } = await pair(test, { report: 'former' });
   await b.limits?.change({ up: 1 });
   for (const path of ['report', 'ghost']) b.write(path, randomBytes(100_000));
-  await until('a knows', () => a.folder.parts.ledger.lacked.files === 2);
+  await until('a knows', () => a.folder.context.ledger.lacked.files === 2);
   await b.stop();
   const c = await network.add();
   await c.join();

@@ -95,7 +95,7 @@ t.test('[FOLD-14] a file is not given up because the backup cannot be reached', 
   await b.ask({ action: 'get', folder: 'Club' });
   await pool.until('it misses the file', () => b.folder.puller.problems.has('plan'));
   await b.ask({ action: 'giveUp', folder: 'Club' });
-  t.equal(b.folder.parts.ledger.index.target('plan')?.kind, 'file');
+  t.equal(b.folder.context.ledger.index.target('plan')?.kind, 'file');
   await pool.only();
   pool.mailbox.backup.state = 'up';
   await pool.only(b);
@@ -303,7 +303,7 @@ async function savesAndDies(pool: FolderPool, computer: Member, path: string): P
   await pool.during(computer.folder.scanNow());
   await pool.until(
     'it has the change',
-    () => computer.folder.parts.ledger.held(path) !== undefined,
+    () => computer.folder.context.ledger.held(path) !== undefined,
   );
   await pool.until('it calls the change backed up', isAll);
   await computer.losePower();

@@ -67,7 +67,7 @@ t.test('[FOLD-14] what was given up becomes a conflict copy if its device return
   const [report, ghost] = ['r'.repeat(100_000), 'g'.repeat(100_000)];
   b.write('report', report);
   b.write('ghost', ghost);
-  await until('a knows', () => a.folder.parts.ledger.lacked.files === 2);
+  await until('a knows', () => a.folder.context.ledger.lacked.files === 2);
   await b.stop();
   t.equal(folderLines(await giveUp(taskOf(a), '')), 'Restored report\nRemoved ghost');
   await b.start();

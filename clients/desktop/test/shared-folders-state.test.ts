@@ -26,7 +26,7 @@ async function met(test: Parameters<typeof FolderPool.of>[0], { hasMailbox = tru
 }
 
 async function save(pool: FolderPool, member: Member, content: string | Uint8Array) {
-  const { ledger } = member.folder.parts;
+  const { ledger } = member.folder.context;
   const before = ledger.held('minutes')?.data;
   member.write('minutes', content);
   const isRead = () => ledger.held('minutes')?.data !== before && !member.folder.isBusy;

@@ -75,20 +75,24 @@ t.test('[FOLD-31] opening a folder and changing a file use only a few rows', asy
   const a = await networkFor(t).add();
   for (let file = 0; file < 1_500; file++) a.write(`flat/${file}`, '');
   await a.join();
-  const { settings, parts } = a.folder;
-  await until('it rests', () => parts.ledger.counts.files === 1_500 && !a.folder.isBusy);
+  const { settings, context } = a.folder;
+  await until('it rests', () => context.ledger.counts.files === 1_500 && !a.folder.isBusy);
   const all = [...a.store.rows.values()].reduce((sum, row) => sum + row.length, 0);
   t.ok(all > 600_000, `${all} bytes are stored`);
 
   const opening = meter(a);
-  const second = await Folder.open(settings, { store: a.store, tree: parts.tree, timing: TIMING });
+  const second = await Folder.open(settings, {
+    store: a.store,
+    tree: context.tree,
+    timing: TIMING,
+  });
   t.match(countsOf(second), { files: 1_500, neededFiles: 0 });
   await second.close();
   t.ok(opening.read < 5_000, `opening reads ${opening.read} bytes`);
 
   const changing = meter(a);
   a.write('flat/700', 'new');
-  await until('it is stored', () => parts.ledger.counts.bytes === 3 && !a.folder.isBusy);
+  await until('it is stored', () => context.ledger.counts.bytes === 3 && !a.folder.isBusy);
   t.ok(changing.read > 8_000, 'no page was in memory at rest');
   t.ok(changing.read < 40_000, `a change reads ${changing.read} bytes`);
   t.ok(changing.written < 20_000, `a change writes ${changing.written} bytes`);
@@ -98,10 +102,10 @@ t.test('[FOLD-31] the rows of version 1 become maps in one write', async (t) => 
   const files = { one: '1', in: '/', 'in/two': '2', 'in/twin': '2' };
   const { network, a, b } = await pair(t, { one: '1', 'in/two': '2', 'in/twin': '2' });
   const prefix = `shared-folder/${b.folder.settings.id}/`;
-  const summaryOf = ({ folder: { parts } }: TestDevice) => {
-    const { index, counts, batches } = parts.ledger;
+  const summaryOf = ({ folder: { context } }: TestDevice) => {
+    const { index, counts, batches } = context.ledger;
     const versions = Array.from(index.paths(), (path) => index.versions(path));
-    return { held: [...parts.ledger.allHeld()], versions, counts, ids: batches.ids().toSorted() };
+    return { held: [...context.ledger.allHeld()], versions, counts, ids: batches.ids().toSorted() };
   };
   const before = summaryOf(b);
   await b.stop();
@@ -140,14 +144,14 @@ t.test('[FOLD-31] a folder that lacks a page stops, and stores nothing more', as
   const a = await networkFor(t).add();
   for (let file = 0; file < 60; file++) a.write(`${file}`, '');
   await a.join();
-  await until('it rests', () => a.folder.parts.ledger.counts.files === 60 && !a.folder.isBusy);
+  await until('it rests', () => a.folder.context.ledger.counts.files === 60 && !a.folder.isBusy);
   const prefix = `shared-folder/${a.folder.settings.id}/`;
   await a.stop();
   await a.store.write([[`${prefix}i/held/1`, undefined]]);
   const before = await a.store.list(prefix);
   await a.start();
   await until('it stops', () => a.state === 'failed');
-  a.folder.parts.ledger.rows.put('any', Uint8Array.of(1));
-  await t.rejects(a.folder.parts.save(), { code: 'AGENT_STORE_DAMAGED' });
+  a.folder.context.ledger.rows.put('any', Uint8Array.of(1));
+  await t.rejects(a.folder.context.save(), { code: 'AGENT_STORE_DAMAGED' });
   t.same(await a.store.list(prefix), before);
 });

@@ -215,7 +215,7 @@ for (const keep of ['original', 'copy', 'both'] as const) {
     network.cut(a, b);
     for (const device of [a, b]) device.write('plan.v2.txt', device.root);
     await until('both have seen it', () =>
-      [a, b].every((it) => it.folder.parts.ledger.counts.bytes > 5),
+      [a, b].every((it) => it.folder.context.ledger.counts.bytes > 5),
     );
     network.connect(a, b);
     const tree = await network.agree();
@@ -278,7 +278,7 @@ t.test('a version that no connected device has is marked', async (t) => {
   t.strictSame(await marks(), [[false, false], [false]]);
   await a.limits?.change({ down: 1 });
   b.write('large', 'l'.repeat(600_000));
-  await until('a is held up', () => a.folder.parts.ledger.lacked.files > 0);
+  await until('a is held up', () => a.folder.context.ledger.lacked.files > 0);
   t.strictSame(await marks(), [[false, false], [false]], 'a limit keeps no list waiting');
   network.cut(a, b);
   t.strictSame(await marks(), [[false, true], [true]]);

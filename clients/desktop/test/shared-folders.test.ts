@@ -54,7 +54,7 @@ t.test(
     for (const device of [a, b]) device.write('same', 'new');
     rmSync(a.at('in'), { recursive: true });
     b.write('in/file', 'changed');
-    await until('a has told its deletion', () => !a.folder.parts.ledger.held('in'));
+    await until('a has told its deletion', () => !a.folder.context.ledger.held('in'));
     network.connect(a, b);
     const { in: _, 'in/file': file, same, ...plans } = await network.agree();
     t.strictSame([file, same, Object.values(plans).sort()], ['changed', 'new', ['by a', 'by b']]);
@@ -88,7 +88,7 @@ t.test(
     const { network, a, b } = await pair(t, { 'in/one': '11111', 'in/two': '22222', stays: '' });
     rmSync(a.at('in'), { recursive: true });
     t.strictSame(await network.agree(), { stays: '' });
-    await b.folder.inTurn(() => restore(b.folder.parts, 'in', undefined));
+    await b.folder.inTurn(() => restore(b.folder.context, 'in', undefined));
     t.strictSame(await network.agree(), {
       in: '/',
       'in/one': '11111',
@@ -97,7 +97,7 @@ t.test(
     });
     a.write('in/one', 'new');
     await network.agree();
-    const { bin, stop } = b.folder.parts;
+    const { bin, stop } = b.folder.context;
     await bin.prune(5_000, 60_000, stop);
     t.equal((await binOf(b)).length, 3, 'what has just come stays');
     await bin.prune(5_000, 0, stop);
@@ -173,10 +173,10 @@ t.test(
 t.test('[FOLD-9] a folder that is emptied during a long scan deletes nothing', async (t) => {
   const files = { one: '1', two: '2', three: '3' };
   const { a, b } = await pair(t, files);
-  const { record } = a.folder.parts;
-  a.folder.parts.record = async (findings) => {
+  const { record } = a.folder.context;
+  a.folder.context.record = async (findings) => {
     for (const name of findings.length > 0 ? ['two', 'three'] : []) rmSync(a.at(name));
-    await sleep(4 * a.folder.parts.timing.deletionQuietMs);
+    await sleep(4 * a.folder.context.timing.deletionQuietMs);
     await record(findings);
   };
   rmSync(a.at('one'));

@@ -18,7 +18,7 @@ import type { Quiescence } from './quiescence.ts';
 import type { SnapshotSender } from './snapshot-sender.ts';
 import type { Submissions } from './submissions.ts';
 
-export interface FrameReceiverParts {
+export interface FrameReceiverDeps {
   readonly self: string;
   readonly members: ReadonlyMap<number, GroupMember>;
   readonly submissions: Submissions;
@@ -41,10 +41,10 @@ export interface FrameReceiverParts {
 const HEARTBEATS: ReadonlySet<PeerMessage['kind']> = new Set(['heartbeat', 'heartbeatReply']);
 
 export class FrameReceiver {
-  readonly #parts: FrameReceiverParts;
+  readonly #deps: FrameReceiverDeps;
 
-  constructor(parts: FrameReceiverParts) {
-    this.#parts = parts;
+  constructor(deps: FrameReceiverDeps) {
+    this.#deps = deps;
   }
 
   /** Throws when an invariant of a core is broken. */
@@ -54,7 +54,7 @@ export class FrameReceiver {
 
   /** False for a payload that cannot be decoded. */
   #take(frame: PeerFrame): boolean {
-    const { members, submissions, snapshots } = this.#parts;
+    const { members, submissions, snapshots } = this.#deps;
     const { sender, payload } = frame;
     switch (frame.kind) {
       case FRAME_KIND.raft:
@@ -77,16 +77,16 @@ export class FrameReceiver {
         return answer !== undefined;
       }
       case FRAME_KIND.idleGroups:
-        return this.#parts.quiescence.received(sender, payload);
+        return this.#deps.quiescence.received(sender, payload);
       case FRAME_KIND.commandDelay:
-        return this.#parts.delay.received(sender, payload);
+        return this.#deps.delay.received(sender, payload);
       default:
         return true;
     }
   }
 
   #step({ payload, sender }: PeerFrame): boolean {
-    const { members, self, wake, drain } = this.#parts;
+    const { members, self, wake, drain } = this.#deps;
     const messages = decodeRaftBundle(payload, sender, self);
     for (const message of messages ?? []) {
       const { group, kind, term } = message;
@@ -101,7 +101,7 @@ export class FrameReceiver {
   }
 
   #propose({ payload, sender }: PeerFrame): boolean {
-    const { propose, reply } = this.#parts;
+    const { propose, reply } = this.#deps;
     const proposal = decodeProposal(payload);
     if (proposal === undefined) return false;
     const answer = propose(proposal, sender);
@@ -111,10 +111,6 @@ export class FrameReceiver {
 
   #unreadable({ sender: node, kind }: PeerFrame): void {
     const code = 'PEER_FRAME_REFUSED';
-    this.#parts.log.warn(
-      code,
-      { code, node, kind },
-      'a peer sent a payload that cannot be decoded',
-    );
+    this.#deps.log.warn(code, { code, node, kind }, 'a peer sent a payload that cannot be decoded');
   }
 }

@@ -38,7 +38,7 @@ const REFUSALS: Partial<Record<NodeOutcome, NodeErrorCode>> = {
   last: 'MEMBER_LAST',
 };
 
-export interface MembersParts {
+export interface MembersDeps {
   readonly identity: StoreIdentity;
   readonly meta: MetaState;
   readonly driver: Driver;
@@ -52,14 +52,14 @@ export interface MembersParts {
 }
 
 export class Members implements ClusterMembers {
-  readonly #parts: MembersParts;
+  readonly #deps: MembersDeps;
 
-  constructor(parts: MembersParts) {
-    this.#parts = parts;
+  constructor(deps: MembersDeps) {
+    this.#deps = deps;
   }
 
   view(): ClusterView {
-    const { identity, meta } = this.#parts;
+    const { identity, meta } = this.#deps;
     const { clusterId, realm } = identity;
     return { clusterId, realm, nodes: meta.nodes, slotTable: meta.slotTable };
   }
@@ -69,7 +69,7 @@ export class Members implements ClusterMembers {
   }
 
   invite(options: { address?: string } = {}): JoinInvite {
-    const { identity, meta, issueJoinSecret } = this.#parts;
+    const { identity, meta, issueJoinSecret } = this.#deps;
     const self = meta.node(identity.nodeId);
     if (self === undefined) throw new NodeError('MEMBER_HAS_LEFT', '');
     const address = options.address ?? self.peerAddress;
@@ -82,17 +82,17 @@ export class Members implements ClusterMembers {
   }
 
   renewKey(): Promise<void> {
-    return this.#parts.keys.renew();
+    return this.#deps.keys.renew();
   }
 
   async remove(nodeId: string, options: DepartureOptions = {}): Promise<void> {
-    this.#requireMajorityWithout(nodeId, this.#parts.meta.staying);
+    this.#requireMajorityWithout(nodeId, this.#deps.meta.staying);
     await this.#submit({ kind: 'beginDeparture', id: nodeId });
     if (options.until !== 'agreed') await this.#departure(nodeId, options.timeoutMs);
   }
 
   async replace(former: string, node: NewNode, options: DepartureOptions = {}): Promise<void> {
-    this.#requireMajorityWithout(former, [...this.#parts.meta.staying, node.id], node.id);
+    this.#requireMajorityWithout(former, [...this.#deps.meta.staying, node.id], node.id);
     await this.#submit({ kind: 'replace', node, former });
     if (options.until !== 'agreed') await this.#departure(former, options.timeoutMs);
   }
@@ -101,13 +101,13 @@ export class Members implements ClusterMembers {
    * Refuses a removal that the groups could never complete, or after which too few voters would be running.
    */
   #requireMajorityWithout(leaving: string, staying: readonly string[], expected?: string): void {
-    const { identity, groups, driver, transport } = this.#parts;
+    const { identity, groups, driver, transport } = this.#deps;
     if (leaving === identity.nodeId) throw new NodeError('MEMBER_ITSELF', '');
     const rest = [...new Set(staying)].filter((id) => id !== leaving);
     const isLive = (id: string) => {
       return id === identity.nodeId || id === expected || transport.isConnected(id);
     };
-    const target = this.#parts.meta.voterTarget;
+    const target = this.#deps.meta.voterTarget;
     const blocking = groups.flatMap((group) => {
       const configuration = driver.member(group)?.raft.status().configuration;
       if (configuration === undefined) return [];
@@ -115,13 +115,13 @@ export class Members implements ClusterMembers {
     });
     if (blocking.length === 0) return;
     const away = new Set(isLive(leaving) ? blocking : [...blocking, leaving]);
-    const names = [...away].map((id) => this.#parts.meta.node(id)?.name ?? id);
+    const names = [...away].map((id) => this.#deps.meta.node(id)?.name ?? id);
     throw new NodeError('MEMBER_NEEDED', `Not connected: ${names.sort().join(', ')}.`);
   }
 
   async #submit(command: NodeCommand): Promise<void> {
     const body = encodeNodeCommand(command);
-    const { reply } = await this.#parts.driver.submissions.submit(0, CLUSTER, body, COMMAND_MS);
+    const { reply } = await this.#deps.driver.submissions.submit(0, CLUSTER, body, COMMAND_MS);
     const outcome = decodeNodeOutcome(reply);
     const code = outcome && REFUSALS[outcome];
     const id = 'node' in command ? command.node.id : command.id;
@@ -130,7 +130,7 @@ export class Members implements ClusterMembers {
 
   /** Resolves when the node has left every group and the list of nodes. */
   #departure(nodeId: string, timeoutMs = DEPARTURE_MS): Promise<void> {
-    const { meta, changed, after } = this.#parts;
+    const { meta, changed, after } = this.#deps;
     return new Promise((resolve, reject) => {
       const cancel = after(timeoutMs, () => {
         changed.remove(check);

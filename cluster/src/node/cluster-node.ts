@@ -50,7 +50,7 @@ const READS_AT_ONCE_MAX = 64;
 
 const TIMEOUT_MS = 5_000;
 
-export interface ClusterNodeParts {
+export interface ClusterNodeDeps {
   readonly identity: StoreIdentity;
   readonly meta: MetaState;
   readonly store: LogStore;
@@ -87,19 +87,19 @@ export class ClusterNode implements Cluster {
   readonly nodes: NodeMessages;
   readonly members: Members;
   readonly identity: NodeIdentity;
-  readonly #parts: ClusterNodeParts;
+  readonly #deps: ClusterNodeDeps;
   readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
   readonly #readiness: Readiness;
 
-  constructor(parts: ClusterNodeParts) {
-    this.#parts = parts;
-    const { transport, listeners, meta, driver, clock } = parts;
-    const { clusterId, realm, nodeId, incarnation, bootNumber } = parts.identity;
+  constructor(deps: ClusterNodeDeps) {
+    this.#deps = deps;
+    const { transport, listeners, meta, driver, clock } = deps;
+    const { clusterId, realm, nodeId, incarnation, bootNumber } = deps.identity;
     const name = meta.node(nodeId)?.name ?? '';
     this.identity = { clusterId, realm, nodeId, name, incarnation, bootNumber };
-    this.members = new Members({ ...parts, after: clock.after, changed: listeners.nodes });
+    this.members = new Members({ ...deps, after: clock.after, changed: listeners.nodes });
     this.#readiness = new Readiness({
-      ...parts,
+      ...deps,
       member: (group) => driver.member(group),
       monotonicMs: () => clock.monotonicMs(),
     });
@@ -121,7 +121,7 @@ export class ClusterNode implements Cluster {
   }
 
   get groups(): readonly number[] {
-    return this.#parts.groups;
+    return this.#deps.groups;
   }
 
   async submit(slot: Slot, command: Bytes, options?: { timeoutMs?: number }): Promise<Submitted> {
@@ -129,12 +129,12 @@ export class ClusterNode implements Cluster {
     if (command.length > BODY_BYTES_MAX) throw failure('CLUSTER_TOO_LARGE');
     if (!this.#hasSpace(group)) throw failure('CLUSTER_READ_ONLY');
     const timeoutMs = options?.timeoutMs ?? TIMEOUT_MS;
-    return await this.#parts.driver.submissions.submit(group, slot, command, timeoutMs);
+    return await this.#deps.driver.submissions.submit(group, slot, command, timeoutMs);
   }
 
   async barrier(slot: Slot, options?: { timeoutMs?: number }): Promise<void> {
     const timeoutMs = options?.timeoutMs ?? TIMEOUT_MS;
-    await this.#parts.driver.reads.current(this.groupOf(slot), timeoutMs);
+    await this.#deps.driver.reads.current(this.groupOf(slot), timeoutMs);
   }
 
   async get(slot: Slot, key: Bytes): Promise<Bytes | undefined> {
@@ -169,43 +169,43 @@ export class ClusterNode implements Cluster {
   }
 
   groupOf(slot: Slot): number {
-    return this.#parts.meta.groupOf(slot);
+    return this.#deps.meta.groupOf(slot);
   }
 
   get level(): number {
-    return this.#parts.meta.level;
+    return this.#deps.meta.level;
   }
 
   onLevel(listener: (level: number) => void): void {
-    this.#parts.listeners.level.add(listener);
+    this.#deps.listeners.level.add(listener);
   }
 
   raiseLevel(): Promise<void> {
-    return this.#parts.levels.raise();
+    return this.#deps.levels.raise();
   }
 
   isLeader(group: number): boolean {
-    return this.#parts.driver.member(group)?.raft.role === 'leader';
+    return this.#deps.driver.member(group)?.raft.role === 'leader';
   }
 
   onEvent(listener: (event: ClusterEvent) => void): void {
-    this.#parts.listeners.event.add(listener);
+    this.#deps.listeners.event.add(listener);
   }
 
   onReplaced(listener: (group: number) => void): void {
-    this.#parts.listeners.replaced.add(listener);
+    this.#deps.listeners.replaced.add(listener);
   }
 
   onLeadership(listener: (group: number, leader: boolean) => void): void {
-    this.#parts.listeners.leadership.add(listener);
+    this.#deps.listeners.leadership.add(listener);
   }
 
   ready(): boolean {
-    return !this.#parts.isStopped() && this.#readiness.isReady();
+    return !this.#deps.isStopped() && this.#readiness.isReady();
   }
 
   async backup(metaRow?: BackupRow): Promise<AsyncGenerator<Bytes>> {
-    const { identity, driver, groups, clock } = this.#parts;
+    const { identity, driver, groups, clock } = this.#deps;
     const store = this.#store();
     return await startBackup(
       {
@@ -224,14 +224,14 @@ export class ClusterNode implements Cluster {
   }
 
   status(): ClusterStatus {
-    const { meta, driver, groups, listenAddress, store } = this.#parts;
+    const { meta, driver, groups, listenAddress, store } = this.#deps;
     const { clusterId, realm, incarnation, bootNumber, nodeId, name } = this.identity;
     return {
       clusterId,
       realm,
       self: this.#info(nodeId) ?? { id: nodeId, name, peerAddress: '', fingerprint: '' },
       listenAddress,
-      level: this.#parts.levels.status,
+      level: this.#deps.levels.status,
       incarnation,
       bootNumber,
       ...driver.health,
@@ -259,35 +259,35 @@ export class ClusterNode implements Cluster {
       full: meta.full.map(({ name }) => name),
       majorityHasRoom: groups.every((group) => this.#hasSpace(group)),
       peers: this.#peers(),
-      refusals: this.#parts.transport.refusals,
+      refusals: this.#deps.transport.refusals,
     };
   }
 
   stop(): Promise<void> {
-    return this.#parts.stop();
+    return this.#deps.stop();
   }
 
   #hasSpace(group: number): boolean {
-    const { full } = this.#parts.meta;
+    const { full } = this.#deps.meta;
     if (full.length === 0) return true;
-    const members = this.#parts.driver.member(group)?.raft.status().configuration;
+    const members = this.#deps.driver.member(group)?.raft.status().configuration;
     return majorityHasSpace(members ?? EMPTY_CONFIGURATION, full);
   }
 
   #store(): LogStore {
-    if (this.#parts.isStopped()) throw failure('CLUSTER_STOPPED');
-    return this.#parts.store;
+    if (this.#deps.isStopped()) throw failure('CLUSTER_STOPPED');
+    return this.#deps.store;
   }
 
   #peers(): readonly PeerState[] {
-    const { nodes } = this.#parts.meta;
+    const { nodes } = this.#deps.meta;
     return nodes.flatMap(({ id }) => {
       return id === this.identity.nodeId ? [] : (this.#peerState(id) ?? []);
     });
   }
 
   #peerState(nodeId: string): PeerState | undefined {
-    const { meta, transport, bootOf, isBehind, levels } = this.#parts;
+    const { meta, transport, bootOf, isBehind, levels } = this.#deps;
     const node = this.#info(nodeId);
     const member = meta.node(nodeId);
     if (node === undefined || member === undefined) return undefined;
@@ -305,9 +305,9 @@ export class ClusterNode implements Cluster {
   }
 
   #info(nodeId: string): (NodeInfo & Place) | undefined {
-    const member = this.#parts.meta.node(nodeId);
+    const member = this.#deps.meta.node(nodeId);
     if (member === undefined) return undefined;
     const { id, name, peerAddress, fingerprint } = member;
-    return { id, name, peerAddress, fingerprint, ...this.#parts.places.toldBy(id) };
+    return { id, name, peerAddress, fingerprint, ...this.#deps.places.toldBy(id) };
   }
 }

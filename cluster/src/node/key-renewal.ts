@@ -10,7 +10,7 @@ import type { NodeReports } from './node-reports.ts';
 /** The command that lists a new key came with this level. */
 const RENEWAL_LEVEL = 2;
 
-export interface KeyRenewalParts {
+export interface KeyRenewalDeps {
   readonly self: string;
   readonly key: NodeKey;
   readonly dataDir: string;
@@ -19,14 +19,14 @@ export interface KeyRenewalParts {
 }
 
 export class KeyRenewal {
-  readonly #parts: KeyRenewalParts;
+  readonly #deps: KeyRenewalDeps;
   #key: NodeKey;
   #renewing: Promise<void> | undefined;
   #finishing: Promise<void> | undefined;
 
-  constructor(parts: KeyRenewalParts) {
-    this.#parts = parts;
-    this.#key = parts.key;
+  constructor(deps: KeyRenewalDeps) {
+    this.#deps = deps;
+    this.#key = deps.key;
   }
 
   get key(): NodeKey {
@@ -43,7 +43,7 @@ export class KeyRenewal {
 
   /** Goes on with a renewal that has begun, if there is one. */
   finishInBackground(): void {
-    this.#finishing ??= this.#parts.reports
+    this.#finishing ??= this.#deps.reports
       .repeatUntil(() => this.#list())
       .finally(() => {
         this.#finishing = undefined;
@@ -51,7 +51,7 @@ export class KeyRenewal {
   }
 
   async #renew(): Promise<void> {
-    const { self, dataDir, meta } = this.#parts;
+    const { self, dataDir, meta } = this.#deps;
     if (meta.level < RENEWAL_LEVEL) throw new NodeError('KEY_LEVEL', '');
     if (this.#pending() === undefined) {
       const key = await makeNodeKey(self, this.#key);
@@ -68,13 +68,13 @@ export class KeyRenewal {
   /** One attempt to put the key into the list of nodes. False if another is needed. */
   async #list(): Promise<boolean> {
     const change = this.#pending();
-    if (change !== undefined) await this.#parts.reports.newKey(change);
+    if (change !== undefined) await this.#deps.reports.newKey(change);
     return this.#pending() === undefined;
   }
 
   /** The change that the list of nodes needs, if it names a predecessor of the key. */
   #pending() {
-    const { self: id, meta } = this.#parts;
+    const { self: id, meta } = this.#deps;
     const [fingerprint = '', ...earlier] = fingerprintsOf(this.#key);
     const former = earlier.find((key) => key === meta.node(id)?.fingerprint);
     return former === undefined ? undefined : { id, former, fingerprint };

@@ -16,7 +16,7 @@ const COMMAND_MS = 5_000;
 /** Only the rule version of this command matters: a program that does not know it stops there. */
 const EMPTY_COMMAND = new Uint8Array(0);
 
-export interface LevelRiseParts {
+export interface LevelRiseDeps {
   readonly self: string;
   /** The newest level that this node knows. */
   readonly newest: number;
@@ -30,16 +30,16 @@ export interface LevelRiseParts {
 }
 
 export class LevelRise {
-  readonly #parts: LevelRiseParts;
+  readonly #deps: LevelRiseDeps;
   readonly #startMs: number;
   /** The newest level that each node knows, if it was connected since the start. */
   readonly #levels = new Map<string, number>();
   /** When each node last connected or went away, on the monotonic clock. */
   readonly #changedMs = new Map<string, number>();
 
-  constructor(parts: LevelRiseParts) {
-    this.#parts = parts;
-    this.#startMs = parts.clock.monotonicMs();
+  constructor(deps: LevelRiseDeps) {
+    this.#deps = deps;
+    this.#startMs = deps.clock.monotonicMs();
   }
 
   heard(nodeId: string, level: number): void {
@@ -47,7 +47,7 @@ export class LevelRise {
   }
 
   connectionChanged(nodeId: string): void {
-    this.#changedMs.set(nodeId, this.#parts.clock.monotonicMs());
+    this.#changedMs.set(nodeId, this.#deps.clock.monotonicMs());
   }
 
   levelOf(nodeId: string): number | undefined {
@@ -55,7 +55,7 @@ export class LevelRise {
   }
 
   get status(): LevelStatus {
-    const { meta, newest, clock } = this.#parts;
+    const { meta, newest, clock } = this.#deps;
     const status = { cluster: meta.level, newest, isHeld: false } as const;
     const leftMs = meta.level < newest ? this.#leftMs() : Number.POSITIVE_INFINITY;
     if (leftMs === Number.POSITIVE_INFINITY) return status;
@@ -64,7 +64,7 @@ export class LevelRise {
 
   /** Rejects with LEVEL_NOT_SHARED, which names the nodes that prevent the rise. */
   async raise(): Promise<void> {
-    const { meta, newest, submissions, transport } = this.#parts;
+    const { meta, newest, submissions, transport } = this.#deps;
     if (meta.level >= newest) return;
     if (this.#leftMs() > 0) {
       const reasons = this.#notReady().map(({ id, name }) => {
@@ -77,10 +77,10 @@ export class LevelRise {
 
   /** Infinite if waiting alone does not help. */
   #leftMs(): number {
-    const { transport, clock, awayMs } = this.#parts;
+    const { transport, clock, awayMs } = this.#deps;
     const notReady = this.#notReady().map(({ id }) => id);
     if (notReady.length === 0) return 0;
-    const voters = this.#parts.voters();
+    const voters = this.#deps.voters();
     const isMajorityReady = voters.filter((id) => notReady.includes(id)).length < voters.length / 2;
     if (!isMajorityReady || notReady.some((id) => transport.isConnected(id))) {
       return Number.POSITIVE_INFINITY;
@@ -91,7 +91,7 @@ export class LevelRise {
 
   /** The other nodes that are away or older. */
   #notReady(): readonly MemberNode[] {
-    const { meta, self, newest, transport } = this.#parts;
+    const { meta, self, newest, transport } = this.#deps;
     const isReady = (id: string) => transport.isConnected(id) && (this.levelOf(id) ?? 0) >= newest;
     const nodes = meta.nodes.filter(({ id }) => id !== self && !isReady(id));
     return nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

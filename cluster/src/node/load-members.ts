@@ -12,7 +12,7 @@ import { ClientTable } from '../sessions/client-table.ts';
 import type { LogStore } from '../store/log-store.ts';
 import type { GroupState } from '../store/verify-store.ts';
 
-export interface MemberParts {
+export interface MemberDeps {
   readonly store: LogStore;
   readonly meta: MetaState;
   readonly machine: StateMachine;
@@ -32,16 +32,16 @@ export interface LoadedMembers {
   readonly commitAtStart: ReadonlyMap<number, number>;
 }
 
-export async function loadMembers(parts: MemberParts): Promise<LoadedMembers> {
-  const { shardGroups } = parts.meta.slotTable;
+export async function loadMembers(deps: MemberDeps): Promise<LoadedMembers> {
+  const { shardGroups } = deps.meta.slotTable;
   const groups = Array.from({ length: shardGroups + 1 }, (_, group) => group);
   const commitAtStart = new Map<number, number>();
   const members: GroupMember[] = [];
   for (const group of groups) {
-    const state = await parts.store.loadGroup(group);
+    const state = await deps.store.loadGroup(group);
     commitAtStart.set(group, Math.max(state.hardState?.commit ?? 0, state.applied.index));
-    const sessions = new ClientTable(group, await parts.store.loadAll(KEY_KIND.session, group));
-    members.push(restoreMember(group, state, sessions, parts));
+    const sessions = new ClientTable(group, await deps.store.loadAll(KEY_KIND.session, group));
+    members.push(restoreMember(group, state, sessions, deps));
   }
   return { groups, commitAtStart, members };
 }
@@ -50,9 +50,9 @@ function restoreMember(
   group: number,
   state: GroupState,
   sessions: ClientTable,
-  parts: MemberParts,
+  deps: MemberDeps,
 ): GroupMember {
-  const { store, meta, machine, newestLevel, hooks, timing, limits } = parts;
+  const { store, meta, machine, newestLevel, hooks, timing, limits } = deps;
   const { nodeId: self, bootNumber: boot } = store.identity;
   const raft = createRaft({
     group,
@@ -60,7 +60,7 @@ function restoreMember(
     boot,
     electionTicks: timing.electionTicks,
     heartbeatTicks: timing.heartbeatTicks,
-    seed: parts.drawSeed(),
+    seed: deps.drawSeed(),
     chainChecksum,
     hardState: state.hardState,
     log: state.log,

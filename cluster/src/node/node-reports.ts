@@ -16,7 +16,7 @@ import type { DiskWatch } from './disk-watch.ts';
 const REPORT_MS = 5_000;
 const ANNOUNCE_PAUSE_MS = 1_000;
 
-export interface NodeReportsParts {
+export interface NodeReportsDeps {
   readonly submissions: Submissions;
   readonly logger: ClusterLogger;
   readonly clock: Machine['clock'];
@@ -24,10 +24,10 @@ export interface NodeReportsParts {
 }
 
 export class NodeReports {
-  readonly #parts: NodeReportsParts;
+  readonly #deps: NodeReportsDeps;
 
-  constructor(parts: NodeReportsParts) {
-    this.#parts = parts;
+  constructor(deps: NodeReportsDeps) {
+    this.#deps = deps;
   }
 
   /** Reports this node's address until the report is committed. */
@@ -45,7 +45,7 @@ export class NodeReports {
 
   /** Ends also when the node stops. */
   async repeatUntil(succeeds: () => Promise<boolean>): Promise<void> {
-    const { clock, isStopped } = this.#parts;
+    const { clock, isStopped } = this.#deps;
     while (!isStopped() && !(await succeeds())) {
       await new Promise<void>((resolve) => clock.after(ANNOUNCE_PAUSE_MS, resolve));
     }
@@ -54,14 +54,14 @@ export class NodeReports {
   /** Errors are ignored: the leader of the meta group repeats the report. */
   departed(id: string): void {
     this.#report(encodeNodeCommand({ kind: 'endDeparture', id })).then(
-      () => this.#parts.logger.info({ node: id }, 'a node has left the cluster'),
+      () => this.#deps.logger.info({ node: id }, 'a node has left the cluster'),
       () => {},
     );
   }
 
   /** The leader of the meta group repeats it after a failure. */
   voterTarget(voters: VoterTarget): void {
-    const { logger } = this.#parts;
+    const { logger } = this.#deps;
     this.#report(encodeVoterTarget(voters)).then(
       () => logger.info({ voters }, 'the number of voters of each group was set'),
       (error) => logger.debug({ voters, code: error.code }, 'the number of voters is not set yet'),
@@ -69,7 +69,7 @@ export class NodeReports {
   }
 
   watch(disk: DiskWatch, self: string, meta: MetaState): void {
-    const { logger, clock } = this.#parts;
+    const { logger, clock } = this.#deps;
     disk.start({
       after: clock.after,
       logger,
@@ -84,11 +84,11 @@ export class NodeReports {
     } catch {
       return false;
     }
-    this.#parts.logger.info(fields, `the new ${what} of this node was reported to the cluster`);
+    this.#deps.logger.info(fields, `the new ${what} of this node was reported to the cluster`);
     return true;
   }
 
   async #report(command: Uint8Array): Promise<void> {
-    await this.#parts.submissions.submit(META_GROUP, CLUSTER, command, REPORT_MS);
+    await this.#deps.submissions.submit(META_GROUP, CLUSTER, command, REPORT_MS);
   }
 }

@@ -14,7 +14,7 @@ import { decodeIntroduction, encodeIntroduction, KnownNodes } from '../peer/intr
 
 const RETRY_MS = 1_000;
 
-export interface PeerGreetingsParts {
+export interface PeerGreetingsDeps {
   readonly options: Pick<StartOptions, 'logger' | 'place'>;
   readonly meta: MetaState;
   readonly places: Places;
@@ -29,21 +29,21 @@ export interface PeerGreetingsParts {
 export class PeerGreetings {
   readonly known: KnownNodes;
   readonly addresses = new AnnouncedAddresses();
-  readonly #parts: PeerGreetingsParts;
+  readonly #deps: PeerGreetingsDeps;
 
-  constructor(parts: PeerGreetingsParts) {
-    this.#parts = parts;
-    this.known = new KnownNodes(parts.meta);
+  constructor(deps: PeerGreetingsDeps) {
+    this.#deps = deps;
+    this.known = new KnownNodes(deps.meta);
   }
 
   connected(nodeId: string): void {
-    const { options, hello } = this.#parts;
+    const { options, hello } = this.#deps;
     const peerAddress = encodePlace(options.place ?? {});
     this.#send(nodeId, FRAME_KIND.hello, () => encodeHello({ ...hello(), peerAddress }));
   }
 
   heardHello(nodeId: string, { peerAddress }: Hello): void {
-    const { options, places, placed } = this.#parts;
+    const { options, places, placed } = this.#deps;
     const node = this.known.byId(nodeId);
     const place = decodePlace(peerAddress);
     if (place === undefined) this.addresses.record(node, peerAddress);
@@ -61,15 +61,15 @@ export class PeerGreetings {
     const nodes = decodeIntroduction(payload);
     if (typeof nodes === 'string') {
       const fields = { node: this.known.byId(sender)?.name, reason: nodes };
-      this.#parts.options.logger.warn(fields, 'the list of nodes of a peer cannot be read');
+      this.#deps.options.logger.warn(fields, 'the list of nodes of a peer cannot be read');
       return;
     }
     this.known.introduce(nodes, sender);
-    this.#parts.transport()?.membersChanged();
+    this.#deps.transport()?.membersChanged();
   }
 
   listChanged(): void {
-    const transport = this.#parts.transport();
+    const transport = this.#deps.transport();
     // The application hears only of listed nodes. With a new connection, both sides tell each other what it has missed.
     for (const nodeId of this.known.settle()) transport?.reconnect(nodeId);
     transport?.membersChanged();
@@ -77,14 +77,14 @@ export class PeerGreetings {
   }
 
   #introduceTo(nodeId: string): void {
-    this.#send(nodeId, FRAME_KIND.introduction, () => encodeIntroduction(this.#parts.meta.nodes));
+    this.#send(nodeId, FRAME_KIND.introduction, () => encodeIntroduction(this.#deps.meta.nodes));
   }
 
   /** Tries again while the peer is connected but its queue is full. */
   #send(nodeId: string, kind: FrameKind, payloadNow: () => Uint8Array): void {
-    const transport = this.#parts.transport();
+    const transport = this.#deps.transport();
     const payload = transport?.isConnected(nodeId) ? payloadNow() : undefined;
     if (payload === undefined || transport?.send(nodeId, kind, payload)) return;
-    this.#parts.clock.after(RETRY_MS, () => this.#send(nodeId, kind, payloadNow));
+    this.#deps.clock.after(RETRY_MS, () => this.#send(nodeId, kind, payloadNow));
   }
 }

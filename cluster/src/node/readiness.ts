@@ -7,7 +7,7 @@ import type { RaftStatus } from '../core/types.ts';
 /** A group that is behind for longer does not count as caught up any more. */
 const BEHIND_MAX_MS = 5_000;
 
-export interface ReadinessParts {
+export interface ReadinessDeps {
   readonly groups: readonly number[];
   /** Commit index of each group in the store when the node started. */
   readonly commitAtStart: ReadonlyMap<number, number>;
@@ -28,20 +28,20 @@ interface Goal {
 }
 
 export class Readiness {
-  readonly #parts: ReadinessParts;
+  readonly #deps: ReadinessDeps;
   /** What each group that has caught up has to apply next. */
   readonly #goals = new Map<number, Goal>();
 
-  constructor(parts: ReadinessParts) {
-    this.#parts = parts;
+  constructor(deps: ReadinessDeps) {
+    this.#deps = deps;
   }
 
   isReady(): boolean {
-    return this.#parts.groups.map((group) => this.#hasCaughtUp(group)).every(Boolean);
+    return this.#deps.groups.map((group) => this.#hasCaughtUp(group)).every(Boolean);
   }
 
   #hasCaughtUp(group: number): boolean {
-    const { member, commitAtStart, monotonicMs } = this.#parts;
+    const { member, commitAtStart, monotonicMs } = this.#deps;
     const state = member(group);
     const { leader, term = 0, commit = 0 } = state?.raft.status() ?? {};
     const goal = this.#goals.get(group);

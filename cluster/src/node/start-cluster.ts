@@ -47,12 +47,12 @@ const DATA_LOSS_CODES: ReadonlySet<NodeErrorCode> = new Set(['PEER_INCARNATION',
 export async function startCluster(options: StartOptions): Promise<ClusterNode> {
   const { file, key } = await readNodeFiles(options.dataDir);
   const onDisk = await openOnDisk(options);
-  const parts = { options, file, key, ...onDisk, machine: THIS_MACHINE };
-  const { cluster } = await startNode(parts);
+  const deps = { options, file, key, ...onDisk, machine: THIS_MACHINE };
+  const { cluster } = await startNode(deps);
   return cluster;
 }
 
-export interface NodeParts {
+export interface NodeDeps {
   readonly options: StartOptions;
   readonly file: NodeFile;
   readonly key: NodeKey;
@@ -73,14 +73,14 @@ export interface StartedNode {
 }
 
 /** Starts a node with the given system functions. Rejects with NodeError. */
-export async function startNode(parts: NodeParts): Promise<StartedNode> {
-  const { database, last, machine, key } = parts;
-  const starting = new NodeStart(parts);
+export async function startNode(deps: NodeDeps): Promise<StartedNode> {
+  const { database, last, machine, key } = deps;
+  const starting = new NodeStart(deps);
   try {
     const onPoison = (error: NodeError) => starting.fatal(error);
     const { after } = machine.clock;
     const noted = last === undefined ? {} : { last };
-    const { indexedPrefixes = [] } = parts.options.stateMachine;
+    const { indexedPrefixes = [] } = deps.options.stateMachine;
     const store = await LogStore.open(database, { onPoison, after, ...noted, indexedPrefixes });
     const started = await starting.run(store, key);
     starting.scrub(database);
@@ -95,7 +95,7 @@ export async function startNode(parts: NodeParts): Promise<StartedNode> {
 }
 
 class NodeStart {
-  readonly #parts: NodeParts;
+  readonly #deps: NodeDeps;
   readonly #options: StartOptions;
   readonly #file: NodeFile;
   readonly #machine: Machine;
@@ -123,9 +123,9 @@ class NodeStart {
   #condemning: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
 
-  constructor(parts: NodeParts) {
-    const { options, file, machine, limits = {} } = parts;
-    this.#parts = parts;
+  constructor(deps: NodeDeps) {
+    const { options, file, machine, limits = {} } = deps;
+    this.#deps = deps;
     this.#options = options;
     this.#file = file;
     this.#machine = machine;
@@ -187,7 +187,7 @@ class NodeStart {
     this.#clearLeftovers(store, groups);
     this.#keys.finishInBackground();
     void reports.announce(self, this.#options.peerAddress);
-    if (this.#parts.disk !== undefined) reports.watch(this.#parts.disk, self.id, meta);
+    if (this.#deps.disk !== undefined) reports.watch(this.#deps.disk, self.id, meta);
     this.#cluster = new ClusterNode({
       identity: store.identity,
       meta,
@@ -257,7 +257,7 @@ class NodeStart {
     const { logger, onFatal } = this.#options;
     if (error instanceof NodeError && DATA_LOSS_CODES.has(error.code)) {
       // If this write fails too, the peers refuse the node at its next start.
-      this.#condemning = this.#parts.last?.condemn().catch(() => {});
+      this.#condemning = this.#deps.last?.condemn().catch(() => {});
     }
     this.#stopping = this.#stop();
     const stopped = this.#stopping;
@@ -280,7 +280,7 @@ class NodeStart {
   async abandon(): Promise<void> {
     this.#stopping ??= Promise.resolve();
     await this.#driver?.stop();
-    await this.#parts.disk?.stop();
+    await this.#deps.disk?.stop();
     await this.#transport?.stop();
   }
 
@@ -292,14 +292,14 @@ class NodeStart {
   async #stop(): Promise<void> {
     this.#movedPeers.stop();
     await this.#driver?.stop();
-    await this.#parts.disk?.stop();
+    await this.#deps.disk?.stop();
     await this.#transport?.stop();
     await this.#scrubber?.stop();
     try {
       await this.#store?.close();
     } finally {
       await this.#condemning;
-      await this.#parts.last?.close();
+      await this.#deps.last?.close();
     }
   }
 
@@ -336,7 +336,7 @@ class NodeStart {
       tickMs: this.#timing().tickMs,
       heartbeatTicks: this.#timing().heartbeatTicks,
       electionTicks: this.#timing().electionTicks,
-      snapshotChunkBytes: this.#parts.snapshotChunkBytes,
+      snapshotChunkBytes: this.#deps.snapshotChunkBytes,
       send: (nodeId: string, kind: PeerFrame['kind'], payload: Uint8Array) =>
         transport.send(nodeId, kind, payload),
       isConnected: (nodeId: string) => transport.isConnected(nodeId),
@@ -362,7 +362,7 @@ class NodeStart {
       self,
       clusterId: this.#file.clusterId,
       hello: () => this.#hello(self),
-      key: () => (this.#keys ?? this.#parts).key,
+      key: () => (this.#keys ?? this.#deps).key,
       logger,
       members: known.all,
       member: known.byId,

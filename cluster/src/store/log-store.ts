@@ -69,7 +69,7 @@ export interface LogStoreOptions {
   readonly indexedPrefixes?: readonly Uint8Array[];
 }
 
-interface StoreParts extends Pick<LogStoreOptions, 'indexedPrefixes'> {
+interface StoreDeps extends Pick<LogStoreOptions, 'indexedPrefixes'> {
   readonly store: KeyValueStore;
   readonly writer: BatchWriter<NodeError>;
   readonly peerStates: PendingPeerStates;
@@ -94,7 +94,7 @@ export class LogStore {
   readonly bootBatch: number;
 
   private constructor(
-    { store, writer, peerStates, indexedPrefixes = [] }: StoreParts,
+    { store, writer, peerStates, indexedPrefixes = [] }: StoreDeps,
     identity: StoreIdentity,
     sides: ReadonlyMap<number, Side>,
   ) {

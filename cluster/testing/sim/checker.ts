@@ -12,7 +12,7 @@ import { isQuorum } from './quorums.ts';
 import { check } from './violation.ts';
 import type { Watched } from './watched.ts';
 
-export interface CheckerParts {
+export interface CheckerDeps {
   readonly processes: readonly Watched[];
   readonly limits: RaftLimits;
   /** The initial state of the first nodes. */
@@ -71,9 +71,9 @@ export class Checker {
   readonly #placed = new Map<number, number>();
   readonly #views = new Map<NodeId, View>();
 
-  constructor(parts: CheckerParts) {
-    const { processes, limits, first, membership, chain = chainChecksum } = parts;
-    this.#isBundled = parts.isBundled ?? false;
+  constructor(deps: CheckerDeps) {
+    const { processes, limits, first, membership, chain = chainChecksum } = deps;
+    this.#isBundled = deps.isBundled ?? false;
     this.#membership = membership;
     this.#states = [first];
     this.#first = first;

@@ -3,7 +3,7 @@
 // nodes that were about to vote for the successor, stay down.
 
 import type { Clients } from './clients.ts';
-import type { NemesisParts } from './nemesis.ts';
+import type { NemesisDeps } from './nemesis.ts';
 import type { SimProcess } from './process.ts';
 
 const PROPOSALS = 12;
@@ -12,7 +12,7 @@ const HAND_OVER_TIMES = 8;
 
 export class LastFault {
   readonly #former: SimProcess;
-  readonly #parts: NemesisParts;
+  readonly #deps: NemesisDeps;
   readonly #spares: 'successor' | 'voters';
   /**
    * The minimum term of the successor. An isolated node that is more than one term behind gets no answer even
@@ -22,12 +22,12 @@ export class LastFault {
   #isOver = false;
 
   /** Isolates the leader. */
-  constructor(former: SimProcess, parts: NemesisParts, clients: Clients) {
+  constructor(former: SimProcess, deps: NemesisDeps, clients: Clients) {
     this.#former = former;
-    this.#parts = parts;
-    this.#spares = parts.random.chance(0.4) ? 'successor' : 'voters';
-    const { network, processes, queue, swarm } = parts;
-    this.#termMin = (former.status?.term ?? 0) + parts.random.between(1, 2);
+    this.#deps = deps;
+    this.#spares = deps.random.chance(0.4) ? 'successor' : 'voters';
+    const { network, processes, queue, swarm } = deps;
+    this.#termMin = (former.status?.term ?? 0) + deps.random.between(1, 2);
     const handOverEveryMs = (swarm.tickMs * swarm.electionTicks) / 2;
     for (let at = 1; at <= HAND_OVER_TIMES; at += 1) {
       queue.after(at * handOverEveryMs, () => this.#handOver());
@@ -53,14 +53,14 @@ export class LastFault {
     const candidateSuccessor = this.#candidateSuccessor;
     if (candidateSuccessor === undefined) return [];
     if (this.#spares === 'successor') return [candidateSuccessor];
-    return this.#parts.processes.filter(
+    return this.#deps.processes.filter(
       (other) => other !== candidateSuccessor && other !== this.#former,
     );
   }
 
   /** The successor of the former leader, or the node that campaigns to become it. */
   get #candidateSuccessor(): SimProcess | undefined {
-    return this.#parts.processes.find((process) => {
+    return this.#deps.processes.find((process) => {
       const { status } = process;
       if (process === this.#former || status === undefined) return false;
       if (status.term < this.#termMin) return false;
@@ -72,7 +72,7 @@ export class LastFault {
 
   /** The successor transfers its leadership until the term is high enough. */
   #handOver(): void {
-    const { processes, random } = this.#parts;
+    const { processes, random } = this.#deps;
     const leader = processes.find((process) => {
       return process !== this.#former && process.status?.role === 'leader';
     });

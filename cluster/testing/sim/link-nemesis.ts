@@ -11,7 +11,7 @@ import type { Kind, Swarm } from './swarm.ts';
 /** The maximum time for which an intermittent link is up or down. */
 const FLAP_MS_MAX = 400;
 
-export interface LinkParts {
+export interface LinkDeps {
   readonly swarm: Swarm;
   readonly faultSchedule: FaultSchedule;
   readonly network: SimNetwork;
@@ -20,17 +20,17 @@ export interface LinkParts {
 }
 
 export class LinkNemesis {
-  readonly #parts: LinkParts;
+  readonly #deps: LinkDeps;
   readonly #ids: readonly NodeId[];
 
-  constructor(parts: LinkParts) {
-    this.#parts = parts;
-    this.#ids = parts.processes.map(({ id }) => id);
+  constructor(deps: LinkDeps) {
+    this.#deps = deps;
+    this.#ids = deps.processes.map(({ id }) => id);
   }
 
   start(): void {
     if (this.#ids.length < 2) return;
-    const { swarm, faultSchedule } = this.#parts;
+    const { swarm, faultSchedule } = this.#deps;
     const every = (kind: Kind, inject: (lastsMs: number, random: Random) => void): void =>
       faultSchedule.every(kind, swarm.kinds.get(kind), inject);
     every('partition', (lastsMs, random) => this.#split(lastsMs, false, random));
@@ -50,7 +50,7 @@ export class LinkNemesis {
 
   /** Splits the cluster at random into two parts, in both directions or in one. */
   #split(lastsMs: number, isOneWay: boolean, random: Random): void {
-    const { network, coverage } = this.#parts;
+    const { network, coverage } = this.#deps;
     const size = random.between(1, this.#ids.length - 1);
     const side = new Set(random.shuffled(this.#ids).slice(0, size));
     for (const from of side) {
@@ -71,20 +71,20 @@ export class LinkNemesis {
     for (const from of others.slice(0, half)) {
       for (const to of others.slice(half)) this.#cutBoth(from, to);
     }
-    this.#parts.coverage.count('partitionWithBridge');
+    this.#deps.coverage.count('partitionWithBridge');
     this.#healAfter(lastsMs);
   }
 
   #isolate(lastsMs: number): void {
-    const leader = this.#parts.processes.find(({ raft }) => raft?.role === 'leader');
+    const leader = this.#deps.processes.find(({ raft }) => raft?.role === 'leader');
     if (leader === undefined) return;
     const others = this.#ids.filter((id) => id !== leader.id);
     this.cutOff(leader.id, others, lastsMs);
-    this.#parts.coverage.count('leaderIsolated');
+    this.#deps.coverage.count('leaderIsolated');
   }
 
   #flap(lastsMs: number, random: Random): void {
-    const { faultSchedule, network, coverage } = this.#parts;
+    const { faultSchedule, network, coverage } = this.#deps;
     const [from = '', to = ''] = random.shuffled(this.#ids);
     for (let atMs = 0; atMs < lastsMs; atMs += random.rate(20, FLAP_MS_MAX)) {
       faultSchedule.later(atMs, () => this.#cutBoth(from, to));
@@ -96,14 +96,14 @@ export class LinkNemesis {
 
   /** Messages wait and then arrive all at once. */
   #clog(lastsMs: number, random: Random): void {
-    const { faultSchedule, network } = this.#parts;
+    const { faultSchedule, network } = this.#deps;
     const [from = '', to = ''] = random.shuffled(this.#ids);
     network.clog(from, to);
     faultSchedule.later(lastsMs, () => network.healLinks());
   }
 
   #breakConnection(random: Random): void {
-    const { processes, coverage } = this.#parts;
+    const { processes, coverage } = this.#deps;
     const [from, to] = random.shuffled(processes);
     if (from === undefined || to === undefined) return;
     coverage.count('connectionReset');
@@ -111,12 +111,12 @@ export class LinkNemesis {
   }
 
   #cutBoth(from: NodeId, to: NodeId): void {
-    this.#parts.network.cut(from, to);
-    this.#parts.network.cut(to, from);
+    this.#deps.network.cut(from, to);
+    this.#deps.network.cut(to, from);
   }
 
   #healAfter(lastsMs: number): void {
-    const { faultSchedule, network } = this.#parts;
+    const { faultSchedule, network } = this.#deps;
     faultSchedule.later(lastsMs, () => network.healLinks());
   }
 }

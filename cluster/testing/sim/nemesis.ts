@@ -2,7 +2,7 @@
 // who transfers leadership. Links are in link-nemesis.ts, members in membership-nemesis.ts.
 
 import type { EventQueue } from './event-queue.ts';
-import { LinkNemesis, type LinkParts } from './link-nemesis.ts';
+import { type LinkDeps, LinkNemesis } from './link-nemesis.ts';
 import { MembershipNemesis } from './membership-nemesis.ts';
 import type { SimProcess } from './process.ts';
 import { isQuorum } from './quorums.ts';
@@ -28,21 +28,21 @@ const DEAF_AFTER_MS = 40;
 /** The probability that the others notice a crash at once, because the kernel closes the connections. */
 const NOTICED_CHANCE = 0.5;
 
-export interface NemesisParts extends LinkParts {
+export interface NemesisDeps extends LinkDeps {
   readonly queue: EventQueue;
   /** Random numbers for the end of the faults. */
   readonly random: Random;
 }
 
 export class Nemesis {
-  readonly #parts: NemesisParts;
+  readonly #deps: NemesisDeps;
   readonly #links: LinkNemesis;
   readonly #membership: MembershipNemesis;
 
-  constructor(parts: NemesisParts) {
-    this.#parts = parts;
-    this.#links = new LinkNemesis(parts);
-    this.#membership = new MembershipNemesis(parts.processes, parts.coverage);
+  constructor(deps: NemesisDeps) {
+    this.#deps = deps;
+    this.#links = new LinkNemesis(deps);
+    this.#membership = new MembershipNemesis(deps.processes, deps.coverage);
   }
 
   start(): void {
@@ -58,7 +58,7 @@ export class Nemesis {
 
   /** Triggers one more fault of this kind now. */
   inject(kind: RequiredKind): void {
-    this.#parts.faultSchedule.once(kind, (random) => {
+    this.#deps.faultSchedule.once(kind, (random) => {
       if (kind === 'crash') this.#crash(random.exponential(CRASH_LASTS_MS), random);
       else if (kind === 'transfer') this.#transfer(random);
       else this.#changeMembers(random);
@@ -67,7 +67,7 @@ export class Nemesis {
 
   /** Ends all faults. A minority may stay down for good: the victims, if there are any. */
   heal(victims: readonly SimProcess[]): void {
-    const { swarm, faultSchedule, network, processes, coverage, random } = this.#parts;
+    const { swarm, faultSchedule, network, processes, coverage, random } = this.#deps;
     faultSchedule.end();
     network.heal();
     const isAllUp = swarm.healsMinority && victims.length === 0;
@@ -89,7 +89,7 @@ export class Nemesis {
    * leaders produce logs that differ (thesis figures 3.7 and 3.8).
    */
   leaderElected(leader: SimProcess): void {
-    const { swarm, faultSchedule, processes, coverage } = this.#parts;
+    const { swarm, faultSchedule, processes, coverage } = this.#deps;
     const { shortReign } = swarm;
     if (swarm.kinds.has('membership')) this.#changeAtOnce();
     if (shortReign === undefined) return;
@@ -116,7 +116,7 @@ export class Nemesis {
    * of it.
    */
   #changeAtOnce(): void {
-    const { faultSchedule } = this.#parts;
+    const { faultSchedule } = this.#deps;
     faultSchedule.once('membership', (random) => {
       if (!random.chance(CHANGE_AT_ONCE)) return;
       faultSchedule.later(random.exponential(CHANGE_AFTER_MS), () => this.#changeMembers(random));
@@ -125,7 +125,7 @@ export class Nemesis {
 
   /** A change is most delicate right after it began, so the leader may then crash or become isolated. */
   #changeMembers(random: Random): void {
-    const { faultSchedule, processes } = this.#parts;
+    const { faultSchedule, processes } = this.#deps;
     for (const leader of this.#membership.inject(random)) {
       if (!random.chance(CHANGE_CUT_SHORT)) continue;
       const lastsMs = random.rate(300, 3_000);
@@ -140,7 +140,7 @@ export class Nemesis {
 
   /** As many nodes as can stay down while every possible configuration still has a quorum. */
   #dispensable(victims: readonly SimProcess[]): ReadonlySet<SimProcess> {
-    const { processes, random } = this.#parts;
+    const { processes, random } = this.#deps;
     const possible = processes.flatMap(({ disk, status }) => {
       const { base, entries } = disk.log;
       const inLog = [base, ...entries].flatMap(({ configuration }) => configuration ?? []);
@@ -157,17 +157,17 @@ export class Nemesis {
   }
 
   #every(kind: Kind, inject: (lastsMs: number, random: Random) => void): void {
-    const { swarm, faultSchedule } = this.#parts;
+    const { swarm, faultSchedule } = this.#deps;
     faultSchedule.every(kind, swarm.kinds.get(kind), inject);
   }
 
   #crash(lastsMs: number, random: Random): void {
-    this.#parts.coverage.count('crash');
+    this.#deps.coverage.count('crash');
     this.#crashOne(this.#victim(random), lastsMs);
   }
 
   #crashAgain(lastsMs: number, random: Random): void {
-    const { faultSchedule, coverage } = this.#parts;
+    const { faultSchedule, coverage } = this.#deps;
     const victim = this.#victim(random);
     coverage.count('repeatedCrashes');
     const times = random.between(3, 8);
@@ -179,7 +179,7 @@ export class Nemesis {
   }
 
   #losePower(lastsMs: number, random: Random): void {
-    const { processes, coverage } = this.#parts;
+    const { processes, coverage } = this.#deps;
     coverage.count('powerLoss');
     for (const victim of processes) this.#crashOne(victim, lastsMs * random.rate(0.5, 1.5));
   }
@@ -187,18 +187,17 @@ export class Nemesis {
   #crashOne(victim: SimProcess, lastsMs: number): void {
     if (victim.status === undefined) return;
     const { configuration } = victim.status;
-    if (configuration.outgoing.length > 0)
-      this.#parts.coverage.count('crashDuringMembershipChange');
+    if (configuration.outgoing.length > 0) this.#deps.coverage.count('crashDuringMembershipChange');
     victim.crash();
-    const isNoticed = this.#parts.random.chance(NOTICED_CHANCE);
-    for (const other of isNoticed ? this.#parts.processes : []) other.unreachable(victim.id);
-    this.#parts.faultSchedule.later(lastsMs, () => {
+    const isNoticed = this.#deps.random.chance(NOTICED_CHANCE);
+    for (const other of isNoticed ? this.#deps.processes : []) other.unreachable(victim.id);
+    this.#deps.faultSchedule.later(lastsMs, () => {
       if (victim.raft === undefined) victim.start();
     });
   }
 
   #pause(lastsMs: number, random: Random): void {
-    const { queue, coverage } = this.#parts;
+    const { queue, coverage } = this.#deps;
     const victim = this.#victim(random);
     if (victim.raft === undefined || victim.isPaused) return;
     coverage.count('longPause');
@@ -213,7 +212,7 @@ export class Nemesis {
    * believe they lead.
    */
   #transfer(random: Random): void {
-    const { processes, coverage, faultSchedule } = this.#parts;
+    const { processes, coverage, faultSchedule } = this.#deps;
     const leading = processes.filter(({ raft }) => raft?.role === 'leader');
     for (const leader of leading) {
       coverage.count('leadershipTransfer');
@@ -229,13 +228,13 @@ export class Nemesis {
 
   #jumpClock(random: Random): void {
     const byMs = random.rate(-CLOCK_JUMP_MS_MAX, CLOCK_JUMP_MS_MAX);
-    this.#parts.coverage.count(byMs > 0 ? 'clockJumpsForward' : 'clockJumpsBack');
-    random.pick(this.#parts.processes).jumpClock(byMs);
+    this.#deps.coverage.count(byMs > 0 ? 'clockJumpsForward' : 'clockJumpsBack');
+    random.pick(this.#deps.processes).jumpClock(byMs);
   }
 
   /** Prefers leaders, because their failure has the most effect. */
   #victim(random: Random): SimProcess {
-    const { processes } = this.#parts;
+    const { processes } = this.#deps;
     const leader = processes.find((process) => process.raft?.role === 'leader');
     const isLeader = leader !== undefined && random.chance(LEADER_BIAS);
     return isLeader ? leader : random.pick(processes);

@@ -13,7 +13,7 @@ import { EventQueue } from './event-queue.ts';
 import { FaultSchedule, type InjectedFault, type LeftOut } from './fault-schedule.ts';
 import { LastFault } from './last-fault.ts';
 import { MembershipChecker } from './membership-checker.ts';
-import { Nemesis, type NemesisParts } from './nemesis.ts';
+import { Nemesis, type NemesisDeps } from './nemesis.ts';
 import { SimNetwork } from './network.ts';
 import { type ProcessDeps, type SimMessage, SimProcess } from './process.ts';
 import { PromiseChecker } from './promise-checker.ts';
@@ -81,7 +81,7 @@ class Simulation implements ProcessDeps {
   readonly #byId: ReadonlyMap<NodeId, SimProcess>;
   readonly #network: SimNetwork;
   readonly #faultSchedule: FaultSchedule;
-  readonly #nemesisParts: NemesisParts;
+  readonly #nemesisDeps: NemesisDeps;
   readonly #nemesis: Nemesis;
   readonly #clients: Clients;
   readonly #checker: Checker;
@@ -109,7 +109,7 @@ class Simulation implements ProcessDeps {
       this.#byId.get(message.to)?.receive(message);
     });
     this.#faultSchedule = new FaultSchedule(queue, random.fork('strikes'), options.leftOut);
-    this.#nemesisParts = {
+    this.#nemesisDeps = {
       swarm,
       queue,
       faultSchedule: this.#faultSchedule,
@@ -118,7 +118,7 @@ class Simulation implements ProcessDeps {
       processes: this.#processes,
       coverage,
     };
-    this.#nemesis = new Nemesis(this.#nemesisParts);
+    this.#nemesis = new Nemesis(this.#nemesisDeps);
     const membership = new MembershipChecker(this.#promises, coverage);
     this.#clients = new Clients(swarm, random.fork('values'), coverage);
     this.#checker = new Checker({
@@ -242,7 +242,7 @@ class Simulation implements ProcessDeps {
   #injectLastFault(withinMs: number): readonly SimProcess[] {
     const leader = this.#leader();
     if (!this.swarm.hasLastFault || leader === undefined) return [];
-    const lastFault = new LastFault(leader, this.#nemesisParts, this.#clients);
+    const lastFault = new LastFault(leader, this.#nemesisDeps, this.#clients);
     const untilMs = this.queue.nowMs + withinMs;
     while (!lastFault.isDue && this.queue.runNext(untilMs)) this.#count();
     return lastFault.victims;

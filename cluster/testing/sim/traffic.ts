@@ -18,7 +18,7 @@ const BURST = 60;
 const IDLE_FACTOR = 40;
 const RUSH_MS = 600;
 
-export interface TrafficParts {
+export interface TrafficDeps {
   readonly swarm: Swarm;
   readonly queue: EventQueue;
   readonly random: Random;
@@ -33,12 +33,12 @@ export interface TrafficParts {
 }
 
 export class Traffic {
-  readonly #parts: TrafficParts;
+  readonly #deps: TrafficDeps;
   /** Counts the phases; 0 after the last one. */
   #phase = 1;
 
-  constructor(parts: TrafficParts) {
-    this.#parts = parts;
+  constructor(deps: TrafficDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -57,7 +57,7 @@ export class Traffic {
   }
 
   #next(isBusy: boolean, meanMs?: number): void {
-    const { swarm, queue, random, coverage, clients, readers } = this.#parts;
+    const { swarm, queue, random, coverage, clients, readers } = this.#deps;
     const { busyMs, quietMs, everyMs, readEveryMs } = swarm.client;
     if (!isBusy) coverage.count('idlePhase');
     const phase = this.#phase;
@@ -73,7 +73,7 @@ export class Traffic {
   }
 
   #again(phase: number, everyMs: number, toLeader: number, ask: (at: SimProcess) => void): void {
-    const { swarm, queue, random, processes, leading } = this.#parts;
+    const { swarm, queue, random, processes, leading } = this.#deps;
     queue.after(random.exponential(everyMs), () => {
       if (this.#phase !== phase) return;
       const leaders = random.chance(toLeader) ? leading() : [];

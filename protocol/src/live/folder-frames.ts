@@ -11,9 +11,9 @@ import { definitionShape } from '../records/kinds/folders.ts';
 
 export const FOLDERS_PER_POOL_MAX = 32;
 export const FOLDER_IDS_PER_FRAME_MAX = 1024;
-const FOLDER_PARTS_PER_FRAME_MAX = 256;
+const FOLDER_CHUNKS_PER_FRAME_MAX = 256;
 /** What a request names: a batch, the hashes of a file's blocks, or from `firstBlock` on one of these blocks. */
-export const FOLDER_PART = { batch: 0, hashes: 1, firstBlock: 2 } as const;
+export const FOLDER_CHUNK = { batch: 0, hashes: 1, firstBlock: 2 } as const;
 
 const id = bytes(32);
 export type FolderDefinition = ShapeType<typeof definitionShape>;
@@ -79,10 +79,10 @@ export const frameShape = union('type', {
     batches: array(tuple(id, uint(), uint()), FOLDER_IDS_PER_FRAME_MAX),
     hasMore: flag,
   }),
-  /** Each is the number of the request, the folder, a hash and a FOLDER_PART. */
+  /** Each is the number of the request, the folder, a hash and a FOLDER_CHUNK. */
   get: map({
     type: oneOf('get'),
-    parts: array(tuple(uint(2 ** 32 - 1), id, id, uint()), FOLDER_PARTS_PER_FRAME_MAX),
+    parts: array(tuple(uint(2 ** 32 - 1), id, id, uint()), FOLDER_CHUNKS_PER_FRAME_MAX),
   }),
   more: map({ type: oneOf('more'), folder: id }),
 });

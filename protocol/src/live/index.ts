@@ -36,8 +36,8 @@ export {
   type VersionVector,
 } from './folder-changes.ts';
 export {
+  FOLDER_CHUNK,
   FOLDER_IDS_PER_FRAME_MAX,
-  FOLDER_PART,
   FOLDER_PIECE_HEADER_BYTES,
   FOLDER_PIECES_MARK,
   FOLDERS_PER_POOL_MAX,

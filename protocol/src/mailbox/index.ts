@@ -15,9 +15,9 @@ export {
   type MailboxAnswer,
   type MailboxInfo,
   type MailboxItem,
-  type MailboxPart,
   type MailboxRequest,
   type MailboxRequestName,
+  type MailboxSlice,
   type MailboxStream,
   mailboxInfoShape,
 } from './requests.ts';

@@ -17,8 +17,8 @@ import {
   MAILBOX_ITEM_BYTES_MAX,
   MAILBOX_ITEMS_PER_PUT_MAX,
   MAILBOX_NAME_BYTES_MAX,
-  MAILBOX_PARTS_MAX,
   MAILBOX_RANGES_MAX,
+  MAILBOX_SLICES_MAX,
   MAILBOX_STREAMS_MAX,
   MAILBOX_TICKET_BYTES_MAX,
   MAILBOX_TICKETS_MAX,
@@ -59,8 +59,8 @@ const streamShape = map({ account, ...named, ...listed });
 export type MailboxStream = ShapeType<typeof streamShape>;
 
 const partShape = map({ account, ...named, ...range });
-export type MailboxPart = ShapeType<typeof partShape>;
-const parts = array(partShape, MAILBOX_PARTS_MAX, 1);
+export type MailboxSlice = ShapeType<typeof partShape>;
+const parts = array(partShape, MAILBOX_SLICES_MAX, 1);
 
 const itemShape = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
 export type MailboxItem = ShapeType<typeof itemShape>;
@@ -133,7 +133,7 @@ export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
 /** [BKP-6] `person` and `values` exist only in the backup of a user's own pool. */
 const backupKind = oneOf('key', 'records', 'file', 'person', 'values');
 const backupNamed = { ...named, kind: backupKind };
-const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_PARTS_MAX, 1);
+const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_SLICES_MAX, 1);
 /** [BKP-4] Of an item: when its oldest message was written. Of a stream: the latest such time. */
 const written = { writtenMs: uint() };
 const timeLimit = { keptMs: uint(), beforeMs: uint() };

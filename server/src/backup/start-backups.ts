@@ -24,7 +24,7 @@ export function startBackups(
     readonly config: { readonly backup: BackupSettings; readonly dataDir: string };
     onChange(listener: () => void): void;
   },
-  parts: Pick<DailyBackupsOptions, 'cluster' | 'backup' | 'key' | 'log'>,
+  deps: Pick<DailyBackupsOptions, 'cluster' | 'backup' | 'key' | 'log'>,
 ): RunningBackups {
   const createdMs = statSync(join(settings.config.dataDir, 'node.json')).mtimeMs;
   let used: BackupSettings | undefined;
@@ -41,7 +41,7 @@ export function startBackups(
     if (isDeepStrictEqual(used, settings.config.backup)) return;
     used = settings.config.backup;
     const { directory } = used;
-    const options = { ...parts, createdMs, nowMs: () => Date.now() };
+    const options = { ...deps, createdMs, nowMs: () => Date.now() };
     void switchTo(
       directory === undefined ? undefined : new DailyBackups({ ...options, directory }),
     );

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Operation } from '@rockpool/storage';
-import type { Part } from './catalog/catalog.ts';
+import type { Slice } from './catalog/catalog.ts';
 import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
 import { type Drop, decodeDrop, dropKey, MARK, WHOLE_BOX } from './rows.ts';
 
@@ -20,12 +20,12 @@ export class Drops {
   #count = 0;
 
   /** Without a part, the whole box is dropped. Returns what to write. */
-  record(pool: string, part: Part | undefined, order: number, nowMs: number): Operation[] {
+  record(pool: string, slice: Slice | undefined, order: number, nowMs: number): Operation[] {
     const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
-    if (part === undefined) return this.add({ ...when, stream: WHOLE_BOX, from: 0, to: Infinity });
+    if (slice === undefined) return this.add({ ...when, stream: WHOLE_BOX, from: 0, to: Infinity });
     if (this.#count >= DROPS_MAX.all) return this.add({ ...when, ...NO_RANGE, stream: WHOLE_BOX });
-    const stream = hashOf(part);
-    const { from, to } = this.#of(pool, stream).length < DROPS_MAX.ofStream ? part : NO_RANGE;
+    const stream = hashOf(slice);
+    const { from, to } = this.#of(pool, stream).length < DROPS_MAX.ofStream ? slice : NO_RANGE;
     return this.add({ ...when, stream, from, to });
   }
 

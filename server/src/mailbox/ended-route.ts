@@ -22,13 +22,13 @@ import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 const SLOTS_KEPT_MS = 600_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 
-interface Parts {
+interface Deps {
   readonly commands: CommandContext;
   readonly secret: string | undefined;
 }
 
-export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<void> {
-  const { commands, secret } = parts;
+export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void> {
+  const { commands, secret } = deps;
   let slots: Promise<ReadonlyMap<string, number>> | undefined;
   const hasEnded = async (id: Bytes) => {
     const pool = await commands.view.pool(poolRef(id));

@@ -3,7 +3,7 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { withProcessMetrics } from '../observability/metrics.ts';
 import type { Backups } from './backup/backups.ts';
-import type { RouteParts } from './routes.ts';
+import type { RouteDeps } from './routes.ts';
 
 const PUT_BUCKETS_SECONDS = [0.005, 0.02, 0.1, 0.5, 2, 10, 60];
 
@@ -30,7 +30,7 @@ export class MailboxMetrics {
   });
 
   observe(
-    { keeper, waits, tickets }: Pick<RouteParts, 'keeper' | 'waits' | 'tickets'>,
+    { keeper, waits, tickets }: Pick<RouteDeps, 'keeper' | 'waits' | 'tickets'>,
     quotaBytes: number,
   ): void {
     const gauge = this.#gauge;

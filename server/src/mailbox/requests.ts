@@ -14,10 +14,10 @@ import type {
   BackupItem,
   MailboxAnswer,
   MailboxItem,
-  MailboxPart,
+  MailboxSlice,
   MailboxTicket,
 } from '@rockpool/protocol/mailbox';
-import { type Cursor, type Listing, type Part, rangesOf } from './catalog/catalog.ts';
+import { type Cursor, type Listing, rangesOf, type Slice } from './catalog/catalog.ts';
 import type { ItemRow } from './catalog/entries.ts';
 import { Refusal } from './refusal.ts';
 
@@ -88,14 +88,14 @@ export function answerOf(listing: Listing): MailboxAnswer<'look'> {
 
 /** As many items of the parts as one answer has room for. */
 export function chooseToRead<Asked, Found extends { readonly bytes: number }>(
-  parts: readonly Asked[],
+  slices: readonly Asked[],
   itemsMax: number,
-  find: (part: Asked) => Iterable<Found>,
+  find: (slice: Asked) => Iterable<Found>,
 ) {
   const chosen: (readonly [place: number, Found])[] = [];
   let bytes = 0;
-  for (const [place, part] of parts.entries()) {
-    for (const item of find(part)) {
+  for (const [place, slice] of slices.entries()) {
+    for (const item of find(slice)) {
       if (bytes + item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === itemsMax)
         return { chosen, bytes, more: 1 } as const;
       chosen.push([place, item]);
@@ -109,7 +109,7 @@ export function hex(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
 }
 
-export function partOf({ account, kind, name, from, to }: MailboxPart): Part {
+export function sliceOf({ account, kind, name, from, to }: MailboxSlice): Slice {
   return { account: hex(account), kind, name: hex(name), from, to };
 }
 

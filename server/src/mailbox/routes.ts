@@ -43,7 +43,7 @@ const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
 const STREAMS_PER_PERSON = 20;
 const DONE = { v: 1 } as const;
 
-export interface RouteParts {
+export interface RouteDeps {
   readonly keeper: StoreKeeper;
   readonly backups: Backups | undefined;
   readonly tickets: TicketChecker;
@@ -73,7 +73,7 @@ type RequestName = keyof typeof BODY_BYTES_MAX;
 /** Returns a function that adds a route below this path, which needs a ticket. */
 function ticketedRoutes(
   app: FastifyInstance,
-  { tickets, limits, addressOf, serve }: RouteParts,
+  { tickets, limits, addressOf, serve }: RouteDeps,
   path: string,
 ) {
   const budget = new MemoryBudget();
@@ -110,8 +110,8 @@ function ticketedRoutes(
 }
 
 /** [BKP-1] They have a budget of memory of their own, so that a store that hangs takes none from mail. */
-function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups): void {
-  const add = ticketedRoutes(app, parts, BACKUP_PATH);
+function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): void {
+  const add = ticketedRoutes(app, deps, BACKUP_PATH);
   const route = <Name extends BackupRequestName>(
     name: Name,
     answer: (body: BackupRequest<Name>, visit: Visit) => Promise<unknown>,
@@ -121,15 +121,15 @@ function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups)
   };
   route('look', (body, visit) => {
     const answer = backups.look(visit.ticket, body);
-    return paidList(parts, visit, answer, answer.streams.length);
+    return paidList(deps, visit, answer, answer.streams.length);
   });
   route('people', async (body, visit) => {
     const answer = await backups.people(visit.ticket, body);
-    return paidList(parts, visit, answer, STREAMS_PER_PERSON * answer.people.length);
+    return paidList(deps, visit, answer, STREAMS_PER_PERSON * answer.people.length);
   });
   route('read', (body, { ticket, hold }) => backups.read(ticket, body, hold));
   route('put', (body, { ticket }) =>
-    backups.put(ticket, body, checkedBytes(body.items, parts.fileBytesMax)),
+    backups.put(ticket, body, checkedBytes(body.items, deps.fileBytesMax)),
   );
   route('drop', (body, { ticket }) => backups.drop(ticket, body));
   route('switch', (body, { ticket }) => backups.change(ticket, (it) => it.set({ switch: body })));
@@ -139,7 +139,7 @@ function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups)
 
 /** Encodes an answer that lists this many streams, and counts it in the limits. */
 async function paidList(
-  { limits }: RouteParts,
+  { limits }: RouteDeps,
   { ticket, hold }: Visit,
   answer: object,
   streams: number,
@@ -151,11 +151,11 @@ async function paidList(
   return encoded;
 }
 
-export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
-  const { keeper, backups, tickets, limits, fileBytesMax, addressOf } = parts;
+export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Promise<void> {
+  const { keeper, backups, tickets, limits, fileBytesMax, addressOf } = deps;
   const instance = randomUUID();
   const lists = new BoxLists();
-  const add = ticketedRoutes(app, parts, MAILBOX_PATH);
+  const add = ticketedRoutes(app, deps, MAILBOX_PATH);
   const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
     name: Name,
     answer: (body: MailboxRequest<Name>, visit: Visit) => Promise<object>,
@@ -166,12 +166,12 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     await pay(limits, 'mailboxAddresses', addressOf(request));
     if (request.is404) throw new Refusal('unknown');
   });
-  if (parts.passOn) app.addHook('onRequest', parts.passOn);
+  if (deps.passOn) app.addHook('onRequest', deps.passOn);
   app.setErrorHandler(refuse);
   // This gives unknown paths the hook above, which refuses them before their body is read.
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
   app.get<{ Querystring: { copy?: string } }>('/readyz', async ({ query }) => {
-    if (!parts.isReady(query.copy !== undefined)) throw new Refusal('noActive');
+    if (!deps.isReady(query.copy !== undefined)) throw new Refusal('noActive');
     return { status: 'ready' };
   });
   app.get(MAILBOX_PATH, async (_request, reply) => {
@@ -181,13 +181,13 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
     const info = { v: 1, fileBytesMax, usedPercent, ...(backup && { backup }) };
     if (backups?.keepsVersions) reply.header(VERSIONS_HEADER, 'kept');
-    reply.header(TROUBLE_HEADER, stringify({ ...parts.health() }));
+    reply.header(TROUBLE_HEADER, stringify({ ...deps.health() }));
     return send(reply.header(INSTANCE_HEADER, instance), info);
   });
-  if (backups) backupRoutes(app, parts, backups);
+  if (backups) backupRoutes(app, deps, backups);
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
-    return paidList(parts, { ticket, hold }, answer, answer.streams.length);
+    return paidList(deps, { ticket, hold }, answer, answer.streams.length);
   });
   route('read', (body, { ticket, hold }) =>
     keeper.use(false, (store) => store.read(ticket, body.parts, hold)),
@@ -210,12 +210,12 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   const onRequest = async (request: FastifyRequest) => void announcedBytes('wait', request);
   const options = { bodyLimit: BODY_BYTES_MAX.wait, onRequest };
   app.post(`${MAILBOX_PATH}/wait`, options, async (request, reply) =>
-    send(reply, await wait(parts, lists, request, reply)),
+    send(reply, await wait(deps, lists, request, reply)),
   );
 }
 
 async function wait(
-  { keeper, tickets, waits, limits, addressOf }: RouteParts,
+  { keeper, tickets, waits, limits, addressOf }: RouteDeps,
   lists: BoxLists,
   request: FastifyRequest,
   reply: FastifyReply,

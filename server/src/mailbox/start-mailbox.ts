@@ -134,7 +134,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
 function makeRole(
   { dataDir, nodes, nowMs = Date.now }: MailboxOptions,
   { address, secret }: NonNullable<MailboxOptions['peer']>,
-  parts: {
+  deps: {
     keeper: StoreKeeper;
     backups: Backups | undefined;
     log: FastifyBaseLogger;
@@ -142,10 +142,10 @@ function makeRole(
   },
   file: RoleFile,
 ): Role<PeerLink> {
-  const { keeper, backups } = parts;
+  const { keeper, backups } = deps;
   return new Role(
     {
-      ...{ ...parts, address, clock: { ...SYSTEM_CLOCK, dateMs: nowMs } },
+      ...{ ...deps, address, clock: { ...SYSTEM_CLOCK, dateMs: nowMs } },
       count: () => keeper.total.items + (backups?.journal ? backups.usage.of('items') : 0),
       save: (changed) => writeRoleFile(dataDir, changed),
       connect: (other) => new PeerLink(secret, other),

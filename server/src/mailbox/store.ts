@@ -7,8 +7,8 @@ import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type {
   MailboxAnswer,
   MailboxItem,
-  MailboxPart,
   MailboxRequest,
+  MailboxSlice,
 } from '@rockpool/protocol/mailbox';
 import type { KeyRange, Operation } from '@rockpool/storage';
 import type { BlockFiles } from './block-files.ts';
@@ -27,8 +27,8 @@ import {
   encodeCursor,
   hex,
   type NewRow,
-  partOf,
   rowOf,
+  sliceOf,
 } from './requests.ts';
 import {
   asBuffer,
@@ -156,13 +156,13 @@ export class Store {
   /** `reserve` is told the size of the answer before it is read, and may throw. */
   async read(
     asker: Asker,
-    parts: readonly MailboxPart[],
+    parts: readonly MailboxSlice[],
     reserve: (bytes: number) => void = () => {},
   ): Promise<MailboxAnswer<'read'>> {
     for (let tries = 1; ; tries += 1) {
       const pool = this.#current(asker);
       const { chosen, bytes, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
-        this.catalog.find(pool, hex(asker.user), partOf(part)),
+        this.catalog.find(pool, hex(asker.user), sliceOf(part)),
       );
       reserve(bytes);
       await this.#writes.get(pool);
@@ -202,14 +202,14 @@ export class Store {
     await this.#apply(hex(asker.pool), { ...planned, rows: ordered });
   }
 
-  async drop(asker: Asker, parts: readonly MailboxPart[]): Promise<void> {
-    const [pool, user, named] = [this.#current(asker), hex(asker.user), parts.map(partOf)];
+  async drop(asker: Asker, parts: readonly MailboxSlice[]): Promise<void> {
+    const [pool, user, named] = [this.#current(asker), hex(asker.user), parts.map(sliceOf)];
     if (!asker.owner && named.some(({ account }) => account !== user))
       throw new Refusal('forbidden');
     const [order, nowMs] = [this.#nextOrder(), this.#options.nowMs()];
     const records = named
-      .filter((part) => this.catalog.isOpenTo(pool, user, part))
-      .flatMap((part) => this.#drops.record(pool, part, order, nowMs));
+      .filter((slice) => this.catalog.isOpenTo(pool, user, slice))
+      .flatMap((slice) => this.#drops.record(pool, slice, order, nowMs));
     await this.#drop(pool, [...this.catalog.findAll(pool, user, named)], records);
   }
 

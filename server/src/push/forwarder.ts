@@ -19,7 +19,7 @@ const WARNING_PAUSE_MS = 60_000;
 /** `unlisted`: no push service of the list has the endpoint. `limited`: too many for one browser, or at once. */
 export type Forwarded = 'sent' | 'gone' | 'unlisted' | 'limited' | 'failed';
 
-export interface ForwarderParts {
+export interface ForwarderDeps {
   readonly services: readonly string[];
   readonly limits: RateLimits;
   readonly log: { warn(fields: object, message: string): void };
@@ -27,7 +27,7 @@ export interface ForwarderParts {
 }
 
 export class Forwarder {
-  readonly #parts: ForwarderParts;
+  readonly #deps: ForwarderDeps;
   /** Hashes of endpoints, the oldest first. */
   readonly #gone = new Set<string>();
   /** By topic (hex): the newest message, while it is under way or waits for another attempt. */
@@ -35,8 +35,8 @@ export class Forwarder {
   #underWay = 0;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: ForwarderParts) {
-    this.#parts = parts;
+  constructor(deps: ForwarderDeps) {
+    this.#deps = deps;
   }
 
   isGone(endpoint: string): boolean {
@@ -45,7 +45,7 @@ export class Forwarder {
 
   /** Tries again while the service is busy, out of order (RFC 8030, section 8.4) or silent, or a limit here is reached. */
   async forward(signer: Signer, message: Message): Promise<Forwarded> {
-    const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#parts;
+    const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#deps;
     const topic = toHex(message.topic);
     this.#newest.set(topic, message);
     const isNewest = () => this.#newest.get(topic) === message;
@@ -68,7 +68,7 @@ export class Forwarder {
     signer: Signer,
     message: Message,
   ): Promise<{ outcome: Forwarded } & Partial<Answer>> {
-    const { services, limits } = this.#parts;
+    const { services, limits } = this.#deps;
     const { endpoint } = message;
     if (!isListed(endpoint, services)) {
       this.#warn(endpoint, 'a browser uses a push service that is not on the list');
@@ -97,7 +97,7 @@ export class Forwarder {
   #warn(endpoint: string, message: string, fields: object = {}): void {
     if (performance.now() - this.#warnedMs < WARNING_PAUSE_MS) return;
     this.#warnedMs = performance.now();
-    this.#parts.log.warn({ service: URL.parse(endpoint)?.host, ...fields }, message);
+    this.#deps.log.warn({ service: URL.parse(endpoint)?.host, ...fields }, message);
   }
 }
 

@@ -59,7 +59,7 @@ interface Keys extends PushKeys {
   readonly signer: Signer;
 }
 
-interface Parts extends NotifyRouteOptions {
+interface Deps extends NotifyRouteOptions {
   readonly keys: Keys;
   readonly forwarder: Forwarder;
   readonly held: HeldPushes;
@@ -115,9 +115,9 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     if (isOff()) return sendCbor(reply, { gone: [] });
     const keys = await currentKeys();
     if (keys === undefined) return sendError(reply, 'CLUSTER_UNAVAILABLE');
-    const parts = { ...options, keys, forwarder, held, log: app.log };
+    const deps = { ...options, keys, forwarder, held, log: app.log };
     for (const device of request.cancels ?? []) held.cancel(keyOf(request, device));
-    const isAlive = await Promise.all(request.pushes.map((push) => start(push, request, parts)));
+    const isAlive = await Promise.all(request.pushes.map((push) => start(push, request, deps)));
     const gone = isAlive.flatMap((alive, place) => (alive ? [] : [place]));
     const hasEnded = request.endpoint !== undefined && forwarder.isGone(request.endpoint);
     return sendCbor(reply, { gone, ...(hasEnded && { hasEnded: 1 }) });
@@ -169,8 +169,8 @@ async function holds(
  * False if the address will never work again. Does not wait for the push service: the time of the answer would tell the
  * sender that it is ignored.
  */
-async function start(push: Push, request: NotifyRequest, parts: Parts): Promise<boolean> {
-  const { keys, forwarder, held, counted } = parts;
+async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<boolean> {
+  const { keys, forwarder, held, counted } = deps;
   const { pool } = request;
   const [openAddress, openRules] = await Promise.all([
     open(keys.seal, push.address, pushSealInfo('address', pool[1], push.device)),
@@ -190,7 +190,7 @@ async function start(push: Push, request: NotifyRequest, parts: Parts): Promise<
   const copy = ([slot, id]: Ref): Ref => [slot, id.slice()];
   const ids = { pool: copy(pool), from: copy(request.user), user: copy(push.user) };
   const delivery = { ...ids, ...rules.value, device: push.device.slice(), zone };
-  const send = sendLater(parts, message, delivery);
+  const send = sendLater(deps, message, delivery);
   const { holdMs = 0, until } = push;
   if (until === undefined)
     held.hold(keyOf(request, push.device), Math.min(holdMs, PUSH_HOLD_MAX_MS), send);
@@ -214,8 +214,8 @@ interface Delivery extends PushRules {
 }
 
 /** Whether a push is wanted is decided when it leaves, because the recipient may be removed while it is held. */
-function sendLater(parts: Parts, message: Message, delivery: Delivery): () => Promise<void> {
-  const { commands, keys, forwarder, counted, log } = parts;
+function sendLater(deps: Deps, message: Message, delivery: Delivery): () => Promise<void> {
+  const { commands, keys, forwarder, counted, log } = deps;
   const { pool, from, user, device, ignored, quiet, zone } = delivery;
   // [PUSH-13] An expired device is still woken.
   const isKept = async () => {

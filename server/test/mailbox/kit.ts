@@ -20,9 +20,9 @@ import {
   MAILBOX_REQUESTS,
   type MailboxAnswer,
   type MailboxItem,
-  type MailboxPart,
   type MailboxRequest,
   type MailboxRequestName,
+  type MailboxSlice,
   type MailboxTicket,
 } from '@rockpool/protocol/mailbox';
 import type { Test } from 'tap';
@@ -43,7 +43,7 @@ export function item(from: number, to: number, more: Partial<MailboxItem> = {}):
   return { kind: 'records', name: Uint8Array.of(1), from, to, lifeMs: DAY_MS, data, ...more };
 }
 
-export function part(user: number, more: Partial<MailboxPart> = {}): MailboxPart {
+export function part(user: number, more: Partial<MailboxSlice> = {}): MailboxSlice {
   return { account: id(user), kind: 'records', name: Uint8Array.of(1), from: 0, to: 1e9, ...more };
 }
 

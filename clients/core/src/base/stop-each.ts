@@ -1,7 +1,7 @@
 import type { Log } from './log.ts';
 
 /** Resolves when all have stopped. A part that fails must not keep the others, or the store, from closing. */
-export function stopEach(parts: Iterable<{ stop?(): unknown }>, log: Log): Promise<unknown> {
+export function stopEach(plugins: Iterable<{ stop?(): unknown }>, log: Log): Promise<unknown> {
   const stop = async (part: { stop?(): unknown }) => part.stop?.();
-  return Promise.all([...parts].map((it) => stop(it).catch(log.warning('A part did not stop.'))));
+  return Promise.all([...plugins].map((it) => stop(it).catch(log.warning('A part did not stop.'))));
 }

@@ -70,8 +70,8 @@ class ActionRunner {
   run(declared: Declared, args: unknown[]): unknown {
     const { feature, name, action } = declared;
     if (action.on === 'atOnce') {
-      const part = this.#engine.features.running(feature);
-      return part === undefined ? action.otherwise?.() : handlerOf(part, name)(...args);
+      const plugin = this.#engine.features.running(feature);
+      return plugin === undefined ? action.otherwise?.() : handlerOf(plugin, name)(...args);
     }
     this.#engine.session.endRest();
     if (!fitsInput(action, action.on === 'pool' ? args.slice(1) : args))
@@ -79,9 +79,9 @@ class ActionRunner {
     if (action.on === 'pool') return this.#inPool(declared, args);
     return this.#inOrder(declared, async () => {
       const { features, sleep, pools } = this.#engine;
-      const part = features.running(feature) ?? (await features.use(feature));
-      if (part === undefined) return failed('AUTH_REQUIRED');
-      const handle = () => handlerOf(part, name)(...args);
+      const plugin = features.running(feature) ?? (await features.use(feature));
+      if (plugin === undefined) return failed('AUTH_REQUIRED');
+      const handle = () => handlerOf(plugin, name)(...args);
       return action.opensAllPools ? sleep.whileOpen(pools.keys(), handle) : handle();
     });
   }
@@ -115,10 +115,10 @@ class ActionRunner {
     if (!action.isLocal && openPool.isSendingPaused) return pausedFailure(openPool.alarm.current());
     if (action.isNotForOwnPool && openPool.isOwn) return this.#finish(failed('POOL_IS_OWN'));
     return this.#inOrder(declared, async () => {
-      const part =
-        openPool.parts.get(feature.api.name) ??
+      const plugin =
+        openPool.plugins.get(feature.api.name) ??
         (await engine.features.use(feature))?.pool?.(openPool);
-      return part === undefined ? failed('AUTH_REQUIRED') : handlerOf(part, name)(...args);
+      return plugin === undefined ? failed('AUTH_REQUIRED') : handlerOf(plugin, name)(...args);
     });
   }
 

@@ -15,11 +15,11 @@ import {
   idsLeftOpen,
 } from './account-devices.ts';
 import type { EngineContext } from './context.ts';
-import type { DevicePart } from './feature.ts';
+import type { DevicePlugin } from './feature.ts';
 
 export interface ViewInput {
   readonly engine: EngineContext;
-  readonly parts: readonly DevicePart[];
+  readonly plugins: readonly DevicePlugin[];
   readonly signInWarning: Text | undefined;
   readonly stage: Stage;
   readonly capabilities: Capabilities;
@@ -46,7 +46,8 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   let pools: ClientView['pools'] = openPools
     .filter((openPool) => openPool.isMember && !openPool.isOwn && !openPool.summary?.isUnopened)
     .map((openPool) => openPool.publishView());
-  for (const part of stage === 'signedIn' ? input.parts : []) pools = part.pools?.(pools) ?? pools;
+  for (const plugin of stage === 'signedIn' ? input.plugins : [])
+    pools = plugin.pools?.(pools) ?? pools;
   const ownPool = openPools.find((openPool) => openPool.isOwn)?.publishView();
   const samePools =
     pools.length === before.pools.length && pools.every((pool, i) => pool === before.pools[i]);
@@ -65,7 +66,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   return reuseIfSameFields(before, view);
 }
 
-function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
+function meView({ engine, plugins, signInWarning }: ViewInput): Me | undefined {
   const account = engine.account();
   if (account === undefined) return undefined;
   const userId = toHex(account.user[1]);
@@ -90,7 +91,7 @@ function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
     ...accountPaperKey(engine),
     ...(isTemporaryDevice(engine) ? { temporaryUntilMs: account.expiry } : {}),
   };
-  for (const part of parts) Object.assign(me, part.me?.(me));
+  for (const plugin of plugins) Object.assign(me, plugin.me?.(me));
   return me;
 }
 

@@ -127,7 +127,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.#publisher = new Publisher(scope, (before) =>
       clientView(before, {
         engine: this,
-        parts: [...this.features.parts()],
+        plugins: [...this.features.plugins()],
         signInWarning: this.#expiry.warning,
         stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,
@@ -219,23 +219,23 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   onDeleted(): void {
-    for (const part of this.features.parts()) part.onDeleted?.();
+    for (const plugin of this.features.plugins()) plugin.onDeleted?.();
   }
 
   async redirect(call: ActionCall): Acted<ActionCall> {
-    for (const part of this.features.parts()) {
-      const redirected = part.redirect?.(call);
+    for (const plugin of this.features.plugins()) {
+      const redirected = plugin.redirect?.(call);
       if (redirected !== undefined) return redirected;
     }
     return { ok: true, value: call };
   }
 
   filesInUse(): readonly Id[] {
-    return [...this.features.parts()].flatMap((part) => part.filesInUse?.() ?? []);
+    return [...this.features.plugins()].flatMap((plugin) => plugin.filesInUse?.() ?? []);
   }
 
   async introduce(openPool: PoolInstance): Promise<void> {
-    for (const part of this.features.parts()) await part.introduce?.(openPool);
+    for (const plugin of this.features.plugins()) await plugin.introduce?.(openPool);
   }
 
   refreshPool(ref: Ref): void {
@@ -324,7 +324,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
       this.prepareSignIn(),
     );
     loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse'));
-    for (const part of this.features.parts()) part.onStarted?.();
+    for (const plugin of this.features.plugins()) plugin.onStarted?.();
   }
 
   prepareSignIn() {
@@ -404,7 +404,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     await this.names.load();
     const openPool = await this.#signIn(account);
     if (openPool !== undefined) {
-      for (const part of this.features.parts()) part.onNewDevice?.(secrets);
+      for (const plugin of this.features.plugins()) plugin.onNewDevice?.(secrets);
       await this.names.share(openPool);
     }
     await this.session.authenticate();
@@ -506,7 +506,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
 
   #onOnline(): void {
     this.mesh.dropUnfinishedLists();
-    for (const part of this.features.parts()) part.onOnline?.();
+    for (const plugin of this.features.plugins()) plugin.onOnline?.();
     this.signedIn?.mailbox.onOnline();
     this.#hasCaughtUp = false;
     this.signedIn?.connected.onOnline();
@@ -523,7 +523,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   async #catchUp(): Promise<Tried> {
     const refused = await this.#follower.readAll(this.#watching);
     if (this.#scope.isClosed) return undefined;
-    if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
+    if (refused === undefined) for (const plugin of this.features.plugins()) plugin.onPoolsRead?.();
     if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();
     await this.#expiry.check();
     await this.signedIn?.followUp.run();
@@ -538,7 +538,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
 
   /** A node has sent a frame without a request. */
   #onServerFrame(frame: ServerFrame): void {
-    for (const part of this.features.parts()) part.onServerFrame?.(frame);
+    for (const plugin of this.features.plugins()) plugin.onServerFrame?.(frame);
     const { mesh } = this;
     const isOpen = 'pool' in frame && this.connectedPool(frame.pool) !== undefined;
     const isSelf = (device: Bytes) => this.#account && equalBytes(device, this.#account.device);

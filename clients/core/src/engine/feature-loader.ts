@@ -4,14 +4,14 @@ import { logOf } from '../base/log.ts';
 import { stopEach } from '../base/stop-each.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import type { EngineContext, SignIn } from './context.ts';
-import type { DevicePart, Feature } from './feature.ts';
+import type { DevicePlugin, Feature } from './feature.ts';
 
 export class FeatureLoader {
   readonly #features: readonly Feature[];
   readonly #engine: EngineContext;
   /** By the name of their feature, in the order of the list. */
-  #running = new Map<string, DevicePart>();
-  readonly #used = new Map<string, DevicePart>();
+  #running = new Map<string, DevicePlugin>();
+  readonly #used = new Map<string, DevicePlugin>();
 
   constructor(features: readonly Feature[], engine: EngineContext) {
     this.#features = features;
@@ -21,22 +21,22 @@ export class FeatureLoader {
   }
 
   /** The parts that get events. */
-  parts(): Iterable<DevicePart> {
+  plugins(): Iterable<DevicePlugin> {
     return this.#running.values();
   }
 
   /** Undefined if the feature needs an account, or starts on use and has not been used. */
-  running({ api }: Feature): DevicePart | undefined {
+  running({ api }: Feature): DevicePlugin | undefined {
     return this.#running.get(api.name) ?? this.#used.get(api.name);
   }
 
   /** Starts the feature if it starts on use. */
-  async use(feature: Feature): Promise<DevicePart | undefined> {
+  async use(feature: Feature): Promise<DevicePlugin | undefined> {
     if (feature.starts !== 'onUse') return this.running(feature);
     const { start } = await feature.load();
-    const part = this.running(feature) ?? start(this.#engine);
-    this.#used.set(feature.api.name, part);
-    return part;
+    const plugin = this.running(feature) ?? start(this.#engine);
+    this.#used.set(feature.api.name, plugin);
+    return plugin;
   }
 
   loadCode(starts: 'withAccount' | 'onUse'): Promise<unknown> {
@@ -44,13 +44,13 @@ export class FeatureLoader {
   }
 
   async signIn(signIn: SignIn): Promise<void> {
-    const started = new Map<string, DevicePart>();
+    const started = new Map<string, DevicePlugin>();
     for (const feature of this.#features) {
       if (feature.starts !== 'withAccount') continue;
       started.set(feature.api.name, (await feature.load()).start(this.#engine, signIn));
     }
     try {
-      await Promise.all([...started.values()].map((part) => part.load?.()));
+      await Promise.all([...started.values()].map((plugin) => plugin.load?.()));
     } catch (cause) {
       await this.#stop(started.values());
       throw cause;
@@ -58,10 +58,10 @@ export class FeatureLoader {
     this.#running = new Map([...this.#running, ...started]);
   }
 
-  addPartsTo(openPool: PoolInstance): void {
+  addPluginsTo(openPool: PoolInstance): void {
     const summary = this.#engine.pools.get(openPool.id)?.summary;
-    for (const [name, part] of this.#running)
-      if (part.pool) openPool.addPart(name, part.pool(openPool, summary));
+    for (const [name, plugin] of this.#running)
+      if (plugin.pool) openPool.addPlugin(name, plugin.pool(openPool, summary));
   }
 
   /** Stops the parts that have started with the account. */
@@ -76,7 +76,7 @@ export class FeatureLoader {
     return this.#stop([...this.#running.values(), ...this.#used.values()]);
   }
 
-  #stop(parts: Iterable<DevicePart>): Promise<unknown> {
-    return stopEach(parts, logOf(this.#engine.platform, 'engine'));
+  #stop(plugins: Iterable<DevicePlugin>): Promise<unknown> {
+    return stopEach(plugins, logOf(this.#engine.platform, 'engine'));
   }
 }

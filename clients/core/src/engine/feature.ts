@@ -8,7 +8,7 @@ import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
 import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { ListedPool, OpenPool } from '../pool/open-pool.ts';
-import type { PoolPart } from '../pool/pool-part.ts';
+import type { PoolPlugin } from '../pool/pool-plugin.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import type { Me } from '../view/account.ts';
 import type { Id } from '../view/entries.ts';
@@ -104,22 +104,22 @@ type Handlers<Actions extends FeatureApi['actions'], On> = {
 type WithActions<All> = keyof All extends never ? unknown : { readonly actions: All };
 
 /** What a feature adds to one open pool, with the handlers of its actions there. */
-export type PoolPartOf<Api extends FeatureApi> = PoolPart &
+export type PoolPluginOf<Api extends FeatureApi> = PoolPlugin &
   WithActions<Handlers<Api['actions'], 'pool'>>;
 
 /** What a feature adds to the device, with the handlers of its actions there. */
-export type PartOf<Api extends FeatureApi> = DevicePart &
+export type DevicePluginOf<Api extends FeatureApi> = DevicePlugin &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
     ? unknown
-    : { pool(openPool: OpenPool, summary?: Summary): PoolPartOf<Api> });
+    : { pool(openPool: OpenPool, summary?: Summary): PoolPluginOf<Api> });
 
 /** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
-export interface DevicePart {
+export interface DevicePlugin {
   /** Reads the store. No pool opens, and no event comes, before this resolves. */
   load?(): Promise<unknown>;
   /** Called each time that a pool opens. `summary` is the one with which it has slept. */
-  pool?(openPool: OpenPool, summary?: Summary): PoolPart;
+  pool?(openPool: OpenPool, summary?: Summary): PoolPlugin;
   /** A pool is listed with its summary: at the start, or because its room closes. */
   onAsleep?(pool: ListedPool): void;
   /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
@@ -154,8 +154,11 @@ export interface DevicePart {
   stop?(): unknown;
 }
 
-export type Start<Part = DevicePart> = (engine: FeatureContext) => Part;
-export type StartWithAccount<Part = DevicePart> = (engine: FeatureContext, signIn: SignIn) => Part;
+export type Start<Plugin = DevicePlugin> = (engine: FeatureContext) => Plugin;
+export type StartWithAccount<Plugin = DevicePlugin> = (
+  engine: FeatureContext,
+  signIn: SignIn,
+) => Plugin;
 
 export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api } & (
   | { readonly starts: 'first'; readonly start: Start }
@@ -164,14 +167,17 @@ export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api }
 );
 
 /** For what a person needs before they have an account. Its code is in the first load of the page. */
-export function first<Api extends FeatureApi>(api: Api, start: Start<PartOf<Api>>): Feature<Api> {
+export function first<Api extends FeatureApi>(
+  api: Api,
+  start: Start<DevicePluginOf<Api>>,
+): Feature<Api> {
   return { api, starts: 'first', start };
 }
 
 /** For a feature that reads records, frames or events. Its actions need an account. */
 export function withAccount<Api extends FeatureApi>(
   api: Api,
-  load: () => Promise<{ start: StartWithAccount<PartOf<Api>> }>,
+  load: () => Promise<{ start: StartWithAccount<DevicePluginOf<Api>> }>,
 ): Feature<Api> {
   return { api, starts: 'withAccount', load: loadOnce(load) };
 }
@@ -179,7 +185,7 @@ export function withAccount<Api extends FeatureApi>(
 /** For a feature that only has actions. It gets no events, and adds nothing else to a pool or to the view. */
 export function onUse<Api extends FeatureApi>(
   api: Api,
-  load: () => Promise<{ start: Start<PartOf<Api>> }>,
+  load: () => Promise<{ start: Start<DevicePluginOf<Api>> }>,
 ): Feature<Api> {
   return { api, starts: 'onUse', load: loadOnce(load) };
 }

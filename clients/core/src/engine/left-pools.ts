@@ -62,9 +62,9 @@ export class LeftPools {
       // Any other pool may offer one of its files, or show some of its whispers.
       await Promise.all([...engine.openPools.values()].map((it) => it.allEntries()));
       if (this.#scope.isClosed) return;
-      const parts = [...openPool.parts.values()];
-      if (parts.some((part) => part.outlastsLeaving?.())) continue;
-      await Promise.all(parts.map((part) => part.onLeft?.()));
+      const plugins = [...openPool.plugins.values()];
+      if (plugins.some((plugin) => plugin.outlastsLeaving?.())) continue;
+      await Promise.all(plugins.map((plugin) => plugin.onLeft?.()));
       await engine.replacing;
       const isStillLeft =
         engine.openPools.get(openPool.id) === openPool && leftAtMs(openPool) !== undefined;
@@ -73,7 +73,9 @@ export class LeftPools {
   }
 
   async #erase(openPool: PoolInstance): Promise<void> {
-    const kept = new Set([...openPool.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
+    const kept = new Set(
+      [...openPool.plugins.values()].flatMap((it) => it.whispersInUse?.() ?? []),
+    );
     if (kept.size > 0 && logKeysOf(openPool).every((key) => openPool.logs.isSecond(key))) return;
     const { sleep, pools, openPools } = this.#engine;
     const hasFiles = openPool.history.hasSettled || [...openPool.files.all()].length > 0;

@@ -52,14 +52,14 @@ export function createSwarm(engine: SignedInDeps): Swarm {
     },
     onChanged: (id) => {
       for (const openPool of openPools.values()) openPool.files.changed(id);
-      for (const part of features.parts()) part.onFileChanged?.(id);
+      for (const plugin of features.plugins()) plugin.onFileChanged?.(id);
       for (const it of engine.signedIn?.mailbox.scheduler.visitors ?? []) it.onFileChanged?.(id);
     },
     onDownloaded: (id) => {
-      for (const part of features.parts()) part.onDownloaded?.(id);
+      for (const plugin of features.plugins()) plugin.onDownloaded?.(id);
     },
     onSent: (id, pool) => {
-      for (const part of features.parts()) part.onUploaded?.(id, pool);
+      for (const plugin of features.plugins()) plugin.onUploaded?.(id, pool);
     },
     onWithdrawn: () => engine.onDeleted(),
   });
@@ -151,7 +151,7 @@ export class SignedIn implements SignIn {
     const closed = openPool?.close();
     openPools.delete(pool.id);
     engine.pools.set(pool.id, pool);
-    for (const part of engine.features.parts()) part.onAsleep?.(pool);
+    for (const plugin of engine.features.plugins()) plugin.onAsleep?.(pool);
     this.sleepingBoxes.add(pool);
     engine.changed();
     if (closed === undefined) return;
@@ -237,7 +237,7 @@ export class SignedIn implements SignIn {
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
     const openPool = new PoolInstance(engine, ref, account, this, this.#suspensions);
     addBoxes(openPool, this, engine.pools.get(openPool.id)?.summary?.memos);
-    engine.features.addPartsTo(openPool);
+    engine.features.addPluginsTo(openPool);
     await openPool.load().catch(async (cause: unknown) => {
       // Closing the room itself would save what it has not read.
       await openPool.scope.close();
@@ -297,7 +297,7 @@ export class SignedIn implements SignIn {
 
   #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
     const engine = this.#engine;
-    for (const part of engine.features.parts()) part.onValuesChanged?.(section, keys, from);
+    for (const plugin of engine.features.plugins()) plugin.onValuesChanged?.(section, keys, from);
     for (const pool of engine.pools.values()) {
       if (!pool.values.isAmong(section, keys)) continue;
       // The listed name only stands in for one that has not arrived.

@@ -5,7 +5,7 @@ import {
   BACKUP_ITEMS_MAX,
   BACKUP_PAGE_RANGES,
   BACKUP_STREAMS_MAX,
-  MAILBOX_PARTS_MAX,
+  MAILBOX_SLICES_MAX,
   MAILBOX_STREAMS_MAX,
 } from '@rockpool/protocol/limits';
 import {
@@ -37,7 +37,7 @@ export interface Stream extends Omit<MailboxStream, 'kind'> {
 }
 
 /** A range of a stream to read or drop. */
-export interface Part {
+export interface Slice {
   readonly stream: Stream;
   readonly range: Range;
 }
@@ -46,8 +46,8 @@ export interface Item extends Place {
   readonly data: Bytes;
 }
 
-export interface PartAnswer<P> {
-  readonly part: P;
+export interface SliceAnswer<P> {
+  readonly slice: P;
   readonly items: readonly Item[];
   /** False if further items of the part did not fit into the answer. */
   readonly isComplete: boolean;
@@ -101,7 +101,7 @@ export class Box {
   #pages: Pages | undefined;
 
   /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
-  #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
+  #ahead: WeakMap<Stream, SliceAnswer<Slice>> | undefined;
 
   /** With `backupKinds` it is the pool's backup, of which it lists the streams of these kinds. */
   constructor(
@@ -230,7 +230,7 @@ export class Box {
       has(stream: Stream): boolean;
       itemsOf(stream: Stream): readonly Item[] | undefined;
     },
-    further: readonly Part[] = [],
+    further: readonly Slice[] = [],
   ) {
     const whole = new Map<Stream, readonly Item[]>();
     if (this.#ahead !== undefined) return whole;
@@ -238,30 +238,30 @@ export class Box {
     const ends = this.ofKind('records')
       .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
       .filter((stream) => !stored.has(stream))
-      .map((stream): Part => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
+      .map((stream): Slice => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
     const small = [...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf);
-    const known = small.flatMap((part) => {
-      const items = stored.itemsOf(part.stream);
-      return items ? [{ part, items, isComplete: true }] : [];
+    const known = small.flatMap((slice) => {
+      const items = stored.itemsOf(slice.stream);
+      return items ? [{ slice, items, isComplete: true }] : [];
     });
-    const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends, ...further];
-    const keep = (answer: PartAnswer<Part>) => {
-      const { part, items, isComplete } = answer;
-      if (isComplete) this.#ahead?.set(part.stream, answer);
-      if (isComplete && part.stream.kind !== 'records') whole.set(part.stream, items);
+    const slices = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends, ...further];
+    const keep = (answer: SliceAnswer<Slice>) => {
+      const { slice, items, isComplete } = answer;
+      if (isComplete) this.#ahead?.set(slice.stream, answer);
+      if (isComplete && slice.stream.kind !== 'records') whole.set(slice.stream, items);
     };
     for (const answer of known) keep(answer);
-    for (const answer of await this.#firstAnswersTo(parts)) keep(answer);
+    for (const answer of await this.#firstAnswersTo(slices)) keep(answer);
     return whole;
   }
 
   /** Leaves out the continuations of parts. What is not read here is not stored, and so is read again at each opening. */
-  async #firstAnswersTo(parts: readonly Part[]): Promise<readonly PartAnswer<Part>[]> {
-    const asked = new Set(parts);
-    const answers: PartAnswer<Part>[] = [];
+  async #firstAnswersTo(slices: readonly Slice[]): Promise<readonly SliceAnswer<Slice>[]> {
+    const asked = new Set(slices);
+    const answers: SliceAnswer<Slice>[] = [];
     let bytes = 0;
-    for await (const answer of this.readParts(parts)) {
-      if (asked.has(answer.part)) answers.push(answer);
+    for await (const answer of this.readSlices(slices)) {
+      if (asked.has(answer.slice)) answers.push(answer);
       for (const { data } of answer.items) bytes += data.length;
       if (bytes > READ_AHEAD_BYTES_MAX) break;
     }
@@ -269,58 +269,58 @@ export class Box {
   }
 
   /** The answers that were read ahead for the first of these parts. Each is given once. */
-  #takeAhead<P extends Part>(parts: readonly P[]): readonly PartAnswer<P>[] {
-    const taken: PartAnswer<P>[] = [];
-    for (const part of parts) {
-      const answer = this.#ahead?.get(part.stream);
-      if (answer === undefined || `${answer.part.range}` !== `${part.range}`) break;
-      this.#ahead?.delete(part.stream);
-      taken.push({ ...answer, part });
+  #takeAhead<P extends Slice>(slices: readonly P[]): readonly SliceAnswer<P>[] {
+    const taken: SliceAnswer<P>[] = [];
+    for (const slice of slices) {
+      const answer = this.#ahead?.get(slice.stream);
+      if (answer === undefined || `${answer.slice.range}` !== `${slice.range}`) break;
+      this.#ahead?.delete(slice.stream);
+      taken.push({ ...answer, slice });
     }
     return taken;
   }
 
   /** At most one request. It answers at least the first part, or some of it. */
-  async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
+  async read<P extends Slice>(all: readonly P[]): Promise<readonly SliceAnswer<P>[]> {
     const ahead = this.#scope.isClosed ? [] : this.#takeAhead(all);
     if (ahead.length > 0) return ahead;
-    const parts = all.slice(0, MAILBOX_PARTS_MAX);
+    const slices = all.slice(0, MAILBOX_SLICES_MAX);
     const { items, more } = await this.#ask('read', {
       v: 1,
-      parts: parts.map(partOf),
+      parts: slices.map(sliceOf),
     });
-    const byPart = Map.groupBy(items, ([place]) => place);
-    const last = more === 1 ? (items.at(-1)?.[0] ?? 0) : parts.length;
-    return parts.slice(0, last + 1).map((part, place) => {
-      const { kind, name } = part.stream;
-      const inRange = (byPart.get(place) ?? [])
+    const bySlice = Map.groupBy(items, ([place]) => place);
+    const last = more === 1 ? (items.at(-1)?.[0] ?? 0) : slices.length;
+    return slices.slice(0, last + 1).map((slice, place) => {
+      const { kind, name } = slice.stream;
+      const inRange = (bySlice.get(place) ?? [])
         .map(([, from, to, data]) => ({ kind, name, from, to, data }))
-        .filter(({ from, to }) => from < to && from < part.range[1] && to > part.range[0]);
+        .filter(({ from, to }) => from < to && from < slice.range[1] && to > slice.range[0]);
       // Without an item the part counts as whole, so that no answer can make its reader ask for ever.
-      return { part, items: inRange, isComplete: place < last || inRange.length === 0 };
+      return { slice, items: inRange, isComplete: place < last || inRange.length === 0 };
     });
   }
 
   /** Yields all items of these streams. It is meant for small ones. */
   async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
-    for await (const { part, items } of this.readParts(streams.map(allItemsOf)))
-      yield [part.stream, items];
+    for await (const { slice, items } of this.readSlices(streams.map(allItemsOf)))
+      yield [slice.stream, items];
   }
 
   /** Yields the items of these parts, with as many requests as that takes. */
-  async *readParts<P extends Part>(all: readonly P[]): AsyncIterable<PartAnswer<P>> {
-    let parts = all;
-    const pagesMax = READ_PAGES_MAX + Math.floor(all.length / MAILBOX_PARTS_MAX);
-    for (let page = 0; parts.length > 0 && page < pagesMax; page++) {
-      const answers = await this.read(parts);
+  async *readSlices<P extends Slice>(all: readonly P[]): AsyncIterable<SliceAnswer<P>> {
+    let slices = all;
+    const pagesMax = READ_PAGES_MAX + Math.floor(all.length / MAILBOX_SLICES_MAX);
+    for (let page = 0; slices.length > 0 && page < pagesMax; page++) {
+      const answers = await this.read(slices);
       const rest: P[] = [];
-      for (const { part, items, isComplete } of answers) {
-        yield { part, items, isComplete };
+      for (const { slice, items, isComplete } of answers) {
+        yield { slice, items, isComplete };
         const from = Math.max(...items.map(({ to }) => to));
-        if (!isComplete && from < part.range[1])
-          rest.push({ ...part, range: [from, part.range[1]] });
+        if (!isComplete && from < slice.range[1])
+          rest.push({ ...slice, range: [from, slice.range[1]] });
       }
-      parts = [...rest, ...parts.slice(answers.length)];
+      slices = [...rest, ...slices.slice(answers.length)];
     }
   }
 
@@ -333,8 +333,8 @@ export class Box {
     this.#list(items);
   }
 
-  async drop(parts: readonly Part[]): Promise<void> {
-    await this.#drop(parts);
+  async drop(slices: readonly Slice[]): Promise<void> {
+    await this.#drop(slices);
     // Only the mailbox knows how far the dropped items reached.
     await this.look();
   }
@@ -345,9 +345,9 @@ export class Box {
     for (const { id } of streams) this.#set(id, undefined);
   }
 
-  async #drop(parts: readonly Part[]): Promise<void> {
-    for (let at = 0; at < parts.length; at += MAILBOX_PARTS_MAX) {
-      const some = parts.slice(at, at + MAILBOX_PARTS_MAX).map(partOf);
+  async #drop(slices: readonly Slice[]): Promise<void> {
+    for (let at = 0; at < slices.length; at += MAILBOX_SLICES_MAX) {
+      const some = slices.slice(at, at + MAILBOX_SLICES_MAX).map(sliceOf);
       await this.#ask('drop', { v: 1, parts: some });
     }
   }
@@ -387,7 +387,7 @@ function addPage(pages: Pages, answer: Listing): readonly Stream[] {
   return gone;
 }
 
-export function allItemsOf(stream: Stream): Part {
+export function allItemsOf(stream: Stream): Slice {
   return { stream, range: [0, endOf(stream)] };
 }
 
@@ -400,6 +400,6 @@ export function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 
   return `${toHex(account)}/${kind}/${toHex(name)}`;
 }
 
-function partOf({ stream: { account, kind, name }, range: [from, to] }: Part) {
+function sliceOf({ stream: { account, kind, name }, range: [from, to] }: Slice) {
   return { account, kind, name, from, to };
 }

@@ -17,7 +17,7 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
-import { allItemsOf, type Part } from './box.ts';
+import { allItemsOf, type Slice } from './box.ts';
 import { decoded } from './forms.ts';
 import { DUE_DROPS_MAX } from './limits.ts';
 import type { UploadDeps } from './upload-records.ts';
@@ -104,26 +104,26 @@ export class Drops extends DueDrops {
     const { box, needs, index } = this.#deps;
     const { due } = this;
     if (due.length === 0) return false;
-    const parts: Part[] = [];
+    const slices: Slice[] = [];
     for (const it of due) {
       // Each account drops its own items. Only the owner who has acted drops those of others, who may be away for long.
-      const mayDrop = ({ stream }: Part) =>
+      const mayDrop = ({ stream }: Slice) =>
         (it.isOwn && this.#openPool.isOwner) || toHex(stream.account) === this.#openPool.userId;
-      parts.push(...(await this.#partsFor(it)).filter(mayDrop));
+      slices.push(...(await this.#slicesFor(it)).filter(mayDrop));
     }
-    const dropped = new Set(parts.map(({ stream }) => stream.id));
+    const dropped = new Set(slices.map(({ stream }) => stream.id));
     for (const logKey of index.logKeys()) {
       const streams = index.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
       for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
     }
-    if (parts.length > 0) await box.drop(parts);
+    if (slices.length > 0) await box.drop(slices);
     this.onDone(due);
-    return parts.length > 0;
+    return slices.length > 0;
   }
 
-  async #partsFor({ what, of }: Due): Promise<readonly Part[]> {
+  async #slicesFor({ what, of }: Due): Promise<readonly Slice[]> {
     const { box, index, needs } = this.#deps;
-    if (of !== undefined) return this.#partsWith(of);
+    if (of !== undefined) return this.#slicesWith(of);
     if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(allItemsOf);
     // The box would go on listing the moved records in places where the others hold different ones.
     const earlier = index
@@ -135,11 +135,11 @@ export class Drops extends DueDrops {
       .map(allItemsOf);
   }
 
-  async #partsWith(id: Bytes): Promise<readonly Part[]> {
+  async #slicesWith(id: Bytes): Promise<readonly Slice[]> {
     const { logs } = this.#openPool;
     const { index } = this.#deps;
     const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
-    return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [
+    return deleted.flatMap(({ logKey, header: { seq } }): Slice[] => [
       ...index.ofFile(entryId(logKey, seq)).map(({ stream }) => allItemsOf(stream)),
       ...index
         .ofLog(logKey)
@@ -147,7 +147,7 @@ export class Drops extends DueDrops {
           ({ layer, stream }) =>
             layer === 'whole' && stream.ranges.some(([from, to]) => from <= seq && seq < to),
         )
-        .map(({ stream }): Part => ({ stream, range: [seq, seq + 1] })),
+        .map(({ stream }): Slice => ({ stream, range: [seq, seq + 1] })),
     ]);
   }
 }

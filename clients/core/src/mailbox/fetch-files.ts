@@ -5,7 +5,7 @@ import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import { sampleBlocks } from '../blocks/files/sample-blocks.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import type { Box, Part, PartAnswer } from './box.ts';
+import type { Box, Slice, SliceAnswer } from './box.ts';
 import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
 import {
@@ -20,7 +20,7 @@ import {
 import type { OwnNews } from './statuses.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
-type FilePart = Part & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
+type FileSlice = Slice & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
 type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
 
 /** One answer is verified and stored while the next one comes. */
@@ -131,9 +131,9 @@ export class FileFetcher {
 
   async #fetchAll(): Promise<boolean> {
     for (let hasAsked = false; ; hasAsked = true) {
-      const parts = this.#nextParts();
-      if (parts.length === 0) return hasAsked;
-      const blocks = parts.flatMap(({ offer, range: [from, to] }) =>
+      const slices = this.#nextSlices();
+      if (slices.length === 0) return hasAsked;
+      const blocks = slices.flatMap(({ offer, range: [from, to] }) =>
         Array.from({ length: to - from }, (_, at) => `${offer.file.id}/${from + at}`),
       );
       for (const block of blocks) this.#coming.add(block);
@@ -142,7 +142,7 @@ export class FileFetcher {
           'down',
           blocks.length * BLOCK_BYTES,
         );
-        const answers = await this.#pace.time(() => this.#box.read(parts));
+        const answers = await this.#pace.time(() => this.#box.read(slices));
         await Promise.all(answers.map((answer) => this.#store(answer)));
       } finally {
         for (const block of blocks) this.#coming.delete(block);
@@ -151,28 +151,28 @@ export class FileFetcher {
   }
 
   /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
-  #nextParts(): readonly FilePart[] {
+  #nextSlices(): readonly FileSlice[] {
     const offers = this.#listedAndLacking();
     const { exchange } = this.#openPool.deps.swarm;
     // Of the files that devices send, the box begins with the one that they would send last.
     const inOrder = offers
       .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
       .sort((a, b) => b.turn - a.turn || a.offer.file.size - b.offer.file.size);
-    const parts: FilePart[] = [];
+    const slices: FileSlice[] = [];
     let count = 0;
     for (const { offer } of inOrder) {
       const sources = this.#index.ofFile(offer.entry.id);
       for (const block of this.#missingBlocks(offer)) {
-        if (count >= this.#pace.blocks) return parts;
+        if (count >= this.#pace.blocks) return slices;
         const source = sources.find(
           ({ stream }) => has(stream.ranges, block) && !has(this.#failedIn(stream), block),
         );
         if (source === undefined || this.#coming.has(`${offer.file.id}/${block}`)) continue;
-        const last = parts.at(-1);
+        const last = slices.at(-1);
         if (last?.stream === source.stream && last.range[1] === block)
-          parts[parts.length - 1] = { ...last, range: [last.range[0], block + 1] };
+          slices[slices.length - 1] = { ...last, range: [last.range[0], block + 1] };
         else
-          parts.push({
+          slices.push({
             ...source,
             offer,
             isSample: offer.file.complete,
@@ -181,7 +181,7 @@ export class FileFetcher {
         count++;
       }
     }
-    return parts;
+    return slices;
   }
 
   #missingBlocks(offer: OfferedFile): Iterable<number> {
@@ -201,8 +201,8 @@ export class FileFetcher {
     return failed?.version === version ? failed.ranges : [];
   }
 
-  async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
-    const { offer, isSample, stream, key, range } = part;
+  async #store({ slice, items, isComplete }: SliceAnswer<FileSlice>): Promise<void> {
+    const { offer, isSample, stream, key, range } = slice;
     const { files, deps } = this.#openPool;
     const { entry, file } = offer;
     const cipher = cipherFor(offer, key);

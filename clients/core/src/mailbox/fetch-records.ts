@@ -11,14 +11,14 @@ import {
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
-import { type Box, endOf, type Item, type Part, type PartAnswer, type Stream } from './box.ts';
+import { type Box, endOf, type Item, type Slice, type SliceAnswer, type Stream } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
 import { FreshChains } from './fresh-chains.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import { NotNow } from './task.ts';
 
-export type LogPart = Part & Source & { readonly logKey: string };
+export type LogSlice = Slice & Source & { readonly logKey: string };
 
 /** What this device has asked one stream for. It is not asked again until the log or the stream changes. */
 interface Asked {
@@ -42,7 +42,7 @@ export class RecordFetcher {
   /** The streams whose records could not be verified, because a chain lacks links. */
   readonly #unverified = new Set<string>();
   /** The first request of the next `fetch`. */
-  #ahead: Promise<readonly PartAnswer<LogPart>[]> | undefined;
+  #ahead: Promise<readonly SliceAnswer<LogSlice>[]> | undefined;
 
   constructor(openPool: OpenPool, box: Box, index: StreamIndex) {
     this.#openPool = openPool;
@@ -63,21 +63,21 @@ export class RecordFetcher {
     this.#ahead?.catch(() => {});
     await readingEnds;
     const ownIds = this.#openPool.logs.idsOf(this.#openPool.deviceId);
-    let parts = this.#index
+    let slices = this.#index
       .logKeys()
       .filter((logKey) => ownIds.includes(deviceOf(logKey)))
       .flatMap((logKey) => this.#index.ofLog(logKey).map((source) => ({ ...source, logKey })))
       .filter(({ stream }) => !this.#compared.has(stream.id) && !wasCompared(stream))
-      .map((it): LogPart => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
-    while (parts.length > 0) {
-      const answers = await this.#box.read(parts);
+      .map((it): LogSlice => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
+    while (slices.length > 0) {
+      const answers = await this.#box.read(slices);
       for (const answer of answers) await this.#compare(answer);
-      parts = parts.slice(answers.length);
+      slices = slices.slice(answers.length);
     }
   }
 
-  async #compare(answer: PartAnswer<LogPart>): Promise<void> {
-    const { stream, logKey } = answer.part;
+  async #compare(answer: SliceAnswer<LogSlice>): Promise<void> {
+    const { stream, logKey } = answer.slice;
     const newest = (await this.#open(answer)).records.at(-1);
     const signed = newest && decodeAnyRecord(newest.record);
     if (signed?.ok) {
@@ -85,7 +85,7 @@ export class RecordFetcher {
       // All of the stream is read, so that the logs are parted at the first record that differs.
       if (held === undefined || !equalBytes(held.id, recordLink(signed.value.headerBytes))) {
         for await (const [, items] of this.#box.readAll([stream])) {
-          await this.#receive(answer.part, (await this.#open({ ...answer, items })).records);
+          await this.#receive(answer.slice, (await this.#open({ ...answer, items })).records);
         }
       }
     }
@@ -94,7 +94,7 @@ export class RecordFetcher {
 
   /** Whether `fetch` has something to ask for. */
   get isBehind(): boolean {
-    return this.#nextParts().length > 0;
+    return this.#nextSlices().length > 0;
   }
 
   /** Resolves with false if some records must be tried again once the chains have grown. */
@@ -115,8 +115,8 @@ export class RecordFetcher {
       // Second logs come first, because they say how to read the others: rules, retractions and notes.
       const isSecond = ([, [first]]: (typeof opened)[number]) =>
         Number(first && isOfSecondLog(first.record));
-      for (const [part, records] of opened.sort((a, b) => isSecond(b) - isSecond(a))) {
-        await this.#receive(part, records);
+      for (const [slice, records] of opened.sort((a, b) => isSecond(b) - isSecond(a))) {
+        await this.#receive(slice, records);
       }
     }
     return this.#unverified.size === 0;
@@ -138,10 +138,10 @@ export class RecordFetcher {
   }
 
   /** Undefined if there is nothing to ask for. */
-  #readNext(): Promise<readonly PartAnswer<LogPart>[]> | undefined {
-    const parts = this.#nextParts();
-    if (parts.length === 0) return undefined;
-    return Promise.all([this.#box.read(parts), this.#readAuthors(parts)]).then(
+  #readNext(): Promise<readonly SliceAnswer<LogSlice>[]> | undefined {
+    const slices = this.#nextSlices();
+    if (slices.length === 0) return undefined;
+    return Promise.all([this.#box.read(slices), this.#readAuthors(slices)]).then(
       ([answers]) => answers,
     );
   }
@@ -174,8 +174,8 @@ export class RecordFetcher {
   }
 
   /** The records that one request for this part brings, by seq. They are neither verified nor stored. */
-  async read(part: LogPart): Promise<ReadonlyMap<number, WireRecord | undefined>> {
-    const [answer] = await this.#box.read([part]);
+  async read(slice: LogSlice): Promise<ReadonlyMap<number, WireRecord | undefined>> {
+    const [answer] = await this.#box.read([slice]);
     const { records = [], ranges = [] } = answer ? await this.#open(answer) : {};
     const seqs = ranges.flatMap(([from, to]) =>
       Array.from({ length: to - from }, (_, at) => from + at),
@@ -197,17 +197,17 @@ export class RecordFetcher {
   }
 
   /** For each log the earliest range that has not been asked for, so that it grows in order. */
-  #nextParts(): readonly LogPart[] {
+  #nextSlices(): readonly LogSlice[] {
     return this.#index.logKeys().flatMap((logKey) => {
       const sources = this.#index.ofLog(logKey);
-      const partsOf = (layer: Source['layer'], from: number, without: readonly Range[]) =>
+      const slicesOf = (layer: Source['layer'], from: number, without: readonly Range[]) =>
         sources
           .filter((source) => source.layer === layer)
           .flatMap((it) =>
             this.#unasked(it, logKey, from, without).map((range) => ({ ...it, logKey, range })),
           );
-      const whole = partsOf('whole', this.#neededFrom(logKey), []);
-      const headers = partsOf(
+      const whole = slicesOf('whole', this.#neededFrom(logKey), []);
+      const headers = slicesOf(
         'headers',
         this.#lengthOf(logKey),
         whole.map(({ range }) => range),
@@ -246,9 +246,9 @@ export class RecordFetcher {
   }
 
   /** A device that was added while this one was away is most likely the uploader's. */
-  async #readAuthors(parts: readonly LogPart[]): Promise<void> {
+  async #readAuthors(slices: readonly LogSlice[]): Promise<void> {
     const { members, deps, ref } = this.#openPool;
-    const unknown = parts.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
+    const unknown = slices.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
     const uploaders = unknown.flatMap(
       ({ stream }) => members.all().get(toHex(stream.account)) ?? [],
     );
@@ -256,31 +256,31 @@ export class RecordFetcher {
   }
 
   /** Opens an answer, and notes which part of its range is done with. */
-  async #take(answer: PartAnswer<LogPart>): Promise<readonly [LogPart, readonly WireRecord[]]> {
-    const { part, items, isComplete } = answer;
+  async #take(answer: SliceAnswer<LogSlice>): Promise<readonly [LogSlice, readonly WireRecord[]]> {
+    const { slice, items, isComplete } = answer;
     const { records, ranges } = await this.#open(answer);
-    const [from, to] = part.range;
+    const [from, to] = slice.range;
     // An answer in which nothing opens ends the whole part, so that junk cannot keep this device asking.
     const answered: Range = [
       from,
       isComplete || ranges.length === 0 ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
     ];
-    const asked = this.#askedOf(part.stream.id, part.logKey);
-    const { version } = part.stream;
+    const asked = this.#askedOf(slice.stream.id, slice.logKey);
+    const { version } = slice.stream;
     const failedBefore = asked.failed?.version === version ? asked.failed.ranges : [];
     asked.ranges = mergeRanges([...asked.ranges, ...ranges]);
     asked.failed = {
       version,
       ranges: mergeRanges([...failedBefore, ...rangesWithout(answered, ranges)]),
     };
-    return [part, records];
+    return [slice, records];
   }
 
   /** The records in the items that open and have what their place says, and the ranges of those items. */
-  async #open({ part, items }: PartAnswer<LogPart>) {
+  async #open({ slice, items }: SliceAnswer<LogSlice>) {
     const opened = await Promise.all(
       items.map(async (item) => {
-        const records = await recordsIn(item, part);
+        const records = await recordsIn(item, slice);
         return records ? [{ records, range: [item.from, item.to] as const }] : [];
       }),
     );
@@ -291,7 +291,7 @@ export class RecordFetcher {
     };
   }
 
-  async #receive({ stream, logKey, layer }: LogPart, all: readonly WireRecord[]): Promise<void> {
+  async #receive({ stream, logKey, layer }: LogSlice, all: readonly WireRecord[]): Promise<void> {
     const { peers, logs, authors } = this.#openPool;
     const isFromAuthor = (key: string) => authors.userOf(deviceOf(key)) === toHex(stream.account);
     for (let at = 0; at < all.length; at += RECORDS_STORED_AT_ONCE) {
@@ -315,10 +315,10 @@ export class RecordFetcher {
 }
 
 /** Undefined unless the item opens, and has what its place says. */
-export async function recordsIn(item: Item, part: LogPart) {
-  const records = decoded(await part.key.cipher.open(item, item.data), recordsShape);
+export async function recordsIn(item: Item, slice: LogSlice) {
+  const records = decoded(await slice.key.cipher.open(item, item.data), recordsShape);
   const isInPlace =
-    records?.length === item.to - item.from && isAt(records[0], part.logKey, item.from);
+    records?.length === item.to - item.from && isAt(records[0], slice.logKey, item.from);
   return isInPlace ? records : undefined;
 }
 

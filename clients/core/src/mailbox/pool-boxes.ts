@@ -31,8 +31,8 @@ export function addBoxes(
   );
   const backup: BackupInPool = new BackupInPool(service, openPool, memos?.backup, mail);
   all.set(openPool, { mail, backup });
-  openPool.addPart('box of mail', mail);
-  openPool.addPart('box of the backup', backup);
+  openPool.addPlugin('box of mail', mail);
+  openPool.addPlugin('box of the backup', backup);
   // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
   openPool.keeping.hasUnreadBox = () =>
     openPool.isMember &&

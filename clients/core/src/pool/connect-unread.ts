@@ -11,7 +11,7 @@ import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
-import type { PoolPart } from './pool-part.ts';
+import type { PoolPlugin } from './pool-plugin.ts';
 import type { PoolValues } from './pool-values.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
@@ -26,7 +26,7 @@ interface OpenPool {
   readonly ignored: IgnoredPeople;
   readonly logs: PoolLogs;
   readonly unread: UnreadMessages;
-  readonly parts: ReadonlyMap<string, PoolPart>;
+  readonly plugins: ReadonlyMap<string, PoolPlugin>;
   allEntries(): Promise<PoolEntries>;
   changed(): void;
 }
@@ -49,7 +49,7 @@ export function createUnread(openPool: OpenPool): UnreadMessages {
     isBlocked: (logKey) => ignored.isBlocked(openPool.authors.userOf(deviceOf(logKey)) ?? ''),
     logs: () => openPool.logs,
     onRead: (lengths) => {
-      for (const part of openPool.parts.values()) part.onRead?.(lengths);
+      for (const plugin of openPool.plugins.values()) plugin.onRead?.(lengths);
     },
   });
 }

@@ -2,7 +2,7 @@
 
 import type { Scope } from '../base/scope.ts';
 import type { PoolInstance } from './pool-instance.ts';
-import type { PoolPart } from './pool-part.ts';
+import type { PoolPlugin } from './pool-plugin.ts';
 import type { KnownPool } from './sleep/sleeping-pool.ts';
 
 type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId' | 'personKeys';
@@ -37,7 +37,7 @@ export interface OpenPool extends Readonly<Pick<PoolInstance, Offered | 'activat
     PoolInstance['peers'],
     'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'
   >;
-  readonly parts: { values(): Iterable<Pick<PoolPart, Told | Delivery>> };
+  readonly plugins: { values(): Iterable<Pick<PoolPlugin, Told | Delivery>> };
   current(): Promise<OpenPool>;
 }
 

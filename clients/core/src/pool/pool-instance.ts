@@ -40,8 +40,8 @@ import { deviceNameIn } from './members/pool-names.ts';
 import { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
-import type { PoolPart } from './pool-part.ts';
 import { PoolPeers } from './pool-peers.ts';
+import type { PoolPlugin } from './pool-plugin.ts';
 import { PoolValues } from './pool-values.ts';
 import { PoolViewBuilder } from './pool-view-builder.ts';
 import { ChainEnds } from './removal/chain-ends.ts';
@@ -89,7 +89,7 @@ export class PoolInstance {
   readonly away: AwayDevices;
   readonly peers: PoolPeers;
   /** By the name of their feature. */
-  readonly parts = new Map<string, PoolPart>();
+  readonly plugins = new Map<string, PoolPlugin>();
   privateMessages: PrivateMessages | undefined;
   /** The room has opened only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
   isPassive = true;
@@ -192,14 +192,14 @@ export class PoolInstance {
   }
 
   /** Must be called before `load`. */
-  addPart(feature: string, part: PoolPart): void {
-    this.parts.set(feature, part);
-    this.scope.own(part);
-    this.#readers.push(...(part.readers ?? []));
-    if (part.marker !== undefined) this.entries.marks.addMarker(part.marker);
-    if (part.privateMessages === undefined) return;
+  addPlugin(feature: string, plugin: PoolPlugin): void {
+    this.plugins.set(feature, plugin);
+    this.scope.own(plugin);
+    this.#readers.push(...(plugin.readers ?? []));
+    if (plugin.marker !== undefined) this.entries.marks.addMarker(plugin.marker);
+    if (plugin.privateMessages === undefined) return;
     if (this.privateMessages !== undefined) throw new Error('two features have private messages');
-    this.privateMessages = part.privateMessages;
+    this.privateMessages = plugin.privateMessages;
   }
 
   /** Keeps the newest value that the pool's records give each name. Must be called before `load`. */
@@ -296,7 +296,7 @@ export class PoolInstance {
     this.#state = 'open';
     this.changed();
     if (this.unread.needsMigration) migrateUnread(this).catch(this.onReadFailed);
-    for (const part of this.parts.values()) part.onOpened?.();
+    for (const plugin of this.plugins.values()) plugin.onOpened?.();
   }
 
   /** [CON-8] Whether this person's whisper can be read depends on the keys with which a device got it. */
@@ -310,7 +310,7 @@ export class PoolInstance {
   activate(): void {
     if (!this.isPassive || this.#state !== 'open') return;
     this.isPassive = false;
-    for (const part of this.parts.values()) part.onActive?.();
+    for (const plugin of this.plugins.values()) plugin.onActive?.();
   }
 
   /** Whether all is read that the view shows. */
@@ -319,7 +319,7 @@ export class PoolInstance {
   }
 
   get hasWork(): boolean {
-    return this.keeping.hasWork || [...this.parts.values()].some((part) => part.hasWork?.());
+    return this.keeping.hasWork || [...this.plugins.values()].some((plugin) => plugin.hasWork?.());
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
@@ -349,7 +349,7 @@ export class PoolInstance {
     this.away.announce();
     if (!this.isHidden) return;
     this.#save();
-    for (const part of this.parts.values()) part.onHidden?.();
+    for (const plugin of this.plugins.values()) plugin.onHidden?.();
   }
 
   /**
@@ -386,7 +386,7 @@ export class PoolInstance {
   /** Whether the room must stay open and connected. Announcements travel only between connected devices. */
   get isBusy(): boolean {
     if (this.topics.announced().some((topic) => topic !== 'away')) return true;
-    return [...this.parts.values()].some((part) => part.isBusy?.());
+    return [...this.plugins.values()].some((plugin) => plugin.isBusy?.());
   }
 
   get head(): Head {
@@ -446,7 +446,7 @@ export class PoolInstance {
     this.deps.mesh.updateConnections(this.ref, devices);
     this.removals.onMembersChanged();
     this.review.update();
-    for (const part of this.parts.values()) part.onMembersChanged?.();
+    for (const plugin of this.plugins.values()) plugin.onMembersChanged?.();
     this.topics.onMembersChanged();
     this.changed();
   }
@@ -523,7 +523,7 @@ export class PoolInstance {
   /** Values about this pool have changed, here or on another device of the person. */
   valuesChanged(): void {
     const { ignored } = this;
-    for (const part of this.parts.values()) part.onValuesChanged?.();
+    for (const plugin of this.plugins.values()) plugin.onValuesChanged?.();
     for (const user of ignored.update()) {
       const files = this.entries.fileEntries().filter(({ author }) => author.userId === user);
       this.files.setAutomatic(files, !ignored.isBlocked(user));
@@ -569,7 +569,7 @@ export class PoolInstance {
   publishView(): PoolView {
     const view = this.view();
     this.entries.window.onPublished();
-    for (const part of this.parts.values()) part.onPublished?.(view);
+    for (const plugin of this.plugins.values()) plugin.onPublished?.(view);
     return view;
   }
 

@@ -19,7 +19,7 @@ import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
-import type { PoolPart } from './pool-part.ts';
+import type { PoolPlugin } from './pool-plugin.ts';
 import type { Review } from './removal/review.ts';
 import type { Keeping } from './rules/keeping.ts';
 import { say } from './texts.ts';
@@ -40,7 +40,7 @@ export interface PoolForPeers {
   readonly history: { readonly isReading: boolean; readonly hasUnreadFiles: boolean };
   readonly review: Review;
   readonly topics: Topics;
-  readonly parts: ReadonlyMap<string, PoolPart>;
+  readonly plugins: ReadonlyMap<string, PoolPlugin>;
   readonly privateMessages: PrivateMessages | undefined;
   changed(): void;
 }
@@ -101,7 +101,7 @@ export class PoolPeers {
       onSuspect: (device, result) => {
         for (const { logKey } of result.contradicting) this.#forked.add(logKey);
         if (!this.#hasCaughtUp) changed();
-        for (const part of openPool.parts.values()) part.onRefused?.(device, result);
+        for (const plugin of openPool.plugins.values()) plugin.onRefused?.(device, result);
       },
       onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
       onStoreFailed: () => deps.notify('bad', joined(say('notStored'), FREE_SPACE)),
@@ -173,10 +173,12 @@ export class PoolPeers {
     withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
     exchange.addPeer(peer);
     topics.addPeer(peer);
-    const ofParts = [...this.#openPool.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);
+    const ofPlugins = [...this.#openPool.plugins.values()].flatMap(
+      (plugin) => plugin.onPeer?.(peer) ?? [],
+    );
     return {
       onFrame: (frame, via) => {
-        for (const part of ofParts) part.onFrame?.(frame, via);
+        for (const plugin of ofPlugins) plugin.onFrame?.(frame, via);
         if (topics.onFrame(peer, frame) || review.onFrame(peer, frame)) return;
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
@@ -189,26 +191,26 @@ export class PoolPeers {
         else if (!sync.onFrame(peer, frame)) exchange.onFrame(peer, frame, via);
       },
       onBulk: (frame) => {
-        if (!ofParts.some((part) => part.onBulk?.(frame))) exchange.onBulk(peer, frame);
+        if (!ofPlugins.some((plugin) => plugin.onBulk?.(frame))) exchange.onBulk(peer, frame);
       },
       onBulkOpen: () => {
         exchange.onBulkReady(peer);
-        for (const part of ofParts) part.onBulkOpen?.();
+        for (const plugin of ofPlugins) plugin.onBulkOpen?.();
       },
       onBulkDrained: () => {
         exchange.onDrained(peer);
-        for (const part of ofParts) part.onBulkDrained?.();
+        for (const plugin of ofPlugins) plugin.onBulkDrained?.();
       },
       onExtraClosed: (connection) => {
         exchange.onExtraClosed(peer, connection);
-        for (const part of ofParts) part.onExtraClosed?.(connection);
+        for (const plugin of ofPlugins) plugin.onExtraClosed?.(connection);
       },
       onControlDrained: () => {
-        for (const part of ofParts) part.onControlDrained?.();
+        for (const plugin of ofPlugins) plugin.onControlDrained?.();
         sync.onDrained(peer);
       },
       onClosed: () => {
-        for (const part of ofParts) part.onClosed?.();
+        for (const plugin of ofPlugins) plugin.onClosed?.();
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
         if (!this.#openPool.deps.session.online) this.met = new Set();

@@ -56,7 +56,10 @@ export class PoolViewBuilder {
       deviceNames: openPool.deviceNames,
       programs: openPool.programs,
       additions: (user) =>
-        Object.assign({}, ...[...openPool.parts.values()].map((part) => part.memberView?.(user))),
+        Object.assign(
+          {},
+          ...[...openPool.plugins.values()].map((plugin) => plugin.memberView?.(user)),
+        ),
       mesh: deps.mesh,
       selfUser: openPool.userId,
       selfDevice: openPool.deviceId,
@@ -77,7 +80,7 @@ export class PoolViewBuilder {
   current(): PoolView {
     if (this.#isCurrent && this.#last !== undefined) return this.#last;
     const view = this.#build();
-    for (const part of this.#openPool.parts.values()) Object.assign(view, part.view?.(view));
+    for (const plugin of this.#openPool.plugins.values()) Object.assign(view, plugin.view?.(view));
     this.#isCurrent = true;
     this.#last = reuseIfSameFields(this.#last, view);
     return this.#last;
@@ -109,7 +112,7 @@ export class PoolViewBuilder {
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
     const { rules, keeping, peers } = this.#openPool;
     const from = [people, peers.met];
-    if (!this.#unheard?.from.every((part, at) => part === from[at])) {
+    if (!this.#unheard?.from.every((plugin, at) => plugin === from[at])) {
       this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
     }
     return {

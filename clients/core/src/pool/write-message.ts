@@ -95,7 +95,7 @@ export async function prepareMessage(
     const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
       const entryId = await write(content, { notesOf, rowsOf });
       if (entryId !== undefined && !isQuiet)
-        for (const part of openPool.parts.values()) part.onSent?.(entryId, hasNoPush);
+        for (const plugin of openPool.plugins.values()) plugin.onSent?.(entryId, hasNoPush);
       return entryId;
     };
     const entryId = await openPool.deps.sent.once(sendId, writeAndTell);
@@ -104,7 +104,7 @@ export async function prepareMessage(
   return succeeded<WriteMessage>((content, notesOf) => {
     const written = send(content, notesOf);
     if (!isQuiet && !hasNoPush)
-      for (const part of openPool.parts.values()) part.onSending?.(written);
+      for (const plugin of openPool.plugins.values()) plugin.onSending?.(written);
     return written;
   });
 }

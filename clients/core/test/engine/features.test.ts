@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { startEngine } from '../../src/engine/actions.ts';
-import type { DevicePart } from '../../src/engine/feature.ts';
+import type { DevicePlugin } from '../../src/engine/feature.ts';
 import {
   type Acted,
   type Feature,
@@ -171,8 +171,8 @@ t.test(
     const world = new TestWorld();
     const stopped: string[] = [];
     let stopping: Promise<void> | undefined;
-    const partOf = (name: string, part: DevicePart) =>
-      withAccount({ name, actions: {} }, async () => ({ start: () => part }));
+    const partOf = (name: string, plugin: DevicePlugin) =>
+      withAccount({ name, actions: {} }, async () => ({ start: () => plugin }));
     const features = [
       partOf('faulty', {
         stop: () => {

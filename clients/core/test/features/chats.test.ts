@@ -118,7 +118,7 @@ t.test(
       pretend(openPoolOf(it, groupOf(it).id).privateMessages!, 'write', async () => undefined);
       await write(it, 'Hello');
       t.equal(deliveryMark(lastOf(it), chatOf(it))?.state, 'here');
-      t.ok(openPoolOf(it, chatOf(it).id).parts.get('chats')?.hasUnsent?.());
+      t.ok(openPoolOf(it, chatOf(it).id).plugins.get('chats')?.hasUnsent?.());
     });
     await visit(b);
     t.same(await visit(c, read), ['Hello']);

@@ -14,8 +14,8 @@ import {
   decodeCursor,
   encodeCursor,
   hex,
-  partOf,
   rowOf,
+  sliceOf,
 } from '../../../../server/src/mailbox/requests.ts';
 import type { NewItem } from '../../src/mailbox/box.ts';
 import { type MailboxDisk, type StoreDeps, type StoredItem, told } from './store.ts';
@@ -68,14 +68,14 @@ export class MemoryMail {
         answerOf(catalog.look(pool, user, decodeCursor(cursor))),
       read: ({ parts }: MailboxRequest<'read'>) => {
         const { chosen, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
-          catalog.find(pool, user, partOf(part)),
+          catalog.find(pool, user, sliceOf(part)),
         );
         const items = chosen.flatMap(([at, { id }]) => told(this.#deps, at, this.#items.get(id)));
         return { items, more };
       },
       put: ({ items }: MailboxRequest<'put'>) => this.#put(asker, items),
       drop: ({ parts }: MailboxRequest<'drop'>) =>
-        this.#remove([...catalog.findAll(pool, user, parts.map(partOf))]),
+        this.#remove([...catalog.findAll(pool, user, parts.map(sliceOf))]),
       switch: ({ on, setting }: MailboxRequest<'switch'>) => {
         catalog.setSwitch(pool, { on, setting });
         if (on === 0) this.#remove(catalog.itemsOf(pool));

@@ -144,14 +144,14 @@ export class Claims {
     const labels = labelsOf(device.root);
     // The agent shares its own conflict copies as it does a person's files.
     for (const path of isLooking && folder.scanner.isBusy ? Object.keys(labels) : []) {
-      if (isConflictCopy(path) && !folder.parts.ledger.held(path))
+      if (isConflictCopy(path) && !folder.context.ledger.held(path))
         unread.push({ path, isTold: true });
     }
     const disk = { labels, settings: folder.settings, unread, isFailing };
     watched.disks.push(disk);
     afterTwoRounds(() => watched.disks.splice(0, watched.disks.indexOf(disk)));
     // The disk may have changed again since the agent has read it.
-    const held = [...folder.parts.ledger.allHeld()].map(([path, it]) => {
+    const held = [...folder.context.ledger.allHeld()].map(([path, it]) => {
       return [path, this.#contents.labelOf(it)];
     });
     for (const [path, label] of [...Object.entries(disk.labels), ...held]) {
@@ -160,7 +160,7 @@ export class Claims {
   }
 
   #indexOf({ folder }: TestDevice): Labels {
-    const { index } = folder.parts.ledger;
+    const { index } = folder.context.ledger;
     const labels = [...index.paths()].flatMap((path) => {
       const label = this.#contents.labelOf(index.target(path));
       return label === undefined ? [] : [[path, label]];

@@ -66,7 +66,7 @@ async function resume(step: Step, how: 'fetch' | 'delete'): Promise<void> {
   const { run, device } = step;
   const [labels, { state, folder }] = [labelsOf(device.root), device];
   const here = new Set(Object.values(labels).map(nameIn));
-  for (const [path, held] of folder.parts.ledger.allHeld()) {
+  for (const [path, held] of folder.context.ledger.allHeld()) {
     const [known, found] = [nameIn(run.contents.labelOf(held)), nameIn(labels[path])];
     // `--send` deletes what the disk has lost. `--fetch` moves to the bin what has overwritten files.
     if (how === 'delete' && !here.has(known)) run.contents.release(known);
@@ -98,17 +98,20 @@ export async function rewind(step: Step): Promise<void> {
   const [top, agoMs] = [dice.below(2) === 0 ? '' : presentPath(step), dice.below(500)];
   await onFolder(step, `restores "${top}" as of ${agoMs} ms ago`, async (task) => {
     const { folder } = task;
-    const { ledger, clock } = folder.parts;
+    const { ledger, clock } = folder.context;
     requireRunning(task);
     await folder.scanNow();
-    await recallHistory(folder.parts, false);
+    await recallHistory(folder.context, false);
     const timeMs = clock.nowMs() - agoMs;
-    const rewound = await rewoundTo(folder.parts, await ledger.batches.history(), { top, timeMs });
+    const rewound = await rewoundTo(folder.context, await ledger.batches.history(), {
+      top,
+      timeMs,
+    });
     await folder.inTurn(() => {
       for (const { change } of rewound.filter(({ isAvailable }) => isAvailable))
         run.contents.release(run.contents.labelOf(ledger.index.versions(change.path)[0]));
       run.hasForgotten = true;
-      return applyRewound(folder.parts, rewound);
+      return applyRewound(folder.context, rewound);
     });
   });
 }

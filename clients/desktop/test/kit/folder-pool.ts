@@ -156,7 +156,7 @@ export class Member {
   /** Resolves when all that it has for computers that are off is in the mailbox. */
   async leavesChanges(): Promise<void> {
     await this.#pool.during(this.folder.scanNow());
-    const { owed } = this.folder.parts.ledger;
+    const { owed } = this.folder.context.ledger;
     const lacking = () => owed.copies().filter((copy) => owed.to(copy).size > 0).length;
     const isLeft = () => lacking() === this.others.filter((it) => it.isInMailbox).length;
     await this.#pool.until(
@@ -176,7 +176,7 @@ export class Member {
       const named = new Set(left.flatMap(({ batches }) => batches));
       // A file that has just been written is read only after the scan.
       return (
-        !this.folder.isBusy && this.folder.parts.ledger.batches.ids().every((id) => named.has(id))
+        !this.folder.isBusy && this.folder.context.ledger.batches.ids().every((id) => named.has(id))
       );
     });
     await this.#pool.pass(3_000);

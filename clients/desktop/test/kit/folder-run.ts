@@ -63,7 +63,7 @@ export class Run {
       const facts = [state, failure, [...puller.problems, ...scanner.problems], labelsOf(root)];
       return `device ${user[0]}: ${JSON.stringify(facts)}`;
     });
-    const history = (await devices[0]?.folder.parts.ledger.batches.history()) ?? [];
+    const history = (await devices[0]?.folder.context.ledger.batches.history()) ?? [];
     const changes = history.flatMap(({ id, author, changes }) => {
       const by = `${id.slice(0, 4)} of ${this.network.deviceWith(author)?.user[0]}`;
       return changes.map((it) => {

@@ -26,7 +26,7 @@ const OLD_COPY_CHANCE = 0.3;
 const ALL: readonly [string, string] = ['', '\uffff'];
 const ROWS: readonly [string, string] = [String.fromCharCode(KEY_KIND.row), '\uffff'];
 
-export interface DiskNemesisParts {
+export interface DiskNemesisDeps {
   readonly swarm: StackSwarm;
   readonly queue: EventQueue;
   readonly faultSchedule: FaultSchedule;
@@ -45,15 +45,15 @@ interface MachineBackup {
 }
 
 export class DiskNemesis {
-  readonly #parts: DiskNemesisParts;
+  readonly #deps: DiskNemesisDeps;
   readonly #backups = new Map<SimMachine, MachineBackup>();
 
-  constructor(parts: DiskNemesisParts) {
-    this.#parts = parts;
+  constructor(deps: DiskNemesisDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { machines, coverage, faultSchedule, queue } = this.#parts;
+    const { machines, coverage, faultSchedule, queue } = this.#deps;
     this.#every('diskError', (_, random) => {
       random.pick(membersOf(machines)).faults.failNext(random.pick(['append', 'sync'] as const));
     });
@@ -105,7 +105,7 @@ export class DiskNemesis {
 
   /** The machine whose disk may be lost after all other faults have ended; preferably one with a copy. */
   lastVictim(): SimMachine | undefined {
-    const { swarm, beyond, machines } = this.#parts;
+    const { swarm, beyond, machines } = this.#deps;
     if (!swarm.kinds.has('damage') || beyond) return undefined;
     return [...this.#backups.keys(), ...machines].find(
       (machine) => machine.isUp && this.#mayDamage(machine),
@@ -117,7 +117,7 @@ export class DiskNemesis {
    * with an empty one.
    */
   lastDamage(victim: SimMachine, random: Random): void {
-    const { coverage } = this.#parts;
+    const { coverage } = this.#deps;
     victim.crash();
     victim.beforeDamage = victim.model.live.copy();
     const isRestored =
@@ -142,7 +142,7 @@ export class DiskNemesis {
       note.restore(backup.note);
       return true;
     }
-    const { machines, network } = this.#parts;
+    const { machines, network } = this.#deps;
     const others = membersOf(machines).filter((machine) => machine.id !== id);
     const heard = Math.min(...others.map((other) => network.newestHeard(id, other.id)));
     const first = model.cutLog(random);
@@ -153,12 +153,12 @@ export class DiskNemesis {
 
   /** If all peers at the time of the copy have been replaced, the node stays isolated and does no harm. */
   #isAnyPeerLeft({ peers }: MachineBackup): boolean {
-    return membersOf(this.#parts.machines).some(({ id }) => peers.includes(id));
+    return membersOf(this.#deps.machines).some(({ id }) => peers.includes(id));
   }
 
   /** While it is isolated, the node may write as many batches as it had lost. */
   #cutOff({ id }: SimMachine, random: Random): void {
-    const { machines, network, queue, coverage } = this.#parts;
+    const { machines, network, queue, coverage } = this.#deps;
     const hears = random.chance(RECEIVES_CHANCE);
     coverage.count(hears ? 'oneWayLink' : 'partition');
     for (const other of machines) {
@@ -169,11 +169,11 @@ export class DiskNemesis {
   }
 
   #every(kind: StackKind, inject: (lastsMs: number, random: Random) => void): void {
-    this.#parts.faultSchedule.every(kind, this.#parts.swarm.kinds.get(kind), inject);
+    this.#deps.faultSchedule.every(kind, this.#deps.swarm.kinds.get(kind), inject);
   }
 
   #mayDamage(victim: SimMachine): boolean {
-    const { machines, beyond, swarm } = this.#parts;
+    const { machines, beyond, swarm } = this.#deps;
     if (victim.damage !== undefined || !victim.isMember) return false;
     if (beyond) return true;
     const members = membersOf(machines);
@@ -183,7 +183,7 @@ export class DiskNemesis {
 
   #damage(victim: SimMachine, lastsMs: number, random: Random): void {
     if (!this.#mayDamage(victim)) return;
-    const { swarm, beyond } = this.#parts;
+    const { swarm, beyond } = this.#deps;
     if (!beyond && (swarm.damageComesLast || (!this.#backups.has(victim) && random.chance(0.5)))) {
       const peers = victim.cluster?.status().peers.map(({ node }) => node.id) ?? [];
       const [store, note] = [victim.model.backup(), victim.note.backup()];
@@ -195,19 +195,19 @@ export class DiskNemesis {
     if (victim.cluster !== undefined && random.chance(0.4)) {
       if (!victim.model.flipBit(random, ...ROWS)) return;
       victim.damage = 'bitFlip';
-      this.#parts.coverage.count('bitFlipped');
+      this.#deps.coverage.count('bitFlipped');
       return;
     }
     victim.crash();
     const before = victim.model.live.copy();
     victim.damage = this.#damageStopped(victim, random);
     if (victim.damage !== undefined) victim.beforeDamage = before;
-    this.#parts.faultSchedule.later(lastsMs, () => victim.start());
+    this.#deps.faultSchedule.later(lastsMs, () => victim.start());
   }
 
   /** undefined if nothing was damaged, or if no peer knows of the lost data. */
   #damageStopped(victim: SimMachine, random: Random): Damage | undefined {
-    const { coverage } = this.#parts;
+    const { coverage } = this.#deps;
     const { model, note } = victim;
     switch (random.between(0, 4)) {
       case 0:

@@ -42,7 +42,7 @@ interface QuiescentFollower {
   readonly position: LogPosition;
 }
 
-export interface QuiescenceCheckerParts {
+export interface QuiescenceCheckerDeps {
   readonly machines: readonly SimMachine[];
   readonly groups: readonly number[];
   readonly swarm: StackSwarm;
@@ -50,11 +50,11 @@ export interface QuiescenceCheckerParts {
 }
 
 export class QuiescenceChecker {
-  readonly #parts: QuiescenceCheckerParts;
+  readonly #deps: QuiescenceCheckerDeps;
   readonly #seen = new Map<string, Seen>();
 
-  constructor(parts: QuiescenceCheckerParts) {
-    this.#parts = parts;
+  constructor(deps: QuiescenceCheckerDeps) {
+    this.#deps = deps;
   }
 
   heard(from: string, to: string, kind: FrameKind, payload: Uint8Array): void {
@@ -70,7 +70,7 @@ export class QuiescenceChecker {
   afterEvent(machine: SimMachine): void {
     const { driver, machineClock } = machine;
     if (driver === undefined || !machine.isUp) return;
-    const { swarm, groups } = this.#parts;
+    const { swarm, groups } = this.#deps;
     const seen = this.#of(machine);
     const elapsedTicks = (machineClock.monotonicMs - seen.checkedAtMs) / swarm.tickMs;
     if (elapsedTicks < CHECK_EVERY_TICKS) return;
@@ -84,8 +84,8 @@ export class QuiescenceChecker {
     const raft = machine.driver?.member(group)?.raft;
     if (before?.isResting !== isResting) {
       seen.groups.set(group, { isResting, sinceTick: seen.ticks });
-      if (isResting) this.#parts.coverage.count('raft.rested');
-      else if (before !== undefined) this.#parts.coverage.count('raft.roused');
+      if (isResting) this.#deps.coverage.count('raft.rested');
+      else if (before !== undefined) this.#deps.coverage.count('raft.roused');
       if (isResting && raft !== undefined) checkFullyApplied(machine, group, raft.status());
     }
     // Messages that arrive while the node stops have no effect.
@@ -143,7 +143,7 @@ export class QuiescenceChecker {
   }
 
   #machine(id: string): SimMachine | undefined {
-    return this.#parts.machines.find((machine) => machine.id === id);
+    return this.#deps.machines.find((machine) => machine.id === id);
   }
 
   #of({ id, life, machineClock }: SimMachine): Seen {

@@ -56,7 +56,7 @@ export type Damage = 'logMiddle' | 'cut' | 'bitFlip' | 'misdirected' | 'wiped' |
 /** 'leaving': an operator has requested the removal, which may still fail. */
 export type Membership = 'spare' | 'invited' | 'member' | 'leaving' | 'left';
 
-interface MachineParts {
+interface MachineDeps {
   readonly random: Random;
   readonly faults: DiskFaults;
   readonly clusterId: string;
@@ -110,7 +110,7 @@ export class SimMachine {
   constructor(
     node: MemberNode,
     ports: StackWorldPorts,
-    { random, faults, clusterId, membership }: MachineParts,
+    { random, faults, clusterId, membership }: MachineDeps,
   ) {
     this.node = node;
     this.clusterId = clusterId;

@@ -14,7 +14,7 @@ import type { ProcessLoop } from './process-loop.ts';
 const TABLE_PARTS = 3;
 const SNAPSHOTS_MAX = 2;
 
-export interface SimStoreParts {
+export interface SimStoreDeps {
   readonly queue: EventQueue;
   readonly loop: ProcessLoop;
   readonly model: LevelModel;
@@ -32,7 +32,7 @@ export interface SimStoreParts {
 }
 
 export class SimStore implements KeyValueStore {
-  readonly #parts: SimStoreParts;
+  readonly #deps: SimStoreDeps;
   readonly #database: KeyValueStore;
   readonly #reads = new Set<Promise<void>>();
   /** Open snapshots; each uses memory until its receiver has finished. */
@@ -42,13 +42,13 @@ export class SimStore implements KeyValueStore {
   /** Sent to the disk and not known to be durable. */
   #inFlight: readonly WriteOperation[] | undefined;
 
-  constructor(parts: SimStoreParts) {
-    this.#parts = parts;
-    this.#database = openModel(parts.model, parts.pageRows);
+  constructor(deps: SimStoreDeps) {
+    this.#deps = deps;
+    this.#database = openModel(deps.model, deps.pageRows);
   }
 
   async getMany(keys: readonly Uint8Array[]): Promise<readonly (Uint8Array | undefined)[]> {
-    const { faults, random } = this.#parts;
+    const { faults, random } = this.#deps;
     const read = this.#step();
     this.#reads.add(read);
     await read;
@@ -84,7 +84,7 @@ export class SimStore implements KeyValueStore {
   }
 
   async write(operations: readonly WriteOperation[]): Promise<void> {
-    const { queue, loop, faults, model } = this.#parts;
+    const { queue, loop, faults, model } = this.#deps;
     await this.#step();
     this.#inFlight = operations;
     const done = Promise.withResolvers<void>();
@@ -97,10 +97,10 @@ export class SimStore implements KeyValueStore {
       }
       model.append(operations);
       this.#inFlight = undefined;
-      this.#parts.betweenSteps();
+      this.#deps.betweenSteps();
       loop.enter(done.resolve);
     });
-    this.#parts.writing(new Set(operations.map(({ key }) => key[0] ?? 0)));
+    this.#deps.writing(new Set(operations.map(({ key }) => key[0] ?? 0)));
     await done.promise;
   }
 
@@ -120,7 +120,7 @@ export class SimStore implements KeyValueStore {
 
   /** The process is dead: returns what happened to the batch that was being written. */
   ended(): 'nothing' | 'lost' | 'torn' | 'written' {
-    const { model, random } = this.#parts;
+    const { model, random } = this.#deps;
     const batch = this.#inFlight;
     if (batch === undefined) return 'nothing';
     this.#inFlight = undefined;
@@ -132,8 +132,8 @@ export class SimStore implements KeyValueStore {
 
   /** Never resolves once the process is dead. */
   #step(): Promise<void> {
-    this.#parts.betweenSteps();
-    if (!this.#parts.loop.isAlive) return new Promise(() => {});
-    return this.#parts.faults.readDelay(this.#parts.loop);
+    this.#deps.betweenSteps();
+    if (!this.#deps.loop.isAlive) return new Promise(() => {});
+    return this.#deps.faults.readDelay(this.#deps.loop);
   }
 }

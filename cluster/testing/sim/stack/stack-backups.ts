@@ -14,7 +14,7 @@ import { membersOf } from './stack-nemesis.ts';
 
 const EVERY_MS = 10_000;
 
-export interface StackBackupParts {
+export interface StackBackupDeps {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly coverage: CoverageCounter;
@@ -32,16 +32,16 @@ interface Taking {
 }
 
 export class StackBackups {
-  readonly #parts: StackBackupParts;
+  readonly #deps: StackBackupDeps;
   readonly #taking = new Set<Taking>();
   #isStopped = false;
 
-  constructor(parts: StackBackupParts) {
-    this.#parts = parts;
+  constructor(deps: StackBackupDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { queue, random, machines, committed, broken } = this.#parts;
+    const { queue, random, machines, committed, broken } = this.#deps;
     queue.after(random.exponential(EVERY_MS), () => {
       if (this.#isStopped) return;
       this.start();
@@ -66,7 +66,7 @@ export class StackBackups {
     for (const taking of this.#taking) {
       // The backup of a process that has died never ends.
       if (taking.machine.cluster !== taking.cluster) this.#taking.delete(taking);
-      else taking.instants.add(this.#parts.committed().join());
+      else taking.instants.add(this.#deps.committed().join());
     }
   }
 
@@ -77,7 +77,7 @@ export class StackBackups {
         if (part.kind !== 'head') continue;
         const saved = part.head.groups.map(({ base }) => base.index).join();
         check(taking.instants.has(saved), 'backup', () => `no instant had the indexes ${saved}`);
-        this.#parts.coverage.count('backup.taken');
+        this.#deps.coverage.count('backup.taken');
       }
     } catch (error) {
       // The simulated disks also fail reads.

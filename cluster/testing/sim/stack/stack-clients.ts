@@ -44,7 +44,7 @@ interface MutableOperation {
   isVoid: boolean;
 }
 
-export interface StackClientParts {
+export interface StackClientDeps {
   readonly swarm: StackSwarm;
   readonly queue: EventQueue;
   readonly random: Random;
@@ -59,18 +59,18 @@ export class StackClients {
   readonly acknowledged: Acknowledged[] = [];
   /** Values of calls that changed nothing. */
   readonly refused = new Set<string>();
-  readonly #parts: StackClientParts;
+  readonly #deps: StackClientDeps;
   readonly #operations: MutableOperation[] = [];
   #values = 0;
   #isIdle = false;
   #isOver = false;
 
-  constructor(parts: StackClientParts) {
-    this.#parts = parts;
+  constructor(deps: StackClientDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { swarm, machines, random } = this.#parts;
+    const { swarm, machines, random } = this.#deps;
     for (let client = 0; client < swarm.client.clients; client += 1) {
       this.#later({ machine: random.pick(membersOf(machines)), seen: new Map() });
     }
@@ -124,11 +124,11 @@ export class StackClients {
   }
 
   #later(client: Client): void {
-    const { queue, random, swarm } = this.#parts;
+    const { queue, random, swarm } = this.#deps;
     queue.after(random.exponential(swarm.client.everyMs), () => {
       if (this.#isOver) return;
       if (this.#isIdle || client.machine.cluster === undefined) {
-        client.machine = random.pick(membersOf(this.#parts.machines));
+        client.machine = random.pick(membersOf(this.#deps.machines));
         this.#later(client);
         return;
       }
@@ -137,7 +137,7 @@ export class StackClients {
   }
 
   #call(client: Client, ended: () => void): void {
-    const { queue, random, swarm, machines, coverage } = this.#parts;
+    const { queue, random, swarm, machines, coverage } = this.#deps;
     const { machine } = client;
     let isOver = false;
     const end = (isAnswered: boolean): void => {
@@ -150,12 +150,12 @@ export class StackClients {
       ended();
     };
     queue.after(swarm.client.timeoutMs * GIVE_UP_FACTOR, () => end(false));
-    machine.loop?.enter(() => void this.#perform(client).then(end, this.#parts.broken));
+    machine.loop?.enter(() => void this.#perform(client).then(end, this.#deps.broken));
   }
 
   /** False if the outcome is unknown, or if the client should use another node. */
   async #perform(client: Client): Promise<boolean> {
-    const { queue, random, swarm, coverage } = this.#parts;
+    const { queue, random, swarm, coverage } = this.#deps;
     const { machine } = client;
     const { cluster, life } = machine;
     if (cluster === undefined) return false;
@@ -197,10 +197,10 @@ export class StackClients {
   ): Promise<string | undefined> {
     const { cluster, life } = machine;
     if (cluster === undefined) return undefined;
-    const options = { timeoutMs: this.#parts.swarm.client.timeoutMs };
+    const options = { timeoutMs: this.#deps.swarm.client.timeoutMs };
     const group = cluster.groupOf(slot);
     if (call.kind === 'read') {
-      const committed = this.#parts.committedIndex(group);
+      const committed = this.#deps.committedIndex(group);
       await cluster.barrier(slot, options);
       const applied = cluster.status().groups[group]?.appliedIndex ?? 0;
       check(
@@ -231,7 +231,7 @@ export class StackClients {
       if (error instanceof Error && 'code' in error) return;
       throw error;
     }
-    const { coverage } = this.#parts;
+    const { coverage } = this.#deps;
     if (error.code === 'CLUSTER_BUSY') coverage.count('overload');
     if (error.code === 'CLUSTER_READ_ONLY') coverage.count('guard.readOnly');
     coverage.count(error.code === 'CLUSTER_TIMEOUT' ? 'client.unknown' : 'client.refused');
@@ -241,7 +241,7 @@ export class StackClients {
   }
 
   #drawCall(client: Client, key: string): Call {
-    const { random } = this.#parts;
+    const { random } = this.#deps;
     const draw = random.unit();
     if (draw < 0.4) return { kind: 'read' };
     const value = this.#nextValue();
@@ -250,7 +250,7 @@ export class StackClients {
   }
 
   #nextValue(): string {
-    const { random, swarm } = this.#parts;
+    const { random, swarm } = this.#deps;
     this.#values += 1;
     return `${this.#values}:${'x'.repeat(random.between(0, swarm.client.bytesMax))}`;
   }

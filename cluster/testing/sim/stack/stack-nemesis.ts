@@ -30,7 +30,7 @@ const SLOW_START_MS = 8_000;
 const RESTART_LASTS_MS = 500;
 const WRITTEN_KINDS = Object.values(KEY_KIND);
 
-export interface NemesisParts {
+export interface NemesisDeps {
   readonly swarm: StackSwarm;
   readonly queue: EventQueue;
   readonly faultSchedule: FaultSchedule;
@@ -45,11 +45,11 @@ export function membersOf(machines: readonly SimMachine[]): readonly SimMachine[
 }
 
 export class StackNemesis {
-  readonly #parts: NemesisParts;
+  readonly #deps: NemesisDeps;
   #moves = 0;
 
-  constructor(parts: NemesisParts) {
-    this.#parts = parts;
+  constructor(deps: NemesisDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -60,7 +60,7 @@ export class StackNemesis {
 
   /** Triggers one more fault of this kind now. */
   inject(kind: Exclude<RequiredStackKind, 'membership'>): void {
-    this.#parts.faultSchedule.once(kind, (random) => {
+    this.#deps.faultSchedule.once(kind, (random) => {
       if (kind === 'transfer') this.#transferAll(random);
       else this.#restart(this.#victim(random), RESTART_LASTS_MS);
     });
@@ -71,7 +71,7 @@ export class StackNemesis {
    * one leads again in a later term.
    */
   snapshotChunk(from: string, to: string, { isLast }: SnapshotChunk): void {
-    const { swarm, faultSchedule, machines, coverage } = this.#parts;
+    const { swarm, faultSchedule, machines, coverage } = this.#deps;
     if (!swarm.kinds.has('cutSnapshot')) return;
     faultSchedule.once('cutSnapshot', (random) => {
       if (!random.chance(isLast ? SNAPSHOT_END_CUT : SNAPSHOT_CUT)) return;
@@ -101,7 +101,7 @@ export class StackNemesis {
    * the last write still pending on a slow disk.
    */
   #loseLeadership(sender: SimMachine, receiver: SimMachine, random: Random): void {
-    const { machines, network, faultSchedule, coverage } = this.#parts;
+    const { machines, network, faultSchedule, coverage } = this.#deps;
     const [cutAfterMs, cutMs] = [random.rate(10, 200), random.rate(800, 2_500)];
     const others = membersOf(machines).filter((each) => each !== sender && each !== receiver);
     const pauseMs = cutAfterMs + cutMs + random.rate(3_000, 7_000);
@@ -125,11 +125,11 @@ export class StackNemesis {
   }
 
   #every(kind: StackKind, inject: (lastsMs: number, random: Random) => void): void {
-    this.#parts.faultSchedule.every(kind, this.#parts.swarm.kinds.get(kind), inject);
+    this.#deps.faultSchedule.every(kind, this.#deps.swarm.kinds.get(kind), inject);
   }
 
   #startNetwork(): void {
-    const { network, machines, coverage, faultSchedule } = this.#parts;
+    const { network, machines, coverage, faultSchedule } = this.#deps;
     const ids = (): readonly string[] => membersOf(machines).map(({ id }) => id);
     const heals = (lastsMs: number): void =>
       faultSchedule.later(lastsMs, () => network.healLinks());
@@ -191,19 +191,19 @@ export class StackNemesis {
 
   /** Sends frames with a member's key from a node that is not that member. */
   #forge(random: Random): void {
-    const [from, to] = random.shuffled(membersOf(this.#parts.machines));
+    const [from, to] = random.shuffled(membersOf(this.#deps.machines));
     if (from === undefined || to?.cluster === undefined) return;
     const before = JSON.stringify(to.cluster.status().groups);
-    const code = this.#parts.network.forge(from.id, to.id, forgeFrame(from, to, random));
+    const code = this.#deps.network.forge(from.id, to.id, forgeFrame(from, to, random));
     if (code === 'away') return;
-    this.#parts.coverage.count('foreignFrame');
+    this.#deps.coverage.count('foreignFrame');
     check(code !== undefined, 'foreignFrames', () => `${to.id} accepts a forged frame`);
     const after = JSON.stringify(to.cluster.status().groups);
     check(after === before, 'foreignFrames', () => `a forged frame changed the state of ${to.id}`);
   }
 
   #startProcesses(): void {
-    const { machines, coverage, faultSchedule } = this.#parts;
+    const { machines, coverage, faultSchedule } = this.#deps;
     this.#every('crash', (lastsMs, random) => {
       const victim = this.#victim(random);
       if (!victim.isUp) return;
@@ -265,12 +265,12 @@ export class StackNemesis {
   }
 
   #transferAll(random: Random): void {
-    this.#parts.coverage.count('leadershipTransfer');
-    for (const machine of this.#parts.machines) this.#transfer(machine, random);
+    this.#deps.coverage.count('leadershipTransfer');
+    for (const machine of this.#deps.machines) this.#transfer(machine, random);
   }
 
   #startClocks(): void {
-    const { machines, coverage, faultSchedule } = this.#parts;
+    const { machines, coverage, faultSchedule } = this.#deps;
     this.#every('tickBurst', (_, random) => {
       const victim = random.pick(membersOf(machines));
       if (victim.loop === undefined || !victim.isUp || victim.isPaused) return;
@@ -294,7 +294,7 @@ export class StackNemesis {
   }
 
   #knowAllAddresses(): boolean {
-    const machines = membersOf(this.#parts.machines);
+    const machines = membersOf(this.#deps.machines);
     return machines.every(({ cluster }) => {
       const status = cluster?.status();
       if (status === undefined) return false;
@@ -310,13 +310,13 @@ export class StackNemesis {
     if (loop === undefined || !loop.isAlive || loop.isPaused) return false;
     loop.pause();
     // Also after the faulty phase: a process that hangs forever would be a different fault.
-    this.#parts.queue.after(lastsMs, () => loop.resume());
+    this.#deps.queue.after(lastsMs, () => loop.resume());
     return true;
   }
 
   #restart(victim: SimMachine, lastsMs: number): void {
     victim.stop((unanswered) => {
-      this.#parts.coverage.count('restart.graceful');
+      this.#deps.coverage.count('restart.graceful');
       check(
         unanswered === 0,
         'pendingPromise',
@@ -325,14 +325,14 @@ export class StackNemesis {
       this.#startLater(victim, lastsMs);
     });
     // A node that does not stop in time is killed.
-    this.#parts.faultSchedule.later(10_000, () => {
+    this.#deps.faultSchedule.later(10_000, () => {
       if (victim.cluster === undefined && victim.isUp) victim.crash();
       victim.start();
     });
   }
 
   #startLater(victim: SimMachine, delayMs: number): void {
-    this.#parts.faultSchedule.later(delayMs, () => victim.start());
+    this.#deps.faultSchedule.later(delayMs, () => victim.start());
   }
 
   #transfer(machine: SimMachine, random: Random): void {
@@ -341,21 +341,21 @@ export class StackNemesis {
     loop?.enter(() => {
       for (const group of cluster.groups) {
         if (!cluster.isLeader(group) || !random.chance(0.5)) continue;
-        driver.member(group)?.raft.transfer(random.pick(membersOf(this.#parts.machines)).id);
+        driver.member(group)?.raft.transfer(random.pick(membersOf(this.#deps.machines)).id);
         driver.wake(group);
       }
     });
   }
 
   #leader(): SimMachine | undefined {
-    return this.#parts.machines.find(({ cluster }) => cluster?.isLeader(1) === true);
+    return this.#deps.machines.find(({ cluster }) => cluster?.isLeader(1) === true);
   }
 
   /** Prefers leaders, because their failure has the most effect. */
   #victim(random: Random): SimMachine {
     const leader = this.#leader();
     const isLeader = random.chance(LEADER_BIAS);
-    const other = random.pick(membersOf(this.#parts.machines));
+    const other = random.pick(membersOf(this.#deps.machines));
     return isLeader && leader !== undefined ? leader : other;
   }
 }

@@ -13,7 +13,7 @@ import { LogStore } from '../../../src/store/log-store.ts';
 import type { Random } from '../random.ts';
 import { openModel } from './level-model.ts';
 import type { Membership, SimMachine } from './sim-machine.ts';
-import { membersOf, type NemesisParts } from './stack-nemesis.ts';
+import { membersOf, type NemesisDeps } from './stack-nemesis.ts';
 
 const CHECK_LIST_MS = 500;
 /** A removed node learns it from its peers, or is switched off after this time. */
@@ -27,7 +27,7 @@ const LEADER_BIAS = 0.5;
 /** With fewer nodes there is a single voter, whose disk would be the only copy. */
 const NODES_MIN = 3;
 
-export interface OperatorParts extends NemesisParts {
+export interface OperatorDeps extends NemesisDeps {
   readonly random: Random;
   readonly broken: (error: unknown) => void;
   /** The highest commit index of any node, by group. */
@@ -35,14 +35,14 @@ export interface OperatorParts extends NemesisParts {
 }
 
 export class StackOperator {
-  readonly #parts: OperatorParts;
+  readonly #deps: OperatorDeps;
 
-  constructor(parts: OperatorParts) {
-    this.#parts = parts;
+  constructor(deps: OperatorDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { faultSchedule, swarm } = this.#parts;
+    const { faultSchedule, swarm } = this.#deps;
     if (swarm.spares === 0) return;
     faultSchedule.every('membership', swarm.kinds.get('membership'), (_, random) =>
       this.#change(random),
@@ -52,12 +52,12 @@ export class StackOperator {
 
   /** Starts one more change now. */
   inject(): void {
-    this.#parts.faultSchedule.once('membership', (random) => this.#change(random));
+    this.#deps.faultSchedule.once('membership', (random) => this.#change(random));
   }
 
   /** Whether a node is joining or leaving. */
   get isChanging(): boolean {
-    const { machines } = this.#parts;
+    const { machines } = this.#deps;
     return machines.some(({ membership }) => membership === 'invited' || membership === 'leaving');
   }
 
@@ -67,7 +67,7 @@ export class StackOperator {
    * whether the change has completed.
    */
   lastChange(random: Random): (() => boolean) | undefined {
-    const { machines, queue } = this.#parts;
+    const { machines, queue } = this.#deps;
     const members = membersOf(machines);
     const isWhole = members.every(
       ({ membership, cluster, damage }) =>
@@ -84,7 +84,7 @@ export class StackOperator {
   }
 
   #change(random: Random): void {
-    const { machines, faultSchedule } = this.#parts;
+    const { machines, faultSchedule } = this.#deps;
     const members = membersOf(machines);
     const asked = random.pick(members);
     const others = members.filter((machine) => machine !== asked);
@@ -131,7 +131,7 @@ export class StackOperator {
     random: Random,
     later: (delayMs: number, run: () => void) => void,
   ): void {
-    const { coverage, network, machines } = this.#parts;
+    const { coverage, network, machines } = this.#deps;
     const draw = random.unit();
     if (!former.isUp || draw > DOWN_CHANCE + CUT_OFF_CHANCE) return;
     if (draw < DOWN_CHANCE) {
@@ -158,7 +158,7 @@ export class StackOperator {
     { fresh, former }: { readonly fresh?: SimMachine; readonly former?: SimMachine },
     ask: (cluster: ClusterNode) => Promise<void>,
   ): void {
-    const { coverage, broken } = this.#parts;
+    const { coverage, broken } = this.#deps;
     if (cluster === undefined || loop === undefined || loop.isPaused) return;
     const before = [fresh?.membership, former?.membership] as const;
     coverage.count(event);
@@ -181,8 +181,8 @@ export class StackOperator {
   }
 
   #checkListLater(): void {
-    this.#parts.queue.after(CHECK_LIST_MS, () => {
-      for (const { cluster, loop } of this.#parts.machines) {
+    this.#deps.queue.after(CHECK_LIST_MS, () => {
+      for (const { cluster, loop } of this.#deps.machines) {
         if (cluster !== undefined && loop?.isPaused !== true) this.#updateMembership(cluster);
       }
       this.#checkListLater();
@@ -191,7 +191,7 @@ export class StackOperator {
 
   /** Whatever a member lists is committed. */
   #updateMembership(cluster: ClusterNode): void {
-    const { machines, coverage, queue, random, committedIndex, broken } = this.#parts;
+    const { machines, coverage, queue, random, committedIndex, broken } = this.#deps;
     const view = cluster.members.view();
     const applied = cluster.status().groups[0]?.appliedIndex ?? 0;
     const listed = new Set(view.nodes.map(({ id }) => id));
@@ -218,7 +218,7 @@ export class StackOperator {
     const { clusterId, realm, nodes, slotTable } = view;
     const { id: nodeId, incarnation } = node;
     const identity = { dataVersion: DATA_VERSION, clusterId, realm, nodeId, incarnation };
-    const store = openModel(model, this.#parts.swarm.disk.pageRows);
+    const store = openModel(model, this.#deps.swarm.disk.pageRows);
     const rows = storeRows(nodes, {
       slotTable,
       configuration: EMPTY_CONFIGURATION,

@@ -26,7 +26,7 @@ export interface MachineDoor {
   keepCertificate(): () => void;
 }
 
-interface Parts {
+interface Deps {
   readonly mailboxPort: number | undefined;
   changed(): void;
   say(words: string): void;
@@ -36,7 +36,7 @@ interface Parts {
 export async function openMachineDoor(
   { behindProxy, relay, certificate, authority, dataDir }: MachineSettings,
   config: Config,
-  { mailboxPort, changed, say }: Parts,
+  { mailboxPort, changed, say }: Deps,
 ): Promise<MachineDoor> {
   const origin = new URL(config.publicOrigin);
   const [host = '', ...formerHosts] = config.origins.map((each) => new URL(each).hostname);

@@ -72,12 +72,8 @@ async function startParts(settings: MachineSettings, config: Config, closers: Cl
   const own = await ownPeerAddress(config);
   const mailboxPort = settings.hasMailbox ? await freeTcpPort() : undefined;
   let announce = () => {};
-  const parts = { mailboxPort, changed: () => announce(), say };
-  const { door, innerUrl, isOpen, keepCertificate } = await openMachineDoor(
-    settings,
-    config,
-    parts,
-  );
+  const deps = { mailboxPort, changed: () => announce(), say };
+  const { door, innerUrl, isOpen, keepCertificate } = await openMachineDoor(settings, config, deps);
   closers.push(() => door.close());
   announce = () => {
     if (!door.ready(THIS_MACHINE) || (mailboxPort && !door.ready(MAILBOX_UPSTREAM))) return;

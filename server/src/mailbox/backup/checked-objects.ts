@@ -13,7 +13,7 @@ export interface Damage {
   reportedUntilMs: number;
 }
 
-interface Parts {
+interface Deps {
   /** By the names of the objects. */
   readonly damage: Map<string, Damage>;
   nowMs(): number;
@@ -26,46 +26,44 @@ export class CheckedObjects implements Objects {
   /** Whether the last write has failed, for another reason than a lack of room. */
   cannotWrite = false;
   readonly #objects: Objects;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
 
-  constructor(objects: Objects, parts: Parts) {
+  constructor(objects: Objects, deps: Deps) {
     this.#objects = objects;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   readonly freeBytes = () => this.#objects.freeBytes();
 
   /** The damaged and lost objects that somebody may still supply. */
   reported(): string[] {
-    const nowMs = this.#parts.nowMs();
-    return [...this.#parts.damage].flatMap(([name, it]) =>
-      it.reportedUntilMs > nowMs ? name : [],
-    );
+    const nowMs = this.#deps.nowMs();
+    return [...this.#deps.damage].flatMap(([name, it]) => (it.reportedUntilMs > nowMs ? name : []));
   }
 
   /** All damaged and lost objects. An index needs them, so that their erasure reaches the copies. */
   unlisted(prefix: string): string[] {
-    return [...this.#parts.damage.keys().filter((name) => name.startsWith(prefix))];
+    return [...this.#deps.damage.keys().filter((name) => name.startsWith(prefix))];
   }
 
   isUnlisted(name: string): boolean {
-    return this.#parts.damage.has(name);
+    return this.#deps.damage.has(name);
   }
 
   /** The store lists this object. An operator may have restored one that was missing. */
   notePresence(name: string): void {
-    if (this.#parts.damage.get(name)?.isMissing) this.#parts.damage.delete(name);
+    if (this.#deps.damage.get(name)?.isMissing) this.#deps.damage.delete(name);
   }
 
   noteLoss(name: string, isMissing = true): void {
-    const { damage, nowMs, onDamage } = this.#parts;
+    const { damage, nowMs, onDamage } = this.#deps;
     if (damage.has(name)) return;
     damage.set(name, { isMissing, reportedUntilMs: nowMs() + REPORTED_MS });
     onDamage();
   }
 
   stopReporting(name: string): void {
-    const damage = this.#parts.damage.get(name);
+    const damage = this.#deps.damage.get(name);
     if (damage) damage.reportedUntilMs = 0;
   }
 
@@ -78,25 +76,25 @@ export class CheckedObjects implements Objects {
     const data = await this.#read(name);
     if (data === 'damaged') this.noteLoss(name, false);
     else if (data !== undefined) return data;
-    return this.isUnlisted(name) ? this.#parts.spare(name) : undefined;
+    return this.isUnlisted(name) ? this.#deps.spare(name) : undefined;
   }
 
   async put(name: string, data: Uint8Array): Promise<void> {
     await this.watchWrite(this.#objects.put(name, data));
-    this.#parts.damage.delete(name);
+    this.#deps.damage.delete(name);
   }
 
   async remove(name: string): Promise<void> {
     await this.#objects.remove(name);
-    this.#parts.damage.delete(name);
+    this.#deps.damage.delete(name);
   }
 
   /** Lists an object again if it can be read after all, or if the operator's copy has it. Resolves with its bytes then. */
   async mend(name: string): Promise<Uint8Array | undefined> {
-    const own = this.#parts.damage.get(name)?.isMissing ? undefined : await this.#read(name);
-    const data = own instanceof Uint8Array ? own : await this.#parts.spare(name);
+    const own = this.#deps.damage.get(name)?.isMissing ? undefined : await this.#read(name);
+    const data = own instanceof Uint8Array ? own : await this.#deps.spare(name);
     if (data === undefined || !this.isUnlisted(name)) return undefined;
-    if (data === own) this.#parts.damage.delete(name);
+    if (data === own) this.#deps.damage.delete(name);
     else await this.put(name, data);
     return data;
   }

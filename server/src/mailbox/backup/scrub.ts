@@ -30,7 +30,7 @@ interface Saved {
   readonly damage: Map<string, Damage>;
 }
 
-interface Parts extends Pick<StoreOptions, 'log' | 'nowMs'> {
+interface Deps extends Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly dataDir: string;
   readonly checked: CheckedObjects;
   /** Undefined for a bucket, which is only listed. Its provider checks it, and charges for reads. */
@@ -62,7 +62,7 @@ export function readScrubFile(dataDir: string, log: StoreOptions['log']): Saved 
 export class Scrub {
   freeBytes = Infinity;
   readonly #saved: Saved;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #closed = new AbortController();
   readonly #timer: NodeJS.Timeout;
   /** Each kind of work runs once at a time. */
@@ -73,16 +73,16 @@ export class Scrub {
   #mendAtMs = 0;
   #roundAtMs = 0;
 
-  constructor(saved: Saved, parts: Parts) {
+  constructor(saved: Saved, deps: Deps) {
     this.#saved = saved;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#written = this.#text();
     this.#timer = setInterval(() => void this.tick(), TICK_MS).unref();
   }
 
   /** Does what is due. It never rejects. */
   async tick(): Promise<void> {
-    const { nowMs, checked } = this.#parts;
+    const { nowMs, checked } = this.#deps;
     const isDue = nowMs() >= this.#saved.nextRoundMs && performance.now() >= this.#roundAtMs;
     // An operator may have restored even long lost objects before this start.
     const lost = this.#mendAtMs === 0 ? checked.unlisted(ROOT) : checked.reported();
@@ -108,7 +108,7 @@ export class Scrub {
   }
 
   async #probe(): Promise<void> {
-    const { directory, checked } = this.#parts;
+    const { directory, checked } = this.#deps;
     if (directory === undefined) return;
     try {
       if (!checked.cannotWrite && performance.now() < this.#probeAtMs) return;
@@ -120,7 +120,7 @@ export class Scrub {
   }
 
   async #mend(): Promise<void> {
-    const { checked, mend, compareAgain, log } = this.#parts;
+    const { checked, mend, compareAgain, log } = this.#deps;
     do {
       await sleep(GATHER_MS, undefined, { signal: this.#closed.signal });
       this.#mendAtMs = performance.now() + MEND_EVERY_MS;
@@ -138,7 +138,7 @@ export class Scrub {
   }
 
   async #round(): Promise<void> {
-    const { directory, checked, pools, findLosses, compareAgain, nowMs, log } = this.#parts;
+    const { directory, checked, pools, findLosses, compareAgain, nowMs, log } = this.#deps;
     this.#roundAtMs = performance.now() + PROBE_EVERY_MS;
     const all = new Set([...pools(), ...((await directory?.folders(ROOT)) ?? [])]);
     // A bucket is left to the active mailbox.
@@ -161,7 +161,7 @@ export class Scrub {
   }
 
   async #readPool(directory: DirectoryObjects, pool: string): Promise<void> {
-    const { checked, mirror } = this.#parts;
+    const { checked, mirror } = this.#deps;
     for await (const name of directory.list(`${ROOT}${pool}/`)) {
       const data = parseName(name) && (await checked.get(name));
       if (data) await mirror?.check(name);
@@ -176,7 +176,7 @@ export class Scrub {
 
   #save(): void {
     const text = this.#text();
-    if (text !== this.#written) replaceFile(join(this.#parts.dataDir, FILE), text);
+    if (text !== this.#written) replaceFile(join(this.#deps.dataDir, FILE), text);
     this.#written = text;
   }
 
@@ -196,7 +196,7 @@ export class Scrub {
       this.#failing.delete(kind);
     } catch (error) {
       if (!this.#failing.has(kind) && !this.#closed.signal.aborted)
-        this.#parts.log.warn({ cause: withoutNames(error), kind }, 'the check of backups fails');
+        this.#deps.log.warn({ cause: withoutNames(error), kind }, 'the check of backups fails');
       this.#failing.add(kind);
     }
   }

@@ -20,7 +20,7 @@ import { makeSpace, type Quotas } from './make-space.ts';
 
 export type Cursor = readonly [incarnation: number, changes: number];
 
-export interface Part extends StreamName {
+export interface Slice extends StreamName {
   readonly from: number;
   readonly to: number;
 }
@@ -68,21 +68,21 @@ export class Catalog {
   }
 
   /** The items that overlap a part, in ascending order. */
-  *find(pool: string, viewer: string, part: Part): Generator<Item> {
-    const stream = this.boxes.get(pool)?.streams.get(streamKey(part));
-    if (stream === undefined || !existsFor(viewer, stream) || part.to <= part.from) return;
-    for (const item of beginningIn(stream, [part.from - MAILBOX_ITEM_SPAN_MAX, part.to])) {
-      if (item.to > part.from) yield item;
+  *find(pool: string, viewer: string, slice: Slice): Generator<Item> {
+    const stream = this.boxes.get(pool)?.streams.get(streamKey(slice));
+    if (stream === undefined || !existsFor(viewer, stream) || slice.to <= slice.from) return;
+    for (const item of beginningIn(stream, [slice.from - MAILBOX_ITEM_SPAN_MAX, slice.to])) {
+      if (item.to > slice.from) yield item;
     }
   }
 
   /** The items that overlap any of the parts. Parts that repeat each other cost no further work. */
-  findAll(pool: string, viewer: string, parts: readonly Part[]): ReadonlySet<Item> {
+  findAll(pool: string, viewer: string, slices: readonly Slice[]): ReadonlySet<Item> {
     const found = new Set<Item>();
-    for (const same of Map.groupBy(parts, streamKey).values()) {
+    for (const same of Map.groupBy(slices, streamKey).values()) {
       const [first] = same;
       if (first === undefined) continue;
-      for (const [from, to] of mergeRanges(same.map((part) => [part.from, part.to]))) {
+      for (const [from, to] of mergeRanges(same.map((slice) => [slice.from, slice.to]))) {
         for (const item of this.find(pool, viewer, { ...first, from, to })) found.add(item);
       }
     }
@@ -90,9 +90,9 @@ export class Catalog {
   }
 
   /** Whether a part names numbers that the viewer may see. */
-  isOpenTo(pool: string, viewer: string, part: Part): boolean {
-    const stream = this.boxes.get(pool)?.streams.get(streamKey(part));
-    return part.from < part.to && (stream === undefined || existsFor(viewer, stream));
+  isOpenTo(pool: string, viewer: string, slice: Slice): boolean {
+    const stream = this.boxes.get(pool)?.streams.get(streamKey(slice));
+    return slice.from < slice.to && (stream === undefined || existsFor(viewer, stream));
   }
 
   /** All rows are of this pool and account. */

@@ -8,12 +8,12 @@ import {
 } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
 import type { Link } from './link.ts';
-import { ASK_TIMEOUT_MS, type RoleParts } from './role.ts';
+import { ASK_TIMEOUT_MS, type RoleDeps } from './role.ts';
 
 /** How a proxy answers that leads nowhere, and a node of 0.5.0 whose cluster has not reached level 3. */
 const NOT_CHOOSING = [400, 404];
 
-export function askingNodes(nodes: readonly string[], secret: string): RoleParts<Link>['askNodes'] {
+export function askingNodes(nodes: readonly string[], secret: string): RoleDeps<Link>['askNodes'] {
   const headers = { authorization: mailboxToken(secret), 'content-type': CBOR_TYPE };
   return (beat, mayNotChoose) => {
     const post = {

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 120_000;
 const FETCHED_AT_ONCE = 8;
 const SET_ASIDE = 'set-aside/';
 
-interface Parts {
+interface Deps {
   readonly link: Link;
   readonly replica: Replica;
   readonly objects: Journal;
@@ -27,18 +27,18 @@ interface Parts {
 export class BackupCopy {
   /** Whether the last comparison has left objects that only this standby has. */
   hasSurplus: boolean | undefined;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   /** The pools whose objects this standby has changed at the active mailbox, which must then read their index anew. */
   readonly #given = new Set<string>();
   #isFull = false;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   /** `listed`: the pools of the active mailbox. `progress` is awaited after each step, with the objects that it has settled. */
   async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
-    const { objects } = this.#parts;
+    const { objects } = this.#deps;
     this.#isFull = false;
     let hasSurplus = false;
     const pools = new Set([...jsonOf<string[]>(listed), ...(await objects.folders(ROOT))]);
@@ -66,17 +66,17 @@ export class BackupCopy {
     const writes = all.map(async ({ name, data }) => {
       if (data === undefined || !parseName(name)) return;
       // A mailbox of 0.5.0 passes on what is damaged, and never stops listing it.
-      if (!isIntact(name, data)) return this.#parts.objects.noteLoss(name);
-      if (await this.#parts.objects.putCopy(name, data)) return;
+      if (!isIntact(name, data)) return this.#deps.objects.noteLoss(name);
+      if (await this.#deps.objects.putCopy(name, data)) return;
       this.#isFull = true;
-      this.#parts.isFull();
+      this.#deps.isFull();
     });
     await Promise.allSettled(writes);
     await Promise.all(writes);
   }
 
   async #byErasure(names: Iterable<string>) {
-    const { replica, clock } = this.#parts;
+    const { replica, clock } = this.#deps;
     const [erased, others]: [string[], string[]] = [[], []];
     for (const name of names)
       if (parseName(name))
@@ -86,7 +86,7 @@ export class BackupCopy {
 
   /** Of the objects that only this standby has, resolves to those that the active mailbox should have too. */
   async #keep(others: readonly string[]): Promise<readonly string[]> {
-    const { objects, log, isOutdated } = this.#parts;
+    const { objects, log, isOutdated } = this.#deps;
     if (others.length === 0 || !isOutdated()) return others;
     log.warn({ objects: others.length, folder: SET_ASIDE }, 'old objects are set aside');
     for (const name of others) await objects.move(name, SET_ASIDE + name);
@@ -95,7 +95,7 @@ export class BackupCopy {
 
   /** Erasures come last, since what is given may replace them. False unless the active mailbox has taken all. */
   async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
-    const { link, log } = this.#parts;
+    const { link, log } = this.#deps;
     if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
     this.#given.add(pool);
     let isTaken = false;
@@ -121,7 +121,7 @@ export class BackupCopy {
       if (!(error instanceof NotUnderstood)) throw error;
       isTaken = false;
     };
-    const { link, replica, objects } = this.#parts;
+    const { link, replica, objects } = this.#deps;
     const orders = new Set(names.map((name) => parseName(name)?.facts?.order));
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
@@ -143,7 +143,7 @@ export class BackupCopy {
   }
 
   #ask(path: string): Promise<Uint8Array | undefined> {
-    return this.#parts.link.ask(path, TIMEOUT_MS);
+    return this.#deps.link.ask(path, TIMEOUT_MS);
   }
 }
 

@@ -40,7 +40,7 @@ interface Standby {
   mustCompare: boolean;
 }
 
-export interface FeedParts {
+export interface FeedDeps {
   readonly id: string;
   readonly term: number;
   readonly replica: Replica;
@@ -55,7 +55,7 @@ export interface FeedParts {
 }
 
 export class Feed {
-  readonly #parts: FeedParts;
+  readonly #deps: FeedDeps;
   readonly #standbys = new Map<string, Standby>();
   readonly #answers: Waiters;
   readonly #requests: Waiters;
@@ -68,9 +68,9 @@ export class Feed {
   #announcedLosses = 0;
   #isClosed = false;
 
-  constructor(parts: FeedParts) {
-    const { clock, replica, expectsStandbys } = parts;
-    this.#parts = parts;
+  constructor(deps: FeedDeps) {
+    const { clock, replica, expectsStandbys } = deps;
+    this.#deps = deps;
     [this.#answers, this.#requests] = [new Waiters(clock), new Waiters(clock)];
     this.#graceEndMs = clock.nowMs() + (expectsStandbys ? GRACE_MS : 0);
     this.#since = replica.position;
@@ -90,12 +90,12 @@ export class Feed {
   report() {
     const [{ inStep }, losses] = [this, this.#losses];
     if (this.#isClosed) return undefined;
-    if (inStep.length === 0 && this.#parts.clock.nowMs() < this.#graceEndMs) return undefined;
+    if (inStep.length === 0 && this.#deps.clock.nowMs() < this.#graceEndMs) return undefined;
     const heard = () => {
       this.#announcedLosses = losses;
       this.#answers.wake();
     };
-    const ids = [this.#parts.id, ...inStep];
+    const ids = [this.#deps.id, ...inStep];
     return { holders: { since: this.#since, count: ++this.#reports, ids }, heard };
   }
 
@@ -116,7 +116,7 @@ export class Feed {
 
   /** Resolves once each standby in step has all changes so far. Throws a Refusal after `endMs` or `close`. */
   async copied(endMs: number): Promise<void> {
-    const [{ clock }, count] = [this.#parts, this.#count];
+    const [{ clock }, count] = [this.#deps, this.#count];
     const owes = (it: Standby) => it.wholeAt !== undefined && it.acknowledged < count;
     while (!this.#isClosed) {
       for (const standby of this.#standbys.values())
@@ -133,13 +133,13 @@ export class Feed {
   async follow(request: Follow, whenGone: (then: () => void) => void): Promise<FollowAnswer> {
     const standby = this.#admit(request);
     whenGone(() => this.#giveUp(standby));
-    const { clock, replica, count } = this.#parts;
+    const { clock, replica, count } = this.#deps;
     const wasInStep = isInStep(standby);
     standby.answeredMs = Infinity;
     standby.acknowledged = standby.sent;
     if (request.isWhole) standby.wholeAt ??= this.#count;
     this.#answers.wake();
-    if (isInStep(standby) && !wasInStep) this.#parts.hasNews();
+    if (isInStep(standby) && !wasInStep) this.#deps.hasNews();
     const endMs = clock.nowMs() + (wasInStep && !request.isComparing ? FOLLOW_WAIT_MS : 0);
     while (
       standby.queue.length === 0 &&
@@ -164,16 +164,16 @@ export class Feed {
 
   close(): void {
     this.#isClosed = true;
-    this.#parts.replica.listener = undefined;
+    this.#deps.replica.listener = undefined;
     this.#standbys.clear();
     this.#answers.wake();
     this.#requests.wake();
   }
 
   #admit({ id, term, position, session, isWhole }: Follow): Standby {
-    const own = this.#parts.replica.position;
-    if (position.term === own.term && position.index > own.index) this.#parts.isBehind();
-    if (this.#isClosed || term !== this.#parts.term) throw new Refusal('noActive');
+    const own = this.#deps.replica.position;
+    if (position.term === own.term && position.index > own.index) this.#deps.isBehind();
+    if (this.#isClosed || term !== this.#deps.term) throw new Refusal('noActive');
     const known = this.#standbys.get(id);
     // One that stops being whole has not stored the last answer.
     if (known && known.session === session && (isWhole || known.wholeAt === undefined))
@@ -200,7 +200,7 @@ export class Feed {
     this.#requests.wake();
     if (!isInStep(standby)) return;
     this.#losses += 1;
-    this.#parts.hasNews();
+    this.#deps.hasNews();
   }
 }
 

@@ -26,7 +26,7 @@ const RETRY_AFTER_MS = 500;
 /** After a takeover, the new mailbox first reads its index. */
 const FAILING_AFTER_MS = 8_000;
 
-export interface FollowerParts {
+export interface FollowerDeps {
   readonly id: string;
   readonly term: number;
   readonly link: Link;
@@ -54,7 +54,7 @@ export class Follower {
   isInDoubt = false;
   /** Nothing is gained by waiting longer for it. */
   isSettled = false;
-  readonly #parts: FollowerParts;
+  readonly #deps: FollowerDeps;
   readonly #pause: Waiters;
   readonly #backups: BackupCopy | undefined;
   #answer: FollowAnswer | undefined;
@@ -66,11 +66,11 @@ export class Follower {
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
 
-  constructor(parts: FollowerParts) {
-    const { objects, clock } = parts;
-    this.#parts = parts;
+  constructor(deps: FollowerDeps) {
+    const { objects, clock } = deps;
+    this.#deps = deps;
     this.#pause = new Waiters(clock);
-    this.#backups = objects && new BackupCopy({ ...parts, objects, isFull: this.#noteFull });
+    this.#backups = objects && new BackupCopy({ ...deps, objects, isFull: this.#noteFull });
     this.ended = this.#run();
   }
 
@@ -91,7 +91,7 @@ export class Follower {
   }
 
   get isFailing(): boolean {
-    const failingMs = this.#parts.clock.nowMs() - (this.#failingSinceMs ?? Infinity);
+    const failingMs = this.#deps.clock.nowMs() - (this.#failingSinceMs ?? Infinity);
     return failingMs > FAILING_AFTER_MS || this.#fullSinceMs !== undefined;
   }
 
@@ -101,12 +101,12 @@ export class Follower {
   }
 
   stop(): void {
-    this.#parts.link.close();
+    this.#deps.link.close();
     this.#pause.wake();
   }
 
   async #run(): Promise<void> {
-    const { link, clock, log } = this.#parts;
+    const { link, clock, log } = this.#deps;
     for (let hasWarned = false; !link.closed.aborted; ) {
       try {
         [this.#answer, this.#compared] = [undefined, 0];
@@ -114,7 +114,7 @@ export class Follower {
         this.#fullSinceMs = undefined;
         await this.#follow();
       } catch (error) {
-        this.#parts.failed();
+        this.#deps.failed();
         this.#failedAt = this.isWhole ? 0 : this.#compared;
         hasWarned &&= this.#failingSinceMs !== undefined;
         [this.isWhole, this.isSettled] = [false, false];
@@ -130,7 +130,7 @@ export class Follower {
 
   /** Returns when a full disk, here or at the active mailbox, is to be tried again. */
   async #follow(): Promise<void> {
-    const { replica, clock, log } = this.#parts;
+    const { replica, clock, log } = this.#deps;
     this.isSettled = false;
     await this.#compare();
     const { position } = await this.#drain();
@@ -150,22 +150,22 @@ export class Follower {
     while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
       await this.#drain();
       await this.#pause.wait(RETRY_AFTER_MS * 8);
-      if (this.#parts.hasSpace()) return;
+      if (this.#deps.hasSpace()) return;
     }
   }
 
   async #compare(): Promise<void> {
     this.#mustCompare = false;
-    const pools = await this.#parts.link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
+    const pools = await this.#deps.link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
     if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
     await this.#compareMail();
     if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
     this.isInDoubt = this.#mustCompare;
-    if (this.#fullSinceMs === undefined) this.#parts.compared();
+    if (this.#fullSinceMs === undefined) this.#deps.compared();
   }
 
   async #compareMail(): Promise<void> {
-    const { replica } = this.#parts;
+    const { replica } = this.#deps;
     // An item may have been replaced by one that is still to come, so it stays until the end.
     const surplus: (readonly Uint8Array[])[] = [];
     for (let from: Uint8Array = COMPARED.from; Buffer.compare(from, COMPARED.to) < 0; ) {
@@ -180,7 +180,7 @@ export class Follower {
   }
 
   async #handOver(surplus: readonly (readonly Uint8Array[])[]): Promise<void> {
-    const { link, replica, log } = this.#parts;
+    const { link, replica, log } = this.#deps;
     const prune = async (keys: readonly Uint8Array[]) =>
       replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
     let hasSurplus = false;
@@ -210,7 +210,7 @@ export class Follower {
   }
 
   async #step(page?: Page): Promise<FollowAnswer> {
-    const { id, term, link, replica } = this.#parts;
+    const { id, term, link, replica } = this.#deps;
     const session = this.#answer?.session;
     this.isWhole &&= session !== undefined;
     const asked = { id, term, position: replica.position, isWhole: Number(this.isWhole) };
@@ -226,7 +226,7 @@ export class Follower {
 
   /** What is stored comes before what is removed, since it may replace that. */
   async #repeat({ changes, position }: FollowAnswer): Promise<void> {
-    const { replica, objects, takeSpace } = this.#parts;
+    const { replica, objects, takeSpace } = this.#deps;
     const ofBackups = changes.filter((change) => change.type === 'object');
     if (ofBackups.length > 0 && !objects) throw new Error('this mailbox keeps no backups');
     await this.#backups?.store(ofBackups);
@@ -241,7 +241,7 @@ export class Follower {
   }
 
   readonly #noteFull = (): void => {
-    this.#fullSinceMs ??= this.#parts.clock.nowMs();
+    this.#fullSinceMs ??= this.#deps.clock.nowMs();
     [this.isWhole, this.isSettled] = [false, false];
   };
 }

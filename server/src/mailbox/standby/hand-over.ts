@@ -8,7 +8,7 @@ import type { Replica } from './replica.ts';
 
 const TIMEOUT_MS = 120_000;
 
-interface Parts {
+interface Deps {
   readonly link: Link;
   readonly replica: Replica;
   /** Must be called before any further change of the active mailbox is repeated. */
@@ -17,22 +17,22 @@ interface Parts {
 }
 
 /** Rejects with NoSpace if the active mailbox is full. Most surplus has merely ended, so bytes are sent only on request. */
-export async function handOver(parts: Parts, keys: readonly Uint8Array[]): Promise<void> {
-  const { replica } = parts;
-  const wanted = await offer(parts, await replica.rowsOf(keys));
+export async function handOver(deps: Deps, keys: readonly Uint8Array[]): Promise<void> {
+  const { replica } = deps;
+  const wanted = await offer(deps, await replica.rowsOf(keys));
   let [rows, bytes] = [[] as StoredRow[], 0];
   for (const [place, key] of wanted.entries()) {
     const row = await replica.read(asBuffer(key));
     if (row) rows.push(row);
     bytes += row ? bytesOfRow(row) : 0;
     if (bytes < ANSWER_BYTES && place < wanted.length - 1) continue;
-    await offer(parts, rows);
+    await offer(deps, rows);
     [rows, bytes] = [[], 0];
   }
 }
 
 /** Resolves to the keys of the items whose bytes are wanted. */
-async function offer({ link, prune, progress }: Parts, rows: readonly StoredRow[]) {
+async function offer({ link, prune, progress }: Deps, rows: readonly StoredRow[]) {
   if (rows.length === 0) return [];
   const body = await link.ask('mail', TIMEOUT_MS, encodeCbor(rows)).catch((error: unknown) => {
     // [STBY-8] A mailbox of 0.5.0 takes no mail.

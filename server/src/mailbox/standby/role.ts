@@ -36,7 +36,7 @@ const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
 
-export interface RoleParts<L extends Link> {
+export interface RoleDeps<L extends Link> {
   readonly address: string;
   readonly keeper: Pick<
     StoreKeeper,
@@ -55,7 +55,7 @@ export interface RoleParts<L extends Link> {
 }
 
 export class Role<L extends Link> {
-  readonly #parts: RoleParts<L>;
+  readonly #deps: RoleDeps<L>;
   readonly #pause: Waiters;
   readonly #requests: Waiters;
   #file: RoleFile;
@@ -77,12 +77,12 @@ export class Role<L extends Link> {
   #isStopped = false;
   #hasWarned = false;
 
-  constructor(parts: RoleParts<L>, file: RoleFile) {
-    this.#parts = parts;
-    [this.#pause, this.#requests] = [new Waiters(parts.clock), new Waiters(parts.clock)];
+  constructor(deps: RoleDeps<L>, file: RoleFile) {
+    this.#deps = deps;
+    [this.#pause, this.#requests] = [new Waiters(deps.clock), new Waiters(deps.clock)];
     [this.#file, this.#savedChoice] = [file, file.choice];
     this.#copiedMs = file.copiedMs ?? 0;
-    this.#workedMs = parts.clock.nowMs();
+    this.#workedMs = deps.clock.nowMs();
   }
 
   get hasRole(): boolean {
@@ -97,7 +97,7 @@ export class Role<L extends Link> {
   /** Where requests go. */
   get target(): 'here' | L | undefined {
     if (this.#role?.link) return this.#isReached ? this.#role.link : undefined;
-    const hasLease = this.#parts.clock.nowMs() - this.#confirmedMs < LEASE_MS;
+    const hasLease = this.#deps.clock.nowMs() - this.#confirmedMs < LEASE_MS;
     return this.#feed && (this.#others.length === 0 || hasLease) ? 'here' : undefined;
   }
 
@@ -107,12 +107,12 @@ export class Role<L extends Link> {
   }
 
   get #feed(): Feed | undefined {
-    return this.#role?.replica === this.#parts.keeper.replica ? this.#role.feed : undefined;
+    return this.#role?.replica === this.#deps.keeper.replica ? this.#role.feed : undefined;
   }
 
   /** Throws a Refusal if there is none in time. */
   async awaitTarget(): Promise<'here' | L> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const endMs = clock.nowMs() + HOLD_MS;
     for (;;) {
       const { target } = this;
@@ -127,14 +127,14 @@ export class Role<L extends Link> {
     const feed = this.#feed;
     if (feed === undefined) throw new Refusal('noActive');
     const answer = await request();
-    await feed.copied(this.#parts.clock.nowMs() + HOLD_MS);
+    await feed.copied(this.#deps.clock.nowMs() + HOLD_MS);
     // The machine may have been paused, and replaced meanwhile.
     if ((await this.awaitTarget()) !== 'here' || feed !== this.#feed) throw new Refusal('noActive');
     return answer;
   }
 
   async answerPeer(request: PeerRequest): Promise<Uint8Array | undefined> {
-    const { keeper, backups, clock } = this.#parts;
+    const { keeper, backups, clock } = this.#deps;
     if (request.path === 'heartbeat')
       return this.#askNodes(request.body ?? Buffer.of()).catch(() =>
         Promise.reject(new Refusal('noKey')),
@@ -192,7 +192,7 @@ export class Role<L extends Link> {
   }
 
   readonly #makeWay = (): void => {
-    this.#parts.log.warn({}, 'this mailbox has lost mail, so a standby with a copy may take over');
+    this.#deps.log.warn({}, 'this mailbox has lost mail, so a standby with a copy may take over');
     this.#role?.feed?.close();
     this.#write({ ...this.#file, id: randomUUID() });
     this.#hurry();
@@ -204,7 +204,7 @@ export class Role<L extends Link> {
   };
 
   async #beatUntilStopped(): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     while (!this.#isStopped) {
       const startMs = clock.nowMs();
       this.#isDue = false;
@@ -216,7 +216,7 @@ export class Role<L extends Link> {
   }
 
   async #beat(): Promise<void> {
-    const { clock, keeper } = this.#parts;
+    const { clock, keeper } = this.#deps;
     const [sentMs, { id }, report] = [clock.nowMs(), this.#file, this.#feed?.report()];
     const answer = await this.#send(this.#state(), report?.holders);
     const choice = newerChoice(this.#file.choice, answer.choice);
@@ -242,7 +242,7 @@ export class Role<L extends Link> {
   }
 
   #state(): Heartbeat['state'] {
-    const { keeper, clock } = this.#parts;
+    const { keeper, clock } = this.#deps;
     if (!this.#cannotFollow && (this.#changing || !keeper.hasFailed))
       this.#workedMs = clock.nowMs();
     if (clock.nowMs() - this.#workedMs > BROKEN_AFTER_MS) return 'broken';
@@ -251,23 +251,23 @@ export class Role<L extends Link> {
   }
 
   #save(choice: Choice): void {
-    const { joinedMs = this.#parts.clock.dateMs() } = this.#file;
+    const { joinedMs = this.#deps.clock.dateMs() } = this.#file;
     this.#write({ ...this.#file, choice, copiedMs: this.#copiedMs, joinedMs });
   }
 
   #write(file: RoleFile): void {
-    this.#parts.save(file);
+    this.#deps.save(file);
     [this.#file, this.#savedChoice] = [file, file.choice];
   }
 
   async #askNodes(beat: Uint8Array): Promise<Uint8Array> {
-    const answer = await this.#parts.askNodes(beat, this.#file.copiedMs === undefined);
+    const answer = await this.#deps.askNodes(beat, this.#file.copiedMs === undefined);
     return answer ?? encodeCbor({ others: [] });
   }
 
   /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that it goes on serving. */
   async #send(state: Heartbeat['state'], holders?: Holders): Promise<HeartbeatAnswer> {
-    const { address, keeper, clock, connect } = this.#parts;
+    const { address, keeper, clock, connect } = this.#deps;
     const follower = this.#role?.follower;
     if (this.target && follower?.isWhole !== false) this.#copiedMs = clock.dateMs();
     const needsLeader = this.#feed && !this.#isServed ? 1 : undefined;
@@ -283,7 +283,7 @@ export class Role<L extends Link> {
     };
     const beat = encodeCbor({
       ...this.#file,
-      ...this.#parts.health(),
+      ...this.#deps.health(),
       address,
       state,
       copiedMs: this.#copiedMs,
@@ -316,7 +316,7 @@ export class Role<L extends Link> {
   }
 
   async #becomeActive({ id, term }: Choice): Promise<void> {
-    const { keeper, backups, clock, count, log } = this.#parts;
+    const { keeper, backups, clock, count, log } = this.#deps;
     const replica = await keeper.serve();
     // Loading the store may have shown a loss.
     if (id !== this.#file.id) return;
@@ -340,13 +340,13 @@ export class Role<L extends Link> {
   }
 
   async #standBy({ term, address }: Choice): Promise<void> {
-    const { keeper, backups, clock, connect, log } = this.#parts;
+    const { keeper, backups, clock, connect, log } = this.#deps;
     const [replica, link] = [await keeper.standBy(), connect(address)];
     const follower = new Follower({
       ...{ id: this.#file.id, term, link, replica, objects: backups?.journal, clock, log },
       failed: () => void this.probe(),
       compared: () => keeper.forgetLosses(),
-      hasSpace: () => this.#parts.health().trouble === undefined,
+      hasSpace: () => this.#deps.health().trouble === undefined,
       takeSpace: (bytes) => keeper.hasSpace(bytes, false),
       isOutdated: () =>
         clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,
@@ -357,7 +357,7 @@ export class Role<L extends Link> {
   }
 
   async #leave(): Promise<void> {
-    const [{ backups }, { feed, follower } = {}] = [this.#parts, this.#role];
+    const [{ backups }, { feed, follower } = {}] = [this.#deps, this.#role];
     [this.#role, this.#isReached, this.#isRefused] = [undefined, false, false];
     feed?.close();
     follower?.stop();
@@ -367,7 +367,7 @@ export class Role<L extends Link> {
 
   readonly #warn = (error: unknown): void => {
     const cause = String(error instanceof AggregateError ? error.errors : error);
-    if (!this.#hasWarned) this.#parts.log.warn({ cause }, 'this mailbox waits for its role');
+    if (!this.#hasWarned) this.#deps.log.warn({ cause }, 'this mailbox waits for its role');
     this.#hasWarned = true;
   };
 }

@@ -3,7 +3,7 @@
 import { crc32 } from 'node:zlib';
 import type { Random } from '@rockpool/cluster/testing';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import { partOf } from '../../../src/mailbox/requests.ts';
+import { sliceOf } from '../../../src/mailbox/requests.ts';
 import { dataKeyIn, idIn, itemKey } from '../../../src/mailbox/rows.ts';
 import { expectRefusal, inTurn, type Mailbox } from './machine.ts';
 import type { Stored } from './memory-disk.ts';
@@ -78,7 +78,7 @@ async function change(
   const part = { account: ASKER.user, kind, name: Uint8Array.of(id % 3), from: id, to: id + 1 };
   if (!isPut) return store.drop(ASKER, [part]);
   await store.put(ASKER, [{ ...part, data: dataOf(id), lifeMs: MAILBOX_ITEM_LIFE_MAX_MS }]);
-  const [item] = store.catalog.find(POOL, POOL, partOf(part));
+  const [item] = store.catalog.find(POOL, POOL, sliceOf(part));
   entry.key = item && itemKey(POOL, item);
 }
 

@@ -1,11 +1,11 @@
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { account } from './api.ts';
 import { addPasskey, createPasskey, removePasskey } from './change-account.ts';
 import { closeAccount } from './close-account.ts';
 import { completeRemovals, shutOutDevices } from './shut-out.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof account> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof account> {
   return {
     actions: {
       shutOutDevice: (device, passkey, others = [], paperKey) =>

@@ -13,7 +13,7 @@ import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Session } from '../../net/session/session.ts';
 import type { Me } from '../../view/account.ts';
 import type { AdminAnswer, admin } from './api.ts';
@@ -22,7 +22,7 @@ const LABELS = 'label';
 const ACCOUNT_ID = /^[0-9a-f]{16}$/;
 const labelShape = map({ v: oneOf(1), label: text(ACCOUNT_LABEL_BYTES_MAX) });
 
-export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof admin> {
+export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof admin> {
   let shown: Pick<Me, 'accountLabels'> | undefined;
   const read = () => {
     const labels = values.keys(LABELS).flatMap((id) => {

@@ -1,11 +1,11 @@
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { alwaysOn } from './api.ts';
 import { addServerAnchor, findServerAnchor } from './server-anchor.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof alwaysOn> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof alwaysOn> {
   const notAsked = logOf(engine.platform, 'always-on').warning(
     'The servers were not asked for their device.',
   );

@@ -15,7 +15,7 @@ import { APP_PASS_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { type AppPassView, type apps, failed } from './api.ts';
@@ -23,7 +23,7 @@ import { KeptPasses } from './kept-passes.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
-export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof apps> {
+export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof apps> {
   const kept = new KeptPasses(engine, signIn);
   let shown: readonly AppPassView[] = [];
 

@@ -1,12 +1,12 @@
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { archive } from './api.ts';
 import { failed } from './api.ts';
 import { exportPools } from './export-pools.ts';
 import { importPools } from './import-pools.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof archive> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof archive> {
   return {
     actions: {
       exportPools: async () => succeeded(await exportPools(engine)),

@@ -1,9 +1,9 @@
 import { succeeded } from '../../base/result.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import { type backup, failed } from './api.ts';
 
-export function start(): PartOf<typeof backup> {
+export function start(): DevicePluginOf<typeof backup> {
   return {
     pool: (openPool) => {
       const { backup } = boxesOf(openPool);
@@ -18,7 +18,7 @@ export function start(): PartOf<typeof backup> {
             return (await backup.repair()) ? succeeded() : failed('BACKUP_DOWN');
           },
         },
-        onMadeFrom: async (other) => other.backup?.isOn && backup.parts.setting.set(true),
+        onMadeFrom: async (other) => other.backup?.isOn && backup.components.setting.set(true),
       };
     },
   };

@@ -4,7 +4,7 @@ import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 import { Activities } from './activities.ts';
@@ -22,7 +22,7 @@ import {
 const DAY_MS = 24 * 3600 * 1000;
 const VIEWING = encodeCbor({ v: 1 });
 
-export function start(): PartOf<typeof board> {
+export function start(): DevicePluginOf<typeof board> {
   return {
     pool: (openPool) => {
       const records = new BoardRecords(openPool);

@@ -7,7 +7,7 @@ import {
   readBroadcastFrame,
 } from '@rockpool/protocol/live';
 import { type ActionResult, succeeded } from '../../base/result.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 import type {
   Broadcast,
@@ -21,7 +21,7 @@ import { failed } from './api.ts';
 import { Listener } from './listener.ts';
 import { BroadcastSource } from './source.ts';
 
-export function start(): PartOf<typeof broadcasts> {
+export function start(): DevicePluginOf<typeof broadcasts> {
   return {
     pool: (openPool) => {
       const topic = openPool.topics.add('broadcast', (deps) => new Broadcasts(deps));

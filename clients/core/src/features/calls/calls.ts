@@ -11,7 +11,7 @@ import {
 import type { IcePaths } from '../../base/ports.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import { relayCandidateOnly, withoutOwnAddresses } from '../../net/paths/hidden-address.ts';
 import { notify } from '../../pool/live/notify.ts';
@@ -49,7 +49,7 @@ interface Own {
   wasAnswered?: boolean;
 }
 
-export function start({ paths }: FeatureContext): PartOf<typeof calls> {
+export function start({ paths }: FeatureContext): DevicePluginOf<typeof calls> {
   const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
   return {
     pool: (openPool) => {

@@ -32,7 +32,7 @@ export type OpenChat = Chat<PoolChats>;
 
 export class ChatList {
   readonly #engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>;
-  readonly #parts = new WeakMap<ListedPool, ChatPool | undefined>();
+  readonly #plugins = new WeakMap<ListedPool, ChatPool | undefined>();
   /** By partner: the pool in which the person has last chosen them. */
   readonly chosenIn = new Map<Id, Id>();
 
@@ -41,22 +41,22 @@ export class ChatList {
   }
 
   add(openPool: OpenPool, memo: ChatMemo | undefined): PoolChats {
-    const part = new PoolChats(openPool, memo);
-    this.#parts.set(openPool, part);
-    return part;
+    const plugin = new PoolChats(openPool, memo);
+    this.#plugins.set(openPool, plugin);
+    return plugin;
   }
 
   onAsleep(pool: ListedPool): void {
-    this.#parts.set(pool, sleepingChatPool(pool));
+    this.#plugins.set(pool, sleepingChatPool(pool));
   }
 
   pool(id: Id): ChatPool | undefined {
     const pool = this.#engine.pools.get(id);
-    return pool && this.#parts.get(pool);
+    return pool && this.#plugins.get(pool);
   }
 
   #all(): readonly ChatPool[] {
-    return [...this.#engine.pools.values()].flatMap((pool) => this.#parts.get(pool) ?? []);
+    return [...this.#engine.pools.values()].flatMap((pool) => this.#plugins.get(pool) ?? []);
   }
 
   /** The threads of all pools: also of those that the person has left, and those for which there is no chat yet. */

@@ -3,7 +3,7 @@ import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
@@ -37,7 +37,7 @@ interface Context {
   readonly turns: Turns;
 }
 
-export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof chats> {
+export function start(engine: FeatureContext, { scope }: SignIn): DevicePluginOf<typeof chats> {
   const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
@@ -46,7 +46,7 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
   const resender = new Resender(engine, list);
   const context = { engine, list, turns };
   return {
-    pool: (openPool, summary) => poolPart(context, list.add(openPool, summary?.memos.chats)),
+    pool: (openPool, summary) => poolPlugin(context, list.add(openPool, summary?.memos.chats)),
     onAsleep: (pool) => list.onAsleep(pool),
     pools: (pools) => {
       const [threads, invites] = [list.threads(), list.invites()];
@@ -89,17 +89,21 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
   };
 }
 
-function poolPart({ engine, list, turns }: Context, part: PoolChats): PoolPartOf<typeof chats> {
-  const { openPool } = part;
+function poolPlugin(
+  { engine, list, turns }: Context,
+  plugin: PoolChats,
+): PoolPluginOf<typeof chats> {
+  const { openPool } = plugin;
   let wasChatUntil: PersonView | undefined;
   return {
-    marker: part.marker,
-    summary: (view) => part.summary(view),
+    marker: plugin.marker,
+    summary: (view) => plugin.summary(view),
     // An open chat shows all entries of a pool that it has replaced, and its row counts the unread ones.
     hasWork: () => {
       const chat = openPool.isMember ? list.of(openPool.id) : undefined;
       return (
-        !!chat?.others.includes(part) && (!chat.main.openPool.summary || openPool.view().unread > 1)
+        !!chat?.others.includes(plugin) &&
+        (!chat.main.openPool.summary || openPool.view().unread > 1)
       );
     },
     view: () => {
@@ -116,23 +120,23 @@ function poolPart({ engine, list, turns }: Context, part: PoolChats): PoolPartOf
     },
     // A worker that sends in the background must stay until the invite is written too.
     hasUnsent: () => {
-      const chat = part.waiting?.isFromHere ? list.of(openPool.id) : undefined;
-      const isRecent = engine.session.nowMs() < (part.waiting?.timeMs ?? 0) + DAY_MS;
+      const chat = plugin.waiting?.isFromHere ? list.of(openPool.id) : undefined;
+      const isRecent = engine.session.nowMs() < (plugin.waiting?.timeMs ?? 0) + DAY_MS;
       const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
-      return mayInvite && !isInvited(engine, chat, part);
+      return mayInvite && !isInvited(engine, chat, plugin);
     },
-    onOpened: () => part.nameInvitee(),
-    onMembersChanged: () => part.nameInvitee(),
+    onOpened: () => plugin.nameInvitee(),
+    onMembersChanged: () => plugin.nameInvitee(),
     onSent: () => {
-      const shared = part.hasChosenMailbox
+      const shared = plugin.hasChosenMailbox
         ? undefined
         : list.of(openPool.id)?.through?.openPool.view();
       const log = logOf(engine.platform, 'chats');
-      if (shared) log.spawn(takeOverMailbox(part, shared), 'A chat has got no mailbox yet.');
+      if (shared) log.spawn(takeOverMailbox(plugin, shared), 'A chat has got no mailbox yet.');
     },
     // A pool that has given way has no messages, and its id must go on leading to the chat.
     outlastsLeaving: () =>
-      !part.wasJoined && !part.waiting && !!list.of(openPool.id)?.others.includes(part),
+      !plugin.wasJoined && !plugin.waiting && !!list.of(openPool.id)?.others.includes(plugin),
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),
     onShown: (entryIds) => {
       const chat = list.of(openPool.id);

@@ -41,7 +41,7 @@ export async function createChat(engine: FeatureContext, shared: OpenPool, partn
   if (openPool === undefined) return made;
   await openPool.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
   await takeOverAlias(shared, openPool);
-  for (const part of openPool.parts.values()) await part.onMadeFrom?.(shared.view());
+  for (const plugin of openPool.plugins.values()) await plugin.onMadeFrom?.(shared.view());
   return made;
 }
 
@@ -54,14 +54,14 @@ export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<voi
 
 /** [CHAT-10] The shared pool may have got its mailbox after the chat was made. */
 export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promise<void> {
-  const { parts, deps } = chat.openPool;
+  const { plugins, deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The box knows whether the partner has turned it off.
   await readBoxes(chat.openPool);
   if (chat.hasChosenMailbox || !deps.session.online) return;
   // A backup would also take what the two have written while there was none.
   const { backup: _backup, ...rest } = shared;
-  for (const part of parts.values()) await part.onMadeFrom?.(rest);
+  for (const plugin of plugins.values()) await plugin.onMadeFrom?.(rest);
 }
 
 /** Whispers a new invite to `room`, and resolves with the id of that whisper. */

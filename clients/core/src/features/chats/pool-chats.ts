@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import { isTextOrFile, type Marker, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
-import type { PartSummary } from '../../pool/sleep/summary.ts';
+import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -170,7 +170,7 @@ export class PoolChats implements ChatPool {
     return this.openPool.logs.isSecond(recordPlace(entryId)[0]);
   }
 
-  summary({ entries }: PoolView): PartSummary {
+  summary({ entries }: PoolView): PluginSummary {
     const { openPool, partner, person, wasJoined, isOpen, hasOpenInvite, copies } = this;
     const threads = threadsIn(openPool.id, this.whispers, { has: () => true });
     const whispers = [

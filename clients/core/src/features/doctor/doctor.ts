@@ -4,7 +4,7 @@
 
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { measureLosses, measurePaths } from '../../net/mesh/measure-connections.ts';
 import { findMemberDevice } from '../../view/device-in-words.ts';
 import type { Id } from '../../view/entries.ts';
@@ -13,7 +13,7 @@ import { type ConnectionReport, connectionReport } from './connection-report.ts'
 import type { MeasuredPeer } from './peer-findings.ts';
 import type { RelayFacts } from './relay-finding.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof doctor> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof doctor> {
   return {
     actions: {
       checkConnection: async () => succeeded(await checkConnection(engine)),

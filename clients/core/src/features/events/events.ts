@@ -1,6 +1,6 @@
 import { toHex } from '@rockpool/protocol';
 import { type ActionResult, succeeded } from '../../base/result.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { RecordContent } from '../../records/logs/compose-records.ts';
@@ -38,7 +38,7 @@ interface Found extends Pool {
   readonly of: Uint8Array;
 }
 
-export function start(): PartOf<typeof events> {
+export function start(): DevicePluginOf<typeof events> {
   return {
     pool(openPool) {
       const pool = { openPool, events: new PoolEvents(openPool) };

@@ -6,7 +6,7 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { shownTime } from '../../records/logs/device-log.ts';
@@ -22,7 +22,7 @@ const END_DELAY_MS = 500;
 export function start(
   engine: FeatureContext,
   { account, values, scope }: SignIn,
-): PartOf<typeof fileLinks> {
+): DevicePluginOf<typeof fileLinks> {
   const links = new OwnLinks(engine, values, account.user);
   const { here } = links;
   const log = logOf(engine.platform, 'file-links');

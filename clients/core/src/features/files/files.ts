@@ -1,6 +1,6 @@
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { basisOf } from '../../pool/sleep/summary.ts';
 import type { Id } from '../../view/entries.ts';
@@ -12,7 +12,10 @@ import { outgoingFiles } from './outgoing-files.ts';
 import { previewMarker, readPreview } from './previews.ts';
 import { OwnTransfers } from './transfer-history.ts';
 
-export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf<typeof files> {
+export function start(
+  engine: FeatureContext,
+  { values, scope }: SignIn,
+): DevicePluginOf<typeof files> {
   const { swarm } = engine;
   const cache = new FileCache(engine, scope);
   const history = new OwnTransfers(engine, scope, values);
@@ -42,7 +45,7 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
         summary.basis !== basisOf(engine.chains, openPool.ref, openPool.self.device)
       )
         cache.onChainsChanged();
-      return poolPart(engine, openPool, cache, history);
+      return poolPlugin(engine, openPool, cache, history);
     },
     onFileChanged: () => cache.checkSoon(),
     onDownloaded: (fileId) => history.onDownloaded(fileId),
@@ -60,12 +63,12 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
   };
 }
 
-function poolPart(
+function poolPlugin(
   engine: FeatureContext,
   openPool: OpenPool,
   cache: FileCache,
   history: OwnTransfers,
-): PoolPartOf<typeof files> {
+): PoolPluginOf<typeof files> {
   const { swarm } = engine;
   async function withFile(entryId: Id, run: (fileId: string) => unknown): Acted {
     const file = openPool.files.ofEntry(entryId);

@@ -1,12 +1,12 @@
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { forwarding } from './api.ts';
 import { forward, saveEntry } from './forward.ts';
 
 const FORWARDED = noteKind('forwarded', { read: () => true, countsUnconfirmed: true });
 
-export function start(engine: FeatureContext): PartOf<typeof forwarding> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof forwarding> {
   return {
     pool: (openPool) => ({
       marker: {

@@ -12,7 +12,7 @@ import {
 import type { Platform } from '../../base/ports.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { Handed, HandOver, HandOverEvents, handOver } from './api.ts';
 import { failed } from './api.ts';
@@ -21,7 +21,7 @@ import { Meeting, MeetingEnded } from './meeting.ts';
 const KEYS = 'nearby';
 const INFO = utf8('rockpool/handover/v1');
 
-export function start(engine: FeatureContext): PartOf<typeof handOver> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof handOver> {
   return { actions: { handOver: (handed, events) => give(engine, handed, events) } };
 }
 

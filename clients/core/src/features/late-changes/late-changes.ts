@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
@@ -14,7 +14,7 @@ import type { LateChange, lateChanges } from './api.ts';
 
 type PoolForChanges = Pick<OpenPool, 'changed' | 'entries' | 'authors'>;
 
-export function start({ platform, session }: FeatureContext): PartOf<typeof lateChanges> {
+export function start({ platform, session }: FeatureContext): DevicePluginOf<typeof lateChanges> {
   return {
     pool: (openPool) => {
       // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.

@@ -1,11 +1,14 @@
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { mailbox } from './api.ts';
 
-export function start(_: FeatureContext, { mailbox: service }: SignIn): PartOf<typeof mailbox> {
+export function start(
+  _: FeatureContext,
+  { mailbox: service }: SignIn,
+): DevicePluginOf<typeof mailbox> {
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),
     pool: (openPool) => ({
@@ -17,6 +20,6 @@ export function start(_: FeatureContext, { mailbox: service }: SignIn): PartOf<t
 
 async function set(openPool: OpenPool, isOn: boolean): Acted {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
-  await boxesOf(openPool).mail.parts.switch.set(isOn === true);
+  await boxesOf(openPool).mail.components.switch.set(isOn === true);
   return succeeded();
 }

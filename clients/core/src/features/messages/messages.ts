@@ -7,7 +7,7 @@ import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
 import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
@@ -26,7 +26,7 @@ import { failed, KEPT_AWAKE_MS } from './api.ts';
 import { unsentIn, unsentMessages } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof messages> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof messages> {
   const { openPools, pools } = engine;
   const log = logOf(engine.platform, 'messages');
   return {
@@ -78,7 +78,7 @@ export function start(engine: FeatureContext): PartOf<typeof messages> {
 function markShown(openPool: OpenPool | undefined, entryIds: readonly Id[] | 'all'): void {
   if (entryIds === 'all') openPool?.unread.markAll();
   else openPool?.unread.markShown(entryIds);
-  for (const part of openPool?.parts.values() ?? []) part.onShown?.(entryIds);
+  for (const plugin of openPool?.plugins.values() ?? []) plugin.onShown?.(entryIds);
 }
 
 function skipUnread(
@@ -103,7 +103,9 @@ function skipUnread(
 }
 
 function hasUnsent(openPool: OpenPool): boolean | undefined {
-  const answers = [...openPool.parts.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
+  const answers = [...openPool.plugins.values()].map((it) =>
+    it.hasUnsent ? it.hasUnsent() : false,
+  );
   if (answers.includes(true)) return true;
   if (!answers.includes(undefined)) return false;
   // Until a server answers, only the marks tell of what an earlier run has left.
@@ -159,6 +161,6 @@ async function retract(openPool: OpenPool, entryId: Id): Acted {
 }
 
 function revising(openPool: OpenPool, entry: Message, written: Promise<unknown>): Promise<unknown> {
-  for (const part of openPool.parts.values()) part.onRevising?.(entry, written);
+  for (const plugin of openPool.plugins.values()) plugin.onRevising?.(entry, written);
   return written;
 }

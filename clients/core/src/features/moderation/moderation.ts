@@ -1,16 +1,16 @@
 import { oneOf } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { moderation, Report } from './api.ts';
 import { Reports } from './reports.ts';
 
-export function start(): PartOf<typeof moderation> {
-  return { pool: poolPart };
+export function start(): DevicePluginOf<typeof moderation> {
+  return { pool: poolPlugin };
 }
 
-function poolPart(openPool: OpenPool): PoolPartOf<typeof moderation> {
+function poolPlugin(openPool: OpenPool): PoolPluginOf<typeof moderation> {
   const { values, review, authors } = openPool;
   const reports = new Reports(openPool);
   const dismissalOf = (id: string) => `${openPool.id}.${id}`;

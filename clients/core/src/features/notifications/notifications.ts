@@ -2,7 +2,7 @@ import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/p
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { Marker } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -38,7 +38,7 @@ declare module '../../pool/sleep/summary.ts' {
 export function start(
   engine: FeatureContext,
   { values, scope, personKeys }: SignIn,
-): PartOf<typeof notifications> {
+): DevicePluginOf<typeof notifications> {
   const recordsOf = (openPool: OpenPool) => pushRecordsOf.get(openPool);
   const borrow = async (pool: NotifiedPool) => {
     const { openPool } = pool;
@@ -84,7 +84,7 @@ export function start(
       pushRecordsOf.set(openPool, pool.records);
       const sender = senders.get(openPool.id) ?? new PushSender(engine, client, pool, borrow);
       senders.set(openPool.id, sender);
-      return poolPart(pool, { values, own, sender, client, tellSenders });
+      return poolPlugin(pool, { values, own, sender, client, tellSenders });
     },
     onAsleep: ({ id }) => {
       void senders.get(id)?.scope.close();
@@ -128,10 +128,10 @@ interface Pushing extends Pick<SignIn, 'values'> {
   readonly tellSenders: () => void;
 }
 
-function poolPart(
+function poolPlugin(
   pool: NotifiedPool,
   { values, own, sender, client, tellSenders }: Pushing,
-): PoolPartOf<typeof notifications> {
+): PoolPluginOf<typeof notifications> {
   const { openPool } = pool;
   const joinPush = new JoinPush(client, pool);
   let silenced = '';

@@ -7,11 +7,11 @@ import type { Scope } from '../../base/scope.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
 import { FREE_SPACE } from '../../base/texts.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PartHandlers } from '../../pool/pool-part.ts';
+import type { PluginPeerHandlers } from '../../pool/pool-plugin.ts';
 import { listedPools } from '../../pool/pool-values.ts';
 import type { Me, OwnDeviceView } from '../../view/account.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -26,11 +26,11 @@ import { ValueSync } from './value-sync.ts';
 
 const timeShape = uint();
 
-export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof ownDevices> {
+export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof ownDevices> {
   return new OwnDevices(engine, signIn);
 }
 
-class OwnDevices implements PartOf<typeof ownDevices> {
+class OwnDevices implements DevicePluginOf<typeof ownDevices> {
   readonly actions = { stopWaiting: () => this.#firstSync.end() };
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
@@ -87,7 +87,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };
   }
 
-  pool(openPool: OpenPool): PoolPartOf<typeof ownDevices> {
+  pool(openPool: OpenPool): PoolPluginOf<typeof ownDevices> {
     const drafts = new Drafts(openPool);
     const clipboard = openPool.isOwn ? new SharedClipboard(this.#engine, openPool) : undefined;
     /** Each change of any pool publishes all pools, mostly with the same entries. */
@@ -124,7 +124,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   }
 
   /** Adds the exchange of values to a connection in the person's own pool. */
-  #addPeer(peer: Peer): PartHandlers {
+  #addPeer(peer: Peer): PluginPeerHandlers {
     for (const { isOwn, isMember, name, values } of this.#engine.pools.values()) {
       if (!isOwn) this.#log.spawn(values.list(isMember, name), 'A pool was not listed.');
     }

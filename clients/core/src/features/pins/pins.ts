@@ -1,5 +1,5 @@
 import { failed, succeeded } from '../../base/result.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
@@ -24,7 +24,7 @@ const CONFIRM = noteKind('confirm', { read });
 const keeps = ({ isPinned, importance }: MessageMarks) =>
   isPinned === true || importance !== undefined;
 
-export function start(): PartOf<typeof pins> {
+export function start(): DevicePluginOf<typeof pins> {
   return {
     pool: (openPool) => ({
       marker: {

@@ -1,5 +1,5 @@
 import { succeeded } from '../../base/result.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
@@ -19,7 +19,7 @@ const POLL = noteKind('poll', { read: ({ multiple }) => multiple === 1, countsUn
 const VOTE = noteKind('vote', { read: ({ choices }) => [...new Set(choices)], kept: VOTES_KEPT });
 const END = noteKind('pollEnd', { read: () => true });
 
-export function start(): PartOf<typeof polls> {
+export function start(): DevicePluginOf<typeof polls> {
   return {
     pool: (openPool) => ({
       marker: {

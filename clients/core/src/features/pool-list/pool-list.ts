@@ -1,10 +1,10 @@
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { poolList } from './api.ts';
 
 /** [OWN-12] */
-export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof poolList> {
+export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typeof poolList> {
   return {
     pool: (openPool) => ({
       actions: {

@@ -2,7 +2,7 @@ import { equalBytes, oneOf, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@roc
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -33,7 +33,7 @@ declare module '../../pool/sleep/summary.ts' {
 const SOLE = 'sole';
 const soleShape = oneOf(1);
 
-export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof pools> {
+export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
   const naming = new Map<string, string>();
   const left = new Set<string>();

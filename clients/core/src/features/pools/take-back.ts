@@ -88,7 +88,7 @@ export async function setRole(
   const submitted = await changePool(engine, openPool.ref, { kind: 'pool.role', user, role });
   // The person may leave the pool next, and nodes then take no push of theirs.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok)
-    for (const part of openPool.parts.values()) await part.onMadeOwner?.(userId);
+    for (const plugin of openPool.plugins.values()) await plugin.onMadeOwner?.(userId);
   return unlessDone(
     engine,
     openPool,

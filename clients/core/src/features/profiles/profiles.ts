@@ -8,7 +8,7 @@ import {
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { profiles } from './api.ts';
 import { failed } from './api.ts';
@@ -17,7 +17,10 @@ import { Pictures } from './pictures.ts';
 const HUE_DEGREES = 360;
 const JPEG_START = [0xff, 0xd8, 0xff];
 
-export function start({ names }: FeatureContext, { account }: SignIn): PartOf<typeof profiles> {
+export function start(
+  { names }: FeatureContext,
+  { account }: SignIn,
+): DevicePluginOf<typeof profiles> {
   const userId = toHex(account.user[1]);
   const picturesIn = new WeakMap<OpenPool, Pictures>();
   /** The pictures of the first pool that has the person's usual picture, or a record that removes it. */
@@ -56,12 +59,12 @@ export function start({ names }: FeatureContext, { account }: SignIn): PartOf<ty
     pool: (openPool) => {
       const pictures = new Pictures(openPool);
       picturesIn.set(openPool, pictures);
-      return poolPart(openPool, pictures);
+      return poolPlugin(openPool, pictures);
     },
   };
 }
 
-function poolPart(openPool: OpenPool, pictures: Pictures): PoolPartOf<typeof profiles> {
+function poolPlugin(openPool: OpenPool, pictures: Pictures): PoolPluginOf<typeof profiles> {
   return {
     actions: {
       setAlias: (name) => setAlias(openPool, name),

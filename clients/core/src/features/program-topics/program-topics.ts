@@ -1,11 +1,11 @@
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { TopicDeps } from '../../pool/live/topic.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PlatformWithTopics, ProgramTopicDeps, programTopics } from './api.ts';
 
-export function start({ platform }: FeatureContext): PartOf<typeof programTopics> {
+export function start({ platform }: FeatureContext): DevicePluginOf<typeof programTopics> {
   const { topics = {} }: PlatformWithTopics = platform;
   return {
     pool: (openPool) => {

@@ -1,5 +1,5 @@
 import { succeeded } from '../../base/result.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -25,7 +25,7 @@ const REACTION = noteKind('reaction', {
   kept: 4 * REACTIONS_PER_PERSON_MAX,
 });
 
-export function start(): PartOf<typeof reactions> {
+export function start(): DevicePluginOf<typeof reactions> {
   return {
     pool: (openPool) => ({
       marker: {

@@ -3,7 +3,7 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -19,7 +19,7 @@ import { SeenLengths, seenBodies } from './seen.ts';
 
 const ACKNOWLEDGE = noteKind('acknowledge', { read: () => true });
 
-export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof receipts> {
+export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typeof receipts> {
   const sharesSeen = () => values.get('privacy', 'seen', oneOf(0, 1)) === 1;
   return {
     actions: {
@@ -31,7 +31,7 @@ export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof rece
   };
 }
 
-class Receipts implements PoolPartOf<typeof receipts> {
+class Receipts implements PoolPluginOf<typeof receipts> {
   readonly readers = [{ add: (record: HeldRecord) => this.#add(record) }];
   readonly marker: Marker = {
     notes: [ACKNOWLEDGE],

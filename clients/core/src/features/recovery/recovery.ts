@@ -1,6 +1,6 @@
 import { toCleanLine } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { signInBy } from '../sign-in/sign-in.ts';
 import type { recovery } from './api.ts';
 import { createPaperAccount } from './create-paper-account.ts';
@@ -8,7 +8,7 @@ import { addPaperKey, createPaperKey, removePaperKey } from './paper-key.ts';
 import { recoverAccount } from './recover-account.ts';
 import { findPaperKeyUse, undoPaperKeyUse } from './undo-paper-key-use.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof recovery> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof recovery> {
   return {
     actions: {
       createPaperKey: () => createPaperKey(engine),

@@ -1,9 +1,13 @@
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { relaying } from './api.ts';
 
-export function start({ paths, relayQuota, mesh }: FeatureContext): PartOf<typeof relaying> {
+export function start({
+  paths,
+  relayQuota,
+  mesh,
+}: FeatureContext): DevicePluginOf<typeof relaying> {
   return {
     actions: {
       hideAddress: (hides) => paths.hideAddress(hides).then(() => succeeded()),

@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
-import { Box, endOf, type Part } from '../../mailbox/box.ts';
+import { Box, endOf, type Slice } from '../../mailbox/box.ts';
 import { recordsIn } from '../../mailbox/fetch-records.ts';
 import { KeyReader, type PoolForKeys } from '../../mailbox/key-reader.ts';
 import { StreamIndex } from '../../mailbox/stream-index.ts';
@@ -79,7 +79,7 @@ async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireR
     .ofKind('records')
     .toSorted((a, b) => (b.writtenMs ?? 0) - (a.writtenMs ?? 0))
     .slice(0, NEWEST_STREAMS_READ)
-    .map((stream): Part => {
+    .map((stream): Slice => {
       const end = endOf(stream);
       return { stream, range: [Math.max(0, end - NEWEST_RECORDS_READ), end] };
     });
@@ -92,11 +92,11 @@ async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireR
   const sources = index.logKeys().flatMap((logKey) => {
     return index.ofLog(logKey).map((source) => ({ ...source, logKey }));
   });
-  const parts = ends.flatMap(({ stream, range }) =>
+  const components = ends.flatMap(({ stream, range }) =>
     sources.filter((it) => it.stream === stream).map((it) => ({ ...it, range })),
   );
   const records: WireRecord[] = [];
-  for await (const { part, items } of box.readParts(parts))
+  for await (const { slice: part, items } of box.readSlices(components))
     for (const item of items)
       records.push(...((await recordsIn(item, part))?.slice(-NEWEST_RECORDS_READ) ?? []));
   return records;

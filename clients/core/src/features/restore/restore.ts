@@ -1,11 +1,11 @@
 import { equalRefs, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isJustMade, passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PoolPart } from '../../pool/pool-part.ts';
+import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import { ORDER_SECTION } from '../../pool/pool-values.ts';
 import { isStanding } from '../../pool/standing-records.ts';
 import { restoreWithPaperKey, setRestorable, switchOwnPool } from './actions.ts';
@@ -15,7 +15,7 @@ import { lookUp } from './look-up.ts';
 import { UNSAVED_SECTION } from './saved-values.ts';
 import { Visits } from './visits.ts';
 
-export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof restore> {
+export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof restore> {
   const visits = new Visits(engine, signIn);
   const { user } = signIn.account;
   signIn.personKeys.lookUp = (users) => lookUp(engine, signIn, users);
@@ -76,7 +76,7 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
   };
 }
 
-function inPool(visits: Visits, openPool: OpenPool): PoolPart {
+function inPool(visits: Visits, openPool: OpenPool): PoolPlugin {
   const mark = (delayMs: number) => {
     if (openPool.isPassive) return;
     visits.due.add(openPool);
@@ -93,7 +93,7 @@ function inPool(visits: Visits, openPool: OpenPool): PoolPart {
   };
 }
 
-function inOwnPool(visits: Visits): PoolPart {
+function inOwnPool(visits: Visits): PoolPlugin {
   return {
     onAwayChanged: () => visits.lookAgain(),
     onPublished: ({ backup }) => visits.onSwitch(backup?.isOn),

@@ -7,7 +7,7 @@ import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message, type NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -55,7 +55,7 @@ type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
 /** By caller, for all pools: when their calls have rung here. */
 type Rung = Map<Id, readonly number[]>;
 
-export function start(engine: FeatureContext): PartOf<typeof ringing> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
   const rung: Rung = new Map();
   return {
     pool: (openPool) => {

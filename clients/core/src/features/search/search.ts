@@ -4,7 +4,7 @@
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
@@ -36,7 +36,7 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind' | 'entryIds'> {
   readonly limit: number;
 }
 
-export function start(engine: FeatureContext): PartOf<typeof search> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof search> {
   const finder = new Search(engine);
   return {
     actions: {

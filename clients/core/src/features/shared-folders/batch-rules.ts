@@ -11,7 +11,7 @@ import {
   readFolderChanges,
 } from '@rockpool/protocol/live';
 import type { ProgramTopicDeps } from '../program-topics/api.ts';
-import { bytesOf } from './file-parts.ts';
+import { bytesOf } from './file-chunks.ts';
 
 type Deps = Pick<ProgramTopicDeps, 'device' | 'knownDevice' | 'describe' | 'crypto' | 'pool'>;
 

@@ -12,7 +12,7 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { type EndedFolder, failed } from './api.ts';
-import { bytesOf } from './file-parts.ts';
+import { bytesOf } from './file-chunks.ts';
 import { type FolderStep, showLines } from './folder-lines.ts';
 import { IN_BACKUP } from './limits.ts';
 
@@ -169,7 +169,7 @@ export class FolderRecords {
 
   /** That, and the pool has a backup. */
   isBackedUp(id: string): boolean {
-    return this.backupOf(id) === true && boxesOf(this.#openPool).backup.parts.setting.isOn;
+    return this.backupOf(id) === true && boxesOf(this.#openPool).backup.components.setting.isOn;
   }
 
   /** When somebody took the folder out of the backup. Undefined unless that is the newest word. */
@@ -206,7 +206,8 @@ export class FolderRecords {
     return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
       const untilMs = timeMs + IN_BACKUP.endedMs;
       if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];
-      const isKept = boxesOf(this.#openPool).backup.parts.setting.isOn && !this.folders().has(id);
+      const isKept =
+        boxesOf(this.#openPool).backup.components.setting.isOn && !this.folders().has(id);
       const isTheirs = this.mayWrite && this.mayEnd(id, definition);
       return isKept && isTheirs ? { id, name: definition.name, untilMs } : [];
     });
@@ -228,7 +229,7 @@ export class FolderRecords {
     const { userId, isOwner } = this.#openPool;
     if (!this.mayWrite || !(isOwner || isWriter(definition, userId)))
       return failed('FOLDER_READ_ONLY');
-    if (isOn && !boxesOf(this.#openPool).backup.parts.setting.isOn)
+    if (isOn && !boxesOf(this.#openPool).backup.components.setting.isOn)
       return failed('FOLDER_NEEDS_BACKUP');
     if (!(isOn ? this.mayBackUp(id) : this.mayEnd(id, definition)))
       return failed('FOLDER_NOT_YOURS');

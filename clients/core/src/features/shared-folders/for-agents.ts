@@ -2,8 +2,9 @@
 
 export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
 export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';
+export { ChunkRequests } from './chunk-requests.ts';
 export { originOf } from './conflict-origin.ts';
-export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-parts.ts';
+export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-chunks.ts';
 export {
   conflictPath,
   freeConflictPaths,
@@ -41,5 +42,4 @@ export { type ComputerLink, GuestIndex } from './guest/guest-index.ts';
 export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, IN_BACKUP, MANIFEST_BYTES_MAX } from './limits.ts';
 export { LINE_BYTES, type ParcelContent, packedBytesOf } from './parcel-file.ts';
 export type { Parcel } from './parcels.ts';
-export { PartRequests } from './part-requests.ts';
 export type { FolderMail } from './shared-folders.ts';

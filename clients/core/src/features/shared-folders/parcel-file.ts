@@ -18,11 +18,11 @@ import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
 import {
   FOLDER_BATCH_BYTES_MAX,
   FOLDER_BATCH_CHANGES_MAX,
+  FOLDER_CHUNK,
   FOLDER_FILE_BYTES_MAX,
-  FOLDER_PART,
 } from '@rockpool/protocol/live';
 import type { FileSource } from '../../blocks/files/file-source.ts';
-import { blockBytesOf, blockCountOf, bytesOf, HASH_BYTES, lengthOf } from './file-parts.ts';
+import { blockBytesOf, blockCountOf, bytesOf, HASH_BYTES, lengthOf } from './file-chunks.ts';
 import { MANIFEST_BYTES_MAX } from './limits.ts';
 
 const LENGTH_BYTES = 4;
@@ -46,8 +46,8 @@ export interface ParcelContent {
   readonly times?: readonly number[] | undefined;
   /** The size of each file, by its hash. */
   readonly files: ReadonlyMap<string, number>;
-  /** Returns a FOLDER_PART of a file. Whoever uses the result must check its hash. */
-  get(hash: string, part: number): Promise<Bytes | undefined>;
+  /** Returns a FOLDER_CHUNK of a file. Whoever uses the result must check its hash. */
+  get(hash: string, chunk: number): Promise<Bytes | undefined>;
 }
 
 export interface UnpackedParcel extends ParcelContent {
@@ -55,10 +55,10 @@ export interface UnpackedParcel extends ParcelContent {
   readonly offsets: ReadonlyMap<string, number>;
 }
 
-/** The offset and the length of a FOLDER_PART of the file that begins at `offset`. */
-export function rangeOfPart(offset: number, size: number, part: number): [number, number] {
-  if (part === FOLDER_PART.hashes) return [offset, hashesBytesOf(size)];
-  const block = part - FOLDER_PART.firstBlock;
+/** The offset and the length of a FOLDER_CHUNK of the file that begins at `offset`. */
+export function rangeOfChunk(offset: number, size: number, chunk: number): [number, number] {
+  if (chunk === FOLDER_CHUNK.hashes) return [offset, hashesBytesOf(size)];
+  const block = chunk - FOLDER_CHUNK.firstBlock;
   return [offset + hashesBytesOf(size) + block * blockBytesOf(size), lengthOf(size, block)];
 }
 
@@ -79,7 +79,7 @@ export function packParcel(content: ParcelContent): FileSource & { readonly head
   const manifest = encodeCbor({ v: 1, batches, files: listed, ...(times && { times }) });
   const head = concatBytes(new Uint8Array(LENGTH_BYTES), manifest);
   new DataView(head.buffer, head.byteOffset).setUint32(0, manifest.length);
-  const part = async (hash: string, number: number, length: number) => {
+  const chunk = async (hash: string, number: number, length: number) => {
     const content = await get(hash, number);
     if (content?.length !== length) throw new Error('a file has changed while it was packed');
     return content;
@@ -87,9 +87,9 @@ export function packParcel(content: ParcelContent): FileSource & { readonly head
   async function* allPieces() {
     yield head;
     for (const [hash, size] of files) {
-      if (blockCountOf(size) > 1) yield part(hash, FOLDER_PART.hashes, hashesBytesOf(size));
+      if (blockCountOf(size) > 1) yield chunk(hash, FOLDER_CHUNK.hashes, hashesBytesOf(size));
       for (let block = 0; size > 0 && block < blockCountOf(size); block++)
-        yield part(hash, FOLDER_PART.firstBlock + block, lengthOf(size, block));
+        yield chunk(hash, FOLDER_CHUNK.firstBlock + block, lengthOf(size, block));
     }
   }
   const pieces = allPieces();
@@ -131,10 +131,10 @@ export async function unpackParcel({
     offsets.set(toHex(hash), end);
     end += packedBytesOf(fileSize);
   }
-  const get = async (hash: string, part: number) => {
+  const get = async (hash: string, chunk: number) => {
     const [fileSize, offset] = [files.get(hash), offsets.get(hash)];
     if (fileSize === undefined || offset === undefined) return undefined;
-    return read(...rangeOfPart(offset, fileSize, part));
+    return read(...rangeOfChunk(offset, fileSize, chunk));
   };
   const { batches, times } = manifest.value;
   return end === size ? { batches, times, files, offsets, get } : undefined;

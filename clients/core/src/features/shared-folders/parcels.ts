@@ -12,7 +12,7 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
-import { bytesOf } from './file-parts.ts';
+import { bytesOf } from './file-chunks.ts';
 import type { FolderRecords } from './folder-records.ts';
 import { FOR_GUESTS, PARCEL_LIFE_SHARE } from './limits.ts';
 import { type ParcelContent, packParcel, unpackParcel } from './parcel-file.ts';

@@ -2,7 +2,7 @@ import type { Platform } from '../../base/ports.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
@@ -44,7 +44,7 @@ const GATHER_MS = 100;
 /** From here on, parcels would soon push people's files out of the mailbox. */
 const MAILBOX_USED_PERCENT_MAX = 80;
 
-export function start(engine: FeatureContext): PartOf<typeof sharedFolders> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolders> {
   // A topic has one listener, and in an agent that is the code that keeps the folders.
   const { topics }: PlatformWithTopics = engine.platform;
   return {
@@ -65,7 +65,7 @@ function mailboxFacts(engine: FeatureContext, openPool: OpenPool): MailboxFacts 
   };
 }
 
-function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPartOf<typeof sharedFolders> {
+function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<typeof sharedFolders> {
   const platform: PlatformWithFolders = engine.platform;
   const changing = new Soon(openPool.scope, GATHER_MS, () => {
     backup.check();

@@ -15,7 +15,7 @@ import { failureText, reworded, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import { textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
 import {
   failure,
@@ -38,7 +38,7 @@ import { signInWithPasskey } from './passkey-sign-in.ts';
 import { say } from './texts.ts';
 import { resumeAccount, whileResuming } from './unfinished-account.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof signIn> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
   const { pairing, arrival } = engine;
   return {
     onStarted() {

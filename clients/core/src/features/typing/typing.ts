@@ -2,7 +2,7 @@ import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Topic, TopicDeps } from '../../pool/live/topic.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
@@ -17,7 +17,7 @@ const bodyShape = map({ v: oneOf(1) });
 export function start(
   { openPools, session }: FeatureContext,
   { values }: SignIn,
-): PartOf<typeof typing> {
+): DevicePluginOf<typeof typing> {
   const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
   const topics = new WeakMap<PoolForTyping, Typing>();
   return {
@@ -26,7 +26,7 @@ export function start(
         session.endRest();
         const openPool = openPools.get(poolId);
         if (openPool !== undefined) topics.get(openPool)?.set(isTyping);
-        if (isTyping) for (const part of openPool?.parts.values() ?? []) part.onTyping?.();
+        if (isTyping) for (const plugin of openPool?.plugins.values() ?? []) plugin.onTyping?.();
       },
       shareTyping: (isOn) => values.set('privacy', 'typing', isOn ? 1 : 0).then(() => succeeded()),
     },

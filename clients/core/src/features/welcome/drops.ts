@@ -4,8 +4,8 @@
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
-import { allItemsOf, type Part } from '../../mailbox/box.ts';
-import type { Parts } from '../../mailbox/mail/parts.ts';
+import { allItemsOf, type Slice } from '../../mailbox/box.ts';
+import type { Components } from '../../mailbox/mail/components.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Contents } from './contents.ts';
@@ -14,16 +14,16 @@ import { givesHistory, type Invite, inviteAt, invitesToFill, isOver } from './in
 import { MESSAGE_ITEMS_MAX } from './limits.ts';
 
 export class WelcomeDrops {
-  readonly #parts: Parts;
+  readonly #components: Components;
   readonly #contents: Contents;
   /** The listed records that were found to need no mark, each as invite, log and seq. */
   #kept = new Set<string>();
   /** What the last run has dropped. */
   #dropped = '';
 
-  constructor(parts: Parts, contents: Contents) {
+  constructor(components: Components, contents: Contents) {
     this.#contents = contents;
-    this.#parts = parts;
+    this.#components = components;
   }
 
   outdate(): void {
@@ -31,9 +31,9 @@ export class WelcomeDrops {
   }
 
   async carryOut(): Promise<void> {
-    const { box, openPool } = this.#parts;
+    const { box, openPool } = this.#components;
     const welcomes = this.#welcomes();
-    const open = welcomes.filter(([invite]) => !isOver(this.#parts, invite));
+    const open = welcomes.filter(([invite]) => !isOver(this.#components, invite));
     const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
     const old = await Promise.all(open.map((it) => this.#oldIfFull(...it)));
     try {
@@ -56,16 +56,17 @@ export class WelcomeDrops {
 
   /** It leaves out those whose invites are not in the chain here, which may be behind. */
   #welcomes(): readonly (readonly [Invite, Listing])[] {
-    return [...welcomesIn(this.#parts.box)].flatMap(([seq, listing]) => {
-      const invite = inviteAt(this.#parts.openPool, seq);
+    return [...welcomesIn(this.#components.box)].flatMap(([seq, listing]) => {
+      const invite = inviteAt(this.#components.openPool, seq);
       return invite === undefined ? [] : [[invite, listing] as const];
     });
   }
 
-  #dueIn(invite: Invite, listing: Listing): readonly Part[] {
-    if (isOver(this.#parts, invite)) return listing.streams.map(({ stream }) => allItemsOf(stream));
-    const isHidden = !givesHistory(this.#parts.openPool, invite);
-    return listing.of('messages').flatMap((it): readonly Part[] => {
+  #dueIn(invite: Invite, listing: Listing): readonly Slice[] {
+    if (isOver(this.#components, invite))
+      return listing.streams.map(({ stream }) => allItemsOf(stream));
+    const isHidden = !givesHistory(this.#components.openPool, invite);
+    return listing.of('messages').flatMap((it): readonly Slice[] => {
       if (isHidden) return [allItemsOf(it.stream)];
       const seqs = seqsIn(it).filter((seq) => listing.isDeleted(it, seq));
       return seqs.map((seq) => ({ stream: it.stream, range: [seq, seq + 1] }));
@@ -73,7 +74,7 @@ export class WelcomeDrops {
   }
 
   /** What is older than the recent messages and no longer belongs there, if the welcome needs room for new ones. */
-  async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Part[]> {
+  async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Slice[]> {
     if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
     const recent = await this.#contents.recent();
     const oldest = recent.findLast(({ record, message }) => record === message)?.message;
@@ -81,12 +82,12 @@ export class WelcomeDrops {
       recent.flatMap(({ record, message }) => (message ? toHex(record.id) : [])),
     );
     const byTag = this.#logKeysByTag(invite);
-    const old: Part[] = [];
+    const old: Slice[] = [];
     for (const it of listing.of('messages')) {
       const logKey = byTag.get(toHex(it.log));
       // Another account may keep the message, which must not be shown without its edits.
       if (!oldest || logKey === undefined || (it.of && listing.has('messages', ...it.of))) continue;
-      const held = await this.#parts.openPool.logs.reader.readAt(
+      const held = await this.#components.openPool.logs.reader.readAt(
         seqsIn(it).map((seq) => [logKey, seq]),
       );
       for (const { header } of held.filter(
@@ -98,17 +99,17 @@ export class WelcomeDrops {
   }
 
   #isFilled(invite: Invite): boolean {
-    return invitesToFill(this.#parts).some(({ seq }) => seq === invite.seq);
+    return invitesToFill(this.#components).some(({ seq }) => seq === invite.seq);
   }
 
   #logKeysByTag({ tagOf }: Invite): ReadonlyMap<string, string> {
-    const { logs } = this.#parts.openPool;
+    const { logs } = this.#components.openPool;
     const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
     return new Map(logKeys.map((key) => [toHex(tagOf(key)), key]));
   }
 
   async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
-    const { logs, deps } = this.#parts.openPool;
+    const { logs, deps } = this.#components.openPool;
     const kept = this.#kept;
     const byTag = this.#logKeysByTag(invite);
     const unchecked = new Map<string, Position>();
@@ -145,7 +146,7 @@ export class WelcomeDrops {
   }
 
   async #lacksEdit({ tagOf }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
-    const { logs, authors } = this.#parts.openPool;
+    const { logs, authors } = this.#components.openPool;
     const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
     return edits
       .filter((edit) => authors.authorOf(edit) === authors.authorOf(message))

@@ -13,7 +13,7 @@ import type { Platform } from '../../base/ports.ts';
 import type { Item } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { decoded } from '../../mailbox/forms.ts';
-import type { Parts } from '../../mailbox/mail/parts.ts';
+import type { Components } from '../../mailbox/mail/components.ts';
 import { itemShape, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, inviteWithKey } from './invites.ts';
 import type { KeptLink } from './kept-links.ts';
@@ -32,8 +32,8 @@ interface Opened {
 }
 
 /** Resolves with false if some records must be tried again once the chains have grown. */
-export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolean> {
-  const { openPool, box } = parts;
+export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
+  const { openPool, box } = components;
   // The room of somebody who has joined again may have a listing from their earlier membership.
   if (findFormerMember(openPool.members.state, openPool.self.user)) await box.look();
   const invite = inviteWithKey(openPool, link.pub);
@@ -45,14 +45,17 @@ export async function fetchWelcome(parts: Parts, link: KeptLink): Promise<boolea
     if (secret?.length === SECRET_BYTES) secrets.push([sealed.slice(-TAIL_BYTES), secret]);
     return secret;
   });
-  const isTaken = await read(parts, invite, open);
+  const isTaken = await read(components, invite, open);
   if (secrets.length > 0) await shareSecrets(openPool, invite.seq, secrets);
   return isTaken;
 }
 
 /** [WEL-8] Like `fetchWelcome`, with the secrets that another device of the person has found. */
-export async function fetchSharedWelcome(parts: Parts, isLastTry: boolean): Promise<boolean> {
-  const { openPool, box } = parts;
+export async function fetchSharedWelcome(
+  components: Components,
+  isLastTry: boolean,
+): Promise<boolean> {
+  const { openPool, box } = components;
   const shared = sharedSecrets(openPool);
   const invite = shared && inviteAt(openPool, shared.invite);
   if (shared === undefined) return true;
@@ -64,14 +67,14 @@ export async function fetchSharedWelcome(parts: Parts, isLastTry: boolean): Prom
   if (!isListed() || shared.isRead) return true;
   const find = async (sealed: Bytes) =>
     shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
-  const isTaken = await read(parts, invite, openerOf(openPool.deps.platform, invite, find));
+  const isTaken = await read(components, invite, openerOf(openPool.deps.platform, invite, find));
   // A room that is closing takes no records.
   if ((isTaken || isLastTry) && !openPool.scope.isClosed)
     await shareSecrets(openPool, invite.seq, shared.secrets);
   return isTaken;
 }
 
-async function read({ openPool, box }: Parts, invite: Invite, open: Opener): Promise<boolean> {
+async function read({ openPool, box }: Components, invite: Invite, open: Opener): Promise<boolean> {
   const listing = welcomesIn(box).get(invite.seq);
   if (listing === undefined) return true;
   const labels = new Map(

@@ -11,7 +11,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
-import type { Parts } from '../../mailbox/mail/parts.ts';
+import type { Components } from '../../mailbox/mail/components.ts';
 import { tagOf } from '../../mailbox/statuses.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -71,16 +71,16 @@ export function inviteWithKey(openPool: OpenPool, key: Bytes): Invite | undefine
   return entry && inviteWithId(openPool, toHex(entry.hash));
 }
 
-function invitesWithWelcome(parts: Parts) {
-  const { openPool } = parts;
-  if (!parts.switch.isOn || openPool.authors.chatPeople !== undefined) return [];
+function invitesWithWelcome(components: Components) {
+  const { openPool } = components;
+  if (!components.switch.isOn || openPool.authors.chatPeople !== undefined) return [];
   return openPool.members.openInvites(openPool.deps.session.nowMs());
 }
 
 /** The invites to whose welcomes records may be added now. Adding people one by one must not displace a link that is posted. */
-export function invitesToFill(parts: Parts): readonly Invite[] {
-  const { openPool } = parts;
-  return invitesWithWelcome(parts)
+export function invitesToFill(components: Components): readonly Invite[] {
+  const { openPool } = components;
+  return invitesWithWelcome(components)
     .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
     .flatMap(({ id }) => inviteWithId(openPool, id) ?? [])
@@ -91,9 +91,9 @@ export function invitesToFill(parts: Parts): readonly Invite[] {
 }
 
 /** [WEL-5] The open invites for several people whose welcomes have stopped. */
-export function staleInviteIds(parts: Parts): readonly Id[] {
-  const { openPool } = parts;
-  return invitesWithWelcome(parts).flatMap(({ id, usesLeft }) => {
+export function staleInviteIds(components: Components): readonly Id[] {
+  const { openPool } = components;
+  return invitesWithWelcome(components).flatMap(({ id, usesLeft }) => {
     const invite = usesLeft > 1 ? inviteWithId(openPool, id) : undefined;
     return invite && hasAnybodyEndedSince(openPool, invite) ? id : [];
   });
@@ -146,7 +146,7 @@ export function givesHistory({ rules, keeping }: OpenPool, { hides }: Invite): b
 }
 
 /** Whether nobody will read the welcome any more. */
-export function isOver({ openPool, box }: Parts, { hash, seq, expiry }: Invite): boolean {
+export function isOver({ openPool, box }: Components, { hash, seq, expiry }: Invite): boolean {
   const { invites, members } = openPool.members.state;
   const entry = invites.find((it) => equalBytes(it.hash, hash));
   const nowMs = openPool.deps.session.nowMs();

@@ -6,7 +6,7 @@ import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { Cipher } from '../../mailbox/cipher.ts';
 import type { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { FOR_ALL } from '../../mailbox/key-rules.ts';
-import type { Parts } from '../../mailbox/mail/parts.ts';
+import type { Components } from '../../mailbox/mail/components.ts';
 import { lifeOf } from '../../mailbox/upload-records.ts';
 import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
@@ -19,13 +19,13 @@ type Due = Content & { readonly place: ReturnType<typeof placeOf> };
 
 /** Makes one request, if one is due. Resolves with whether there may be more to do. */
 export async function uploadSome(
-  parts: Parts,
+  components: Components,
   contents: Contents,
   chains: FreshChains,
 ): Promise<boolean> {
-  const invites = invitesToFill(parts);
+  const invites = invitesToFill(components);
   if (invites.length === 0) return false;
-  const withHistory = invites.filter((invite) => givesHistory(parts.openPool, invite));
+  const withHistory = invites.filter((invite) => givesHistory(components.openPool, invite));
   const [standing, recent] = await Promise.all([
     contents.standing(),
     withHistory.length > 0 ? contents.recent() : [],
@@ -33,21 +33,26 @@ export async function uploadSome(
   // Pictures are large, and matter less than messages.
   const isPicture = ({ record }: Content) => record.header.kind === 'picture';
   const [first, last] = [standing.filter((it) => !isPicture(it)), standing.filter(isPicture)];
-  const listings = welcomesIn(parts.box);
+  const listings = welcomesIn(components.box);
   for (const invite of invites) {
     const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
-    const due = nextDue(parts, invite, listings.get(invite.seq) ?? new Listing(), all);
+    const due = nextDue(components, invite, listings.get(invite.seq) ?? new Listing(), all);
     if (due.length === 0) continue;
     // Nodes report no links of somebody who has left, and no mailbox key names their endings.
-    await chains.read(leaversSince(parts.openPool, invite));
-    await put(parts, invite, due);
+    await chains.read(leaversSince(components.openPool, invite));
+    await put(components, invite, due);
     return true;
   }
   return false;
 }
 
-function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly Content[]) {
-  const { openPool, counts } = parts;
+function nextDue(
+  components: Components,
+  invite: Invite,
+  listing: Listing,
+  all: readonly Content[],
+) {
+  const { openPool, counts } = components;
   const tagFor = ({ logKey }: HeldRecord) => invite.tagOf(logKey);
   // A header may link both a name and a message.
   const due = new Map<string, Due>();
@@ -61,7 +66,7 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
     const label = { invite: invite.seq, layer, log: tagFor(record), ...(of && { of }) };
     if (listing.has(layer, label.log, seq) || listing.isDeleted(label, seq)) continue;
     const isOwnWork = openPool.isOwner || openPool.authors.authorOf(record) === openPool.userId;
-    if (!isOwnWork || lifeMsOf(parts, invite, content) <= 0) continue;
+    if (!isOwnWork || lifeMsOf(components, invite, content) <= 0) continue;
     const place = placeOf(label, seq);
     if (counts.records.missing(toHex(place.name), [seq, seq + 1], []).length === 0) continue;
     // An edit goes beyond the limit too, or newcomers would read what its author has replaced.
@@ -75,7 +80,7 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
 
 /** [WEL-6] How long the welcome may have it from now on. */
 function lifeMsOf(
-  { openPool }: Parts,
+  { openPool }: Components,
   invite: Invite,
   { layer, record, message }: Content,
 ): number {
@@ -86,8 +91,8 @@ function lifeMsOf(
   return Math.min(leftMs, lifeOf(openPool, message.header.ms));
 }
 
-async function put(parts: Parts, invite: Invite, due: readonly Due[]): Promise<void> {
-  const { openPool, box, keys, counts } = parts;
+async function put(components: Components, invite: Invite, due: readonly Due[]): Promise<void> {
+  const { openPool, box, keys, counts } = components;
   const { platform } = openPool.deps;
   // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
   const key = await keys.forSealing(FOR_ALL);
@@ -99,12 +104,13 @@ async function put(parts: Parts, invite: Invite, due: readonly Due[]): Promise<v
   );
   keys.checkSealing([key]);
   const items = due.flatMap((it, at): MailboxItem[] => {
-    const lifeMs = lifeMsOf(parts, invite, it);
+    const lifeMs = lifeMsOf(components, invite, it);
     return lifeMs > 0
       ? [{ ...it.place, lifeMs, data: encodeCbor([sealedSecret, sealed[at]]) }]
       : [];
   });
-  if (items.length === 0 || !invitesToFill(parts).some(({ seq }) => seq === invite.seq)) return;
+  if (items.length === 0 || !invitesToFill(components).some(({ seq }) => seq === invite.seq))
+    return;
   await box.put(items);
   for (const { name, from, to } of items) counts.records.add(toHex(name), [from, to]);
 }

@@ -2,16 +2,16 @@
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { GATHER_MS } from '../../mailbox/limits.ts';
+import type { BoxUser } from '../../mailbox/mail/components.ts';
 import type { MailboxInPool } from '../../mailbox/mail/in-pool.ts';
-import type { BoxUser } from '../../mailbox/mail/parts.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { Visitor } from '../../mailbox/scheduler.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PoolPart } from '../../pool/pool-part.ts';
+import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { welcome } from './api.ts';
@@ -25,12 +25,12 @@ import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
 import { forgetSecrets, sharedSecrets } from './shared-secrets.ts';
 import { uploadSome } from './upload.ts';
 
-export function start(engine: FeatureContext): PartOf<typeof welcome> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof welcome> {
   const links = keptLinksOf(engine);
   return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
 
-class WelcomeInPool implements PoolPart, BoxUser, Visitor {
+class WelcomeInPool implements PoolPlugin, BoxUser, Visitor {
   readonly readers = [
     { add: (record: HeldRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];
@@ -52,9 +52,9 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     this.#openPool = openPool;
     this.#links = links;
     this.#box = boxesOf(openPool).mail;
-    this.#box.parts.users.add(this);
+    this.#box.components.users.add(this);
     this.#contents = new Contents(openPool);
-    this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
+    this.#drops = new WelcomeDrops(this.#box.components, this.#contents);
     this.#chains = new FreshChains(openPool);
     this.#writing = new Task(openPool.scope, () => this.#write());
     this.#reading = new Task(openPool.scope, () => this.#box.catchUp());
@@ -70,7 +70,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
       before,
-      this.#openPool.isOwner ? staleInviteIds(this.#box.parts) : [],
+      this.#openPool.isOwner ? staleInviteIds(this.#box.components) : [],
     );
     if (this.#staleIds !== before) this.#openPool.changed();
   }
@@ -92,17 +92,17 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const link = this.#links.of(this.#openPool.id);
     if (link === undefined) {
       const isLastTry = this.#partialFetches + 1 >= FETCHES_MAX;
-      if (!(await fetchSharedWelcome(this.#box.parts, isLastTry))) this.#partialFetches += 1;
+      if (!(await fetchSharedWelcome(this.#box.components, isLastTry))) this.#partialFetches += 1;
       return;
     }
-    const isTaken = await fetchWelcome(this.#box.parts, link);
+    const isTaken = await fetchWelcome(this.#box.components, link);
     if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
     if (!this.#openPool.scope.isClosed) this.#links.forget(this.#openPool.id);
   }
 
   get isAwaiting(): boolean {
-    const { service } = this.#box.parts;
+    const { service } = this.#box.components;
     return this.needsLook && this.#partialFetches === 0 && service.mayExist && !service.isDown;
   }
 
@@ -112,7 +112,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
 
   /** It never says true, because that reminds the person of an unsent message. */
   hasUnsent(): false | undefined {
-    const isDue = this.#counts.done < this.#counts.due && this.#box.parts.service.mayExist;
+    const isDue = this.#counts.done < this.#counts.due && this.#box.components.service.mayExist;
     return isDue && this.#mayHaveWork ? undefined : false;
   }
 
@@ -121,11 +121,11 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   }
 
   onActive(): void {
-    this.#box.parts.service.scheduler.join(this.#openPool.scope, this);
+    this.#box.components.service.scheduler.join(this.#openPool.scope, this);
   }
 
   onServiceChanged(): void {
-    if (!this.#box.parts.service.mayExist) this.#links.forget(this.#openPool.id);
+    if (!this.#box.components.service.mayExist) this.#links.forget(this.#openPool.id);
     this.#findStale();
     this.#writeAfter(0);
   }
@@ -151,9 +151,11 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
 
   get #mayHaveWork(): boolean {
     const { members, deps, isMember, isPassive } = this.#openPool;
-    const { parts } = this.#box;
-    if (!isMember || isPassive || !parts.switch.isOn) return false;
-    return members.openInvites(deps.session.nowMs()).length > 0 || welcomesIn(parts.box).size > 0;
+    const { components } = this.#box;
+    if (!isMember || isPassive || !components.switch.isOn) return false;
+    return (
+      members.openInvites(deps.session.nowMs()).length > 0 || welcomesIn(components.box).size > 0
+    );
   }
 
   #writeAfter(delayMs: number): void {
@@ -165,13 +167,14 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   }
 
   async #write(): Promise<void> {
-    const { parts } = this.#box;
+    const { components } = this.#box;
     await this.#openPool.history.read;
     if (!this.#box.isReady) return;
     const { due } = this.#counts;
     try {
       await this.#drops.carryOut();
-      while (await uploadSome(parts, this.#contents, this.#chains)) if (!this.#box.isReady) return;
+      while (await uploadSome(components, this.#contents, this.#chains))
+        if (!this.#box.isReady) return;
     } catch (cause) {
       // The pool must be able to sleep while the mailbox is full. The next event tries again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;

@@ -6,11 +6,11 @@ import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PoolPart } from '../../pool/pool-part.ts';
+import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -21,11 +21,11 @@ import { PersonGrants } from './person-grants.ts';
 import { WhisperKeys } from './whisper-keys.ts';
 import { opens, wasThere } from './whisper-readers.ts';
 
-export function start(): PartOf<typeof whispers> {
+export function start(): DevicePluginOf<typeof whispers> {
   return { pool: (openPool) => new Whispers(openPool) };
 }
 
-class Whispers implements PoolPart, PrivateMessages, RecordReader {
+class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   readonly readers = [this];
   readonly privateMessages = this;
   opened: Promise<void> = Promise.resolve();

@@ -15,8 +15,8 @@ import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { uploadBlocks } from '../upload-blocks.ts';
 import { lifeOf } from '../upload-records.ts';
+import type { Components } from './components.ts';
 import { AUTHORS_FILE_TURN_MS, SETTLED_FILES_MIN, UPLOAD_STALL_MS } from './limits.ts';
-import type { Parts } from './parts.ts';
 import { settleOffers } from './settle-offers.ts';
 import { StoredListing } from './stored-listing.ts';
 
@@ -26,7 +26,7 @@ export class BackupFiles {
   /** The entries that were sent since the room opened. Their upload needs no listing. */
   readonly sent = new Set<Id>();
   /** With the box and the index of the files. */
-  readonly #deps: Parts;
+  readonly #deps: Components;
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
@@ -41,11 +41,11 @@ export class BackupFiles {
   /** When the running call of `uploadSome` began. */
   #uploadingSinceMs = Infinity;
 
-  constructor(parts: Parts) {
-    const { service, openPool, keys } = parts;
+  constructor(components: Components) {
+    const { service, openPool, keys } = components;
     const box = new Box(service, openPool, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
-    this.#deps = { ...parts, box, index };
+    this.#deps = { ...components, box, index };
     this.#stored = new StoredListing(openPool, box, index);
     this.#offers = new Offers(openPool, { isForBackup: true });
     this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
@@ -228,7 +228,7 @@ export class BackupFiles {
     const [valid, count] = [new Set<number>(), range[1] - range[0]];
     await transferLimits?.turn('down', count * BLOCK_BYTES);
     for (const { stream, key } of index.ofFile(offer.entry.id)) {
-      for await (const { items } of box.readParts([{ stream, range }])) {
+      for await (const { items } of box.readSlices([{ stream, range }])) {
         for (const item of items.filter(({ from }) => from >= range[0])) {
           const opened = await openBlock(cipherFor(offer, key), item, item.data);
           const leaf = opened && (await crypto.sha256(leafInput(opened.data)));

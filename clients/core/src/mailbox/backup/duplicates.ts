@@ -5,32 +5,32 @@ import { rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Turns } from '../../base/turns.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { endOf, type Stream, UNLISTED } from '../box.ts';
-import { type LogPart, recordsIn } from '../fetch-records.ts';
+import { type LogSlice, recordsIn } from '../fetch-records.ts';
 import type { Source } from '../stream-index.ts';
+import type { Components } from './components.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
-import type { Parts } from './parts.ts';
 
 /** A stream that this device may drop, and the author's streams that list its ranges for the same members. */
-type Candidate = readonly [spare: LogPart, ...survivors: LogPart[]];
+type Candidate = readonly [spare: LogSlice, ...survivors: LogSlice[]];
 
 /**
  * Only streams of the author's account survive, and they are never dropped here. So no two devices drop each other's survivor.
  * A few go at a time, because a phone may be open for seconds only.
  */
-export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void> {
-  const { openPool, box, index } = parts;
+export async function dropDuplicates(components: Components, writes: Turns): Promise<void> {
+  const { openPool, box, index } = components;
   // Under a time limit the survivor may end first.
   if (openPool.rules.current.keptDays > 0) return;
-  const found = index.logKeys().flatMap((logKey) => candidatesOf(parts, logKey));
+  const found = index.logKeys().flatMap((logKey) => candidatesOf(components, logKey));
   // Each visit begins elsewhere, so that streams which only look like duplicates do not keep the others.
   const [start = 0] = openPool.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {
-    const proven = await provenOf(parts, found.splice(0, DUPLICATES_AT_ONCE));
+    const proven = await provenOf(components, found.splice(0, DUPLICATES_AT_ONCE));
     if (proven.length === 0) return;
     await writes.run(async () => {
       // A retraction may have moved an item from the survivor into the duplicate meanwhile.
-      const isUnchanged = ({ stream }: LogPart) => isSame(stream, box.streams.get(stream.id));
+      const isUnchanged = ({ stream }: LogSlice) => isSame(stream, box.streams.get(stream.id));
       await box.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
       await index.update();
     });
@@ -42,7 +42,7 @@ function isSame(stream: Stream, now: Stream | undefined): boolean {
   return now === stream || (stream.version !== UNLISTED && now?.version === stream.version);
 }
 
-function candidatesOf({ openPool, index, keys }: Parts, logKey: string): readonly Candidate[] {
+function candidatesOf({ openPool, index, keys }: Components, logKey: string): readonly Candidate[] {
   const author = openPool.authors.userOf(deviceOf(logKey));
   const accountOf = ({ stream }: Source) => toHex(stream.account);
   const all = index.ofLog(logKey);
@@ -58,19 +58,19 @@ function candidatesOf({ openPool, index, keys }: Parts, logKey: string): readonl
     const ranges = survivors.flatMap(({ stream }) => stream.ranges);
     if (spare.stream.ranges.some((it) => rangesWithout(it, ranges).length > 0)) return [];
     const range = [spare.stream.ranges[0]?.[0] ?? 0, endOf(spare.stream)] as const;
-    const partOf = (it: Source) => ({ ...it, logKey, range });
-    return [[partOf(spare), ...survivors.map(partOf)]];
+    const sliceOf = (it: Source) => ({ ...it, logKey, range });
+    return [[sliceOf(spare), ...survivors.map(sliceOf)]];
   });
 }
 
 /** Those whose survivors have given out each of their records, with the same body. */
-async function provenOf({ box }: Parts, candidates: readonly Candidate[]) {
+async function provenOf({ box }: Components, candidates: readonly Candidate[]) {
   const read = new Map<string, Set<string>>();
-  for await (const { part, items } of box.readParts(candidates.flat())) {
-    const records = read.get(part.stream.id) ?? new Set();
+  for await (const { slice, items } of box.readSlices(candidates.flat())) {
+    const records = read.get(slice.stream.id) ?? new Set();
     for (const item of items)
-      for (const wire of (await recordsIn(item, part)) ?? []) records.add(toHex(encodeCbor(wire)));
-    read.set(part.stream.id, records);
+      for (const wire of (await recordsIn(item, slice)) ?? []) records.add(toHex(encodeCbor(wire)));
+    read.set(slice.stream.id, records);
   }
   return candidates.filter(([{ stream }, ...survivors]) => {
     const records = [...(read.get(stream.id) ?? [])];

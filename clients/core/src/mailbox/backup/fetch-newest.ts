@@ -4,7 +4,8 @@ import { isOfSecondLog, type WireRecord } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { endOf } from '../box.ts';
-import { type LogPart, recordsIn } from '../fetch-records.ts';
+import { type LogSlice, recordsIn } from '../fetch-records.ts';
+import type { Components } from './components.ts';
 import {
   FIRST_RECORDS,
   LONG_HISTORY_RECORDS,
@@ -12,22 +13,23 @@ import {
   NEWEST_DEVICES,
   NEWEST_RECORDS,
 } from './limits.ts';
-import type { Parts } from './parts.ts';
 
 /** What fails here is asked for again with the rest of its log, and noticed then. */
-export async function fetchNewest(parts: Parts): Promise<void> {
-  const logs = parts.fetcher.shortLogs().map((logKey) => endsOf(parts, logKey));
+export async function fetchNewest(components: Components): Promise<void> {
+  const logs = components.fetcher.shortLogs().map((logKey) => endsOf(components, logKey));
   if (logs.reduce((sum, { lacking }) => sum + lacking, 0) <= LONG_HISTORY_RECORDS) return;
   logs.sort((a, b) => b.writtenMs - a.writtenMs);
   const devices = [...Map.groupBy(logs, ({ device }) => device).values()].slice(0, NEWEST_DEVICES);
   while (devices.length > 0) {
     const some = devices.splice(0, NEWEST_AT_ONCE_DEVICES).flat();
     const pages: (readonly WireRecord[])[] = [];
-    for await (const { part, items } of parts.box.readParts(some.flatMap(({ ends }) => ends))) {
-      const [from, to] = part.range;
+    for await (const { slice, items } of components.box.readSlices(
+      some.flatMap(({ ends }) => ends),
+    )) {
+      const [from, to] = slice.range;
       const opened = items.map(
         async (it) =>
-          (await recordsIn(it, part))?.slice(Math.max(0, from - it.from), to - it.from) ?? [],
+          (await recordsIn(it, slice))?.slice(Math.max(0, from - it.from), to - it.from) ?? [],
       );
       pages.push((await Promise.all(opened)).flat());
     }
@@ -35,14 +37,14 @@ export async function fetchNewest(parts: Parts): Promise<void> {
     const isSecond = ([first]: readonly WireRecord[]) =>
       first && isOfSecondLog(first.record) ? 1 : 0;
     for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))
-      await parts.openPool.peers.sync.receive(page);
-    const { scheduler } = parts.service;
-    if (scheduler.lackingNewest.has(parts.openPool))
-      await scheduler.afterNewestOfOthers(parts.openPool);
+      await components.openPool.peers.sync.receive(page);
+    const { scheduler } = components.service;
+    if (scheduler.lackingNewest.has(components.openPool))
+      await scheduler.afterNewestOfOthers(components.openPool);
   }
 }
 
-function endsOf({ openPool: { logs }, index }: Parts, logKey: string) {
+function endsOf({ openPool: { logs }, index }: Components, logKey: string) {
   const sources = index.ofLog(logKey).filter(({ layer }) => layer === 'whole');
   const held = logs.log(logKey)?.length ?? 0;
   const listed = Math.max(held, ...sources.map(({ stream }) => endOf(stream)));
@@ -56,16 +58,16 @@ function endsOf({ openPool: { logs }, index }: Parts, logKey: string) {
     device: deviceOf(logKey),
     lacking: end - held,
     writtenMs: Math.max(0, ...sources.map(({ stream }) => stream.writtenMs ?? 0)),
-    ends: ranges.flatMap((range) => partsIn({ index }, logKey, range)),
+    ends: ranges.flatMap((range) => slicesIn({ index }, logKey, range)),
   };
 }
 
 /** A part for each stream that has bodies in this range of a log. */
-export function partsIn(
-  { index }: Pick<Parts, 'index'>,
+export function slicesIn(
+  { index }: Pick<Components, 'index'>,
   logKey: string,
   range: Range,
-): readonly LogPart[] {
+): readonly LogSlice[] {
   const overlaps = ([from, to]: Range) => Math.max(from, range[0]) < Math.min(to, range[1]);
   return index
     .ofLog(logKey)

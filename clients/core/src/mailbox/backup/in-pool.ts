@@ -4,9 +4,9 @@ import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PoolPart } from '../../pool/pool-part.ts';
+import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
-import type { PartSummary } from '../../pool/sleep/summary.ts';
+import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
@@ -17,7 +17,7 @@ import { ownRanges } from '../own-items.ts';
 import type { Visitor } from '../scheduler.ts';
 import type { MailboxService } from '../service.ts';
 import { NotNow, type Task } from '../task.ts';
-import { createParts, type Parts } from './parts.ts';
+import { type Components, createComponents } from './components.ts';
 import { Visit } from './visit.ts';
 
 const DAY_MS = 86_400_000;
@@ -32,11 +32,11 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-export class BackupInPool implements PoolPart, Visitor {
+export class BackupInPool implements PoolPlugin, Visitor {
   readonly readers = [
     { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
-  readonly parts: Parts;
+  readonly components: Components;
   readonly urgent: readonly Task[];
   readonly #visit: Visit;
   #view: PoolBackup | undefined;
@@ -50,13 +50,13 @@ export class BackupInPool implements PoolPart, Visitor {
     memo: BackupMemo | undefined,
     mail: MailRoute,
   ) {
-    this.parts = createParts(service, openPool, {
+    this.components = createComponents(service, openPool, {
       maySeal: () => this.#visit.maySeal,
       onSwitched: () => this.#onSwitched(),
     });
-    this.#visit = new Visit(this.parts, mail, () => {
+    this.#visit = new Visit(this.components, mail, () => {
       openPool.keeping.resume();
-      if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
+      if (!this.#isAwaited || this.#visit.waitsForKey || this.components.fetcher.hasGap) return;
       this.#isAwaited = false;
       openPool.deps.followUpRemovalsSoon();
     });
@@ -72,23 +72,23 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
   get #isInUse(): boolean {
-    return this.parts.setting.wasChosen || this.parts.box.streams.size > 0;
+    return this.components.setting.wasChosen || this.components.box.streams.size > 0;
   }
 
   get #mayExist(): boolean {
-    const { openPool, service } = this.parts;
+    const { openPool, service } = this.components;
     const isUnknown = service.offer === undefined || service.isDown;
     return openPool.isMember && service.mayExist && (service.hasBackup || isUnknown);
   }
 
   onOpened(): void {
-    const { openPool, drops } = this.parts;
+    const { openPool, drops } = this.components;
     logOf(openPool.deps.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
     this.#settleIfOff();
   }
 
   #settleIfOff(): void {
-    const { openPool } = this.parts;
+    const { openPool } = this.components;
     const settle = async () => {
       await openPool.allEntries();
       if (this.#visit.isOff) await this.#visit.files.settleWithoutBackup();
@@ -116,7 +116,7 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   onMembersChanged(): void {
-    this.parts.keys.outdate();
+    this.components.keys.outdate();
     if (this.#isInUse) this.#visit.tasks.read.runAfter(GATHER_MS);
   }
 
@@ -128,7 +128,7 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   onFileChanged(fileId: string): void {
-    const { openPool } = this.parts;
+    const { openPool } = this.components;
     const [entry] = openPool.files.entriesOf(fileId);
     if (entry === undefined || !this.#isInUse) return;
     const { upload, download } = this.#visit.tasks;
@@ -137,14 +137,14 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   onSent(entryId: Id): void {
-    if (this.parts.openPool.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
-    if (!this.parts.setting.isOn) return;
+    if (this.components.openPool.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
+    if (!this.components.setting.isOn) return;
     this.#hasSent = true;
     for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
   }
 
   #onRecord(record: HeldRecord, isNew: boolean): void {
-    const { keys, drops, needs, setting } = this.parts;
+    const { keys, drops, needs, setting } = this.components;
     const { own, upkeep, read } = this.#visit.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
@@ -163,7 +163,7 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   #onSwitched(): void {
-    this.parts.openPool.changed();
+    this.components.openPool.changed();
     if (this.#visit.stage === 'unread') return;
     this.#settleIfOff();
     this.#visit.tasks.read.runAfter(0);
@@ -172,15 +172,15 @@ export class BackupInPool implements PoolPart, Visitor {
   /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
   async catchUp(): Promise<void> {
     if (this.#visit.stage === 'fetched' && !this.#isInUse) return;
-    this.parts.openPool.activate();
-    await this.parts.service.readInfo();
+    this.components.openPool.activate();
+    await this.components.service.readInfo();
     await this.#visit.tasks.read.run();
     if (this.#isInUse) await this.#visit.tasks.upkeep.run();
   }
 
   /** Whether it expects records that are older than any mail, and has not fetched them yet. */
   get lacksOlder(): boolean {
-    const { openPool, setting } = this.parts;
+    const { openPool, setting } = this.components;
     const { stage, trouble } = this.#visit;
     const canRead = this.#mayExist && trouble === undefined && !openPool.isPassive;
     return setting.isOn && canRead && stage !== 'fetched';
@@ -193,7 +193,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Whether a visit would tell which files it has, and none has yet. */
   get lacksListOfFiles(): boolean {
-    const { setting, service } = this.parts;
+    const { setting, service } = this.components;
     const { isListed, lacksRows } = this.#visit.files;
     return setting.isOn && service.hasBackup && service.isUsable && (!isListed || lacksRows);
   }
@@ -201,20 +201,23 @@ export class BackupInPool implements PoolPart, Visitor {
   /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
   spareFiles(): readonly Id[] {
     const { isUsable, trouble, files } = this.#visit;
-    const isReliable = this.parts.setting.isOn && isUsable && trouble !== 'down';
+    const isReliable = this.components.setting.isOn && isUsable && trouble !== 'down';
     return isReliable ? files.spare() : [];
   }
 
   async readBack(entryId: Id): Promise<boolean> {
     const isWhole = await this.#visit.files.readBack(entryId);
     if (!isWhole) this.#visit.tasks.upload.runAfter(FILES_DELAY_MS);
-    return isWhole && this.parts.setting.isOn;
+    return isWhole && this.components.setting.isOn;
   }
 
   hasMoreOf(device: string): boolean {
     const { stage, waitsForKey, tasks, trouble } = this.#visit;
-    const isExpected = this.parts.setting.isOn || (tasks.read.isPending && trouble === undefined);
-    const isListed = this.parts.fetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
+    const isExpected =
+      this.components.setting.isOn || (tasks.read.isPending && trouble === undefined);
+    const isListed = this.components.fetcher
+      .shortLogs()
+      .some((logKey) => deviceOf(logKey) === device);
     const hasMore =
       this.#mayExist && (isListed || waitsForKey || (isExpected && stage !== 'fetched'));
     this.#isAwaited ||= hasMore;
@@ -223,7 +226,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   hasUnsent(): boolean | undefined {
     const { tasks, trouble, maySeal, files } = this.#visit;
-    if (!this.parts.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
+    if (!this.components.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
     const next = tasks.upload.isPending ? files.due()[0] : undefined;
     const isDue =
       !maySeal || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
@@ -232,15 +235,15 @@ export class BackupInPool implements PoolPart, Visitor {
 
   hasWork(): boolean {
     const { tasks, trouble, maySeal } = this.#visit;
-    if (this.parts.openPool.isPassive || !this.#mayExist) return false;
+    if (this.components.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
     // It may be down for days. Only what the person has done here keeps a room open for that.
-    if (trouble === 'down') return this.#hasSent || this.parts.drops.due.length > 0;
+    if (trouble === 'down') return this.#hasSent || this.components.drops.due.length > 0;
     return !maySeal || Object.values(tasks).some((task) => task.isPending);
   }
 
-  summary(): PartSummary {
-    const { isOn, wasChosen } = this.parts.setting;
+  summary(): PluginSummary {
+    const { isOn, wasChosen } = this.components.setting;
     const { trouble, wasFilled } = this.#visit;
     const backup = { isOn, ...(isOn && trouble && trouble !== 'emptied' && { trouble }) };
     return wasChosen
@@ -250,7 +253,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Resolves with false if these servers keep no backups. */
   async set(isOn: boolean): Promise<boolean> {
-    const { openPool, setting, service } = this.parts;
+    const { openPool, setting, service } = this.components;
     if (isOn && service.offer !== undefined && !this.#mayExist) return false;
     if (isOn && !openPool.view().mailbox?.isOn)
       await openPool.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
@@ -261,7 +264,7 @@ export class BackupInPool implements PoolPart, Visitor {
 
   /** Resolves with false if the backup does not answer. */
   async repair(): Promise<boolean> {
-    const { openPool, service, drops } = this.parts;
+    const { openPool, service, drops } = this.components;
     try {
       await service.askBackup(openPool.ref, 'undo', { v: 1 });
     } catch (cause) {
@@ -276,15 +279,15 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   view(): Partial<PoolView> {
-    const { isOn, wasChosen } = this.parts.setting;
+    const { isOn, wasChosen } = this.components.setting;
     const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
     // Whoever has turned the mailbox off has decided against a backup too.
-    const isRefused = this.parts.mailboxSetting.isOff && !this.parts.openPool.isOwn;
+    const isRefused = this.components.mailboxSetting.isOff && !this.components.openPool.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};
     // In whole days, so that the view does not change all the time.
-    const endedMs = this.parts.openPool.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const endedMs = this.components.openPool.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
-    const { openPool, index } = this.parts;
+    const { openPool, index } = this.components;
     const saved = isOn && openPool.members.all().size === 1 ? ownRanges(openPool, index) : [];
     this.#view = reuseIfSameFields<PoolBackup>(this.#view, {
       isOn,

@@ -7,28 +7,28 @@ import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { recordIn } from '../../records/logs/loose-records.ts';
 import { allItemsOf, endOf, type Item } from '../box.ts';
-import { type LogPart, recordsIn } from '../fetch-records.ts';
+import { type LogSlice, recordsIn } from '../fetch-records.ts';
 import { FOR_ALL } from '../key-rules.ts';
 import { RECORD_ITEM_BYTES } from '../limits.ts';
 import type { Source } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { writtenMsOf } from '../upload-records.ts';
-import { partsIn } from './fetch-newest.ts';
+import type { Components } from './components.ts';
+import { slicesIn } from './fetch-newest.ts';
 import { MERGED_RECORDS } from './limits.ts';
-import type { Parts } from './parts.ts';
 
 export class Rewriter {
-  readonly #parts: Parts;
+  readonly #components: Components;
   /** By stream of this account: its end before the uploads that `merge` has not seen yet. */
   readonly #grown = new Map<string, number>();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(components: Components) {
+    this.#components = components;
   }
 
   /** Runs an upload, and notes which streams it has made longer. */
   async noting<T>(upload: () => Promise<T>): Promise<T> {
-    const { box } = this.#parts;
+    const { box } = this.#components;
     const before = new Map(box.streams);
     const result = await upload();
     for (const [id, stream] of box.streams) {
@@ -39,19 +39,19 @@ export class Rewriter {
   }
 
   async merge(): Promise<void> {
-    const { openPool, box } = this.#parts;
+    const { openPool, box } = this.#components;
     if (this.#grown.size === 0) return;
     // Under a time limit, an item ends with its oldest message.
     const mayMerge = (it: Source) =>
       this.#isOwn(it) && (it.layer === 'headers' || openPool.rules.current.keptDays === 0);
-    const parts = this.#streams()
+    const components = this.#streams()
       .filter(mayMerge)
       .flatMap((it) => {
         const range = passedRange(this.#grown.get(it.stream.id) ?? Infinity, endOf(it.stream));
         return range ? [{ ...it, range }] : [];
       });
     this.#grown.clear();
-    for await (const { part, items } of box.readParts(parts)) {
+    for await (const { slice: part, items } of box.readSlices(components)) {
       for (const run of runsOf(items).filter(({ length }) => length > 1)) {
         const opened = await Promise.all(run.map((item) => open(item, part)));
         if (opened.every((it) => it !== undefined)) await this.#put(part, opened.flat());
@@ -61,18 +61,20 @@ export class Rewriter {
 
   /** Takes the retracted bodies out, and the records that this device has moved. */
   async carryOutDrops(): Promise<void> {
-    const { openPool, box, drops, needs, uploader } = this.#parts;
+    const { openPool, box, drops, needs, uploader } = this.#components;
     const { due } = drops;
     if (due.length === 0) return;
     const found = await Promise.all(
       due.map(({ of }) => (of ? openPool.logs.findWithEdits(of) : [])),
     );
-    const parts = due.some(({ what }) => what === 'all')
+    const slices = due.some(({ what }) => what === 'all')
       ? this.#streams()
       : found
           .flat()
-          .flatMap(({ logKey, header: { seq } }) => partsIn(this.#parts, logKey, [seq, seq + 1]));
-    await this.#clean(parts.filter((it) => openPool.isOwner || this.#isOwn(it)));
+          .flatMap(({ logKey, header: { seq } }) =>
+            slicesIn(this.#components, logKey, [seq, seq + 1]),
+          );
+    await this.#clean(slices.filter((it) => openPool.isOwner || this.#isOwn(it)));
     if (due.some(({ what }) => what === 'moved')) {
       const isEarlier = (key: string) => needs.isOwn(key) && !openPool.logs.ownKeys.includes(key);
       await box.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
@@ -83,7 +85,7 @@ export class Rewriter {
 
   /** Each late member brings a key under which all headers are uploaded again. Nobody needs the earlier copies then. */
   async dropSpareHeaders(): Promise<void> {
-    const { box, index, keys } = this.#parts;
+    const { box, index, keys } = this.#components;
     const isForAll = ({ key }: Source) => keys.rules.hasSameAudience(key.statement, FOR_ALL);
     const spare = this.#streams().filter((it) => {
       if (it.layer !== 'headers' || !this.#isOwn(it) || isForAll(it)) return false;
@@ -96,20 +98,20 @@ export class Rewriter {
     if (spare.length > 0) await box.drop(spare);
   }
 
-  async #clean(parts: readonly LogPart[]): Promise<void> {
-    const { box, openPool } = this.#parts;
+  async #clean(slices: readonly LogSlice[]): Promise<void> {
+    const { box, openPool } = this.#components;
     const cleaned = new Set<string>();
-    for await (const { part, items } of box.readParts(parts)) {
-      const replaced: LogPart[] = [];
+    for await (const { slice, items } of box.readSlices(slices)) {
+      const replaced: LogSlice[] = [];
       for (const item of items) {
-        const place = `${part.stream.id}/${item.from}/${item.to}`;
-        const records = cleaned.has(place) ? undefined : await open(item, part);
+        const place = `${slice.stream.id}/${item.from}/${item.to}`;
+        const records = cleaned.has(place) ? undefined : await open(item, slice);
         if (!records?.some((it) => this.#isRetracted(it))) continue;
-        const isStored = await this.#put(part, records).then(
+        const isStored = await this.#put(slice, records).then(
           () => true,
           (cause: unknown) => {
             // The deletion must not wait for room. This device uploads the other records again once there is some.
-            const isHeld = (openPool.logs.log(part.logKey)?.length ?? 0) >= item.to;
+            const isHeld = (openPool.logs.log(slice.logKey)?.length ?? 0) >= item.to;
             if (!(cause instanceof NotNow && cause.reason === 'full' && isHeld)) throw cause;
           },
         );
@@ -117,15 +119,15 @@ export class Rewriter {
         // Nobody has deleted anything here, and the other records may be all that names a folder's files.
         const isRoutine = (it: HeldRecord) => !this.#isRetracted(it) || isParcel(it);
         if (!isStored && records.every(isRoutine)) continue;
-        if (!isStored || !this.#isOwn(part))
-          replaced.push({ ...part, range: [item.from, item.to] });
+        if (!isStored || !this.#isOwn(slice))
+          replaced.push({ ...slice, range: [item.from, item.to] });
       }
       if (replaced.length > 0) await box.drop(replaced);
     }
   }
 
-  async #put({ stream: { kind, name }, key }: LogPart, all: readonly HeldRecord[]): Promise<void> {
-    const { openPool, box, index } = this.#parts;
+  async #put({ stream: { kind, name }, key }: LogSlice, all: readonly HeldRecord[]): Promise<void> {
+    const { openPool, box, index } = this.#components;
     const records = all.map((it) =>
       this.#isRetracted(it) ? { ...it, wire: { record: it.wire.record } } : it,
     );
@@ -137,15 +139,15 @@ export class Rewriter {
   }
 
   #isRetracted(record: HeldRecord): boolean {
-    return record.wire.body !== undefined && this.#parts.openPool.logs.isRetracted(record);
+    return record.wire.body !== undefined && this.#components.openPool.logs.isRetracted(record);
   }
 
   #isOwn({ stream }: Source): boolean {
-    return toHex(stream.account) === this.#parts.openPool.userId;
+    return toHex(stream.account) === this.#components.openPool.userId;
   }
 
-  #streams(): readonly LogPart[] {
-    const { index } = this.#parts;
+  #streams(): readonly LogSlice[] {
+    const { index } = this.#components;
     return index
       .logKeys()
       .flatMap((logKey) =>
@@ -158,8 +160,8 @@ function isParcel({ header }: HeldRecord): boolean {
   return header.kind === 'parcel' || header.kind === 'backupParcel';
 }
 
-async function open(item: Item, part: LogPart): Promise<readonly HeldRecord[] | undefined> {
-  const records = (await recordsIn(item, part))?.map((wire) => recordIn({ wire }));
+async function open(item: Item, slice: LogSlice): Promise<readonly HeldRecord[] | undefined> {
+  const records = (await recordsIn(item, slice))?.map((wire) => recordIn({ wire }));
   return records?.every((it) => it !== undefined) ? records : undefined;
 }
 

@@ -22,6 +22,7 @@ import type { OfferedFile } from '../offers.ts';
 import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
 import { BackupFiles } from './backup-files.ts';
+import type { Components } from './components.ts';
 import { dropDuplicates } from './duplicates.ts';
 import { fetchNewest } from './fetch-newest.ts';
 import {
@@ -34,7 +35,6 @@ import {
   LOOK_PAUSES,
 } from './limits.ts';
 import { msSince, noteMoment } from './moments.ts';
-import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
@@ -54,7 +54,7 @@ export class Visit implements BackupRoute {
   readonly saving = new Set<Work>();
   readonly tasks: Readonly<Record<Work, Task>>;
   readonly files: BackupFiles;
-  readonly #parts: Parts;
+  readonly #components: Components;
   readonly #mail: MailRoute;
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
@@ -81,49 +81,49 @@ export class Visit implements BackupRoute {
   #faults = 0;
   #hasFaultyFiles = false;
 
-  constructor(parts: Parts, mail: MailRoute, onFetched: () => void) {
+  constructor(components: Components, mail: MailRoute, onFetched: () => void) {
     this.#mail = mail;
-    this.#parts = parts;
+    this.#components = components;
     this.#onFetched = onFetched;
-    this.#rewriter = new Rewriter(parts);
-    this.#stored = new StoredBox(parts.openPool, parts.box, 'records');
-    this.files = new BackupFiles(parts);
-    this.#later = new Task(parts.openPool.scope, () => this.tasks.read.run());
-    this.#laterFiles = new Task(parts.openPool.scope, async () => {
-      if (!parts.setting.isOn || !this.files.awaitsUpload) return;
+    this.#rewriter = new Rewriter(components);
+    this.#stored = new StoredBox(components.openPool, components.box, 'records');
+    this.files = new BackupFiles(components);
+    this.#later = new Task(components.openPool.scope, () => this.tasks.read.run());
+    this.#laterFiles = new Task(components.openPool.scope, async () => {
+      if (!components.setting.isOn || !this.files.awaitsUpload) return;
       this.#fileWaits += 1;
       await this.tasks.look.run();
     });
     this.tasks = {
       read: this.#task('read', () => {
-        const { lackingNewest } = parts.service.scheduler;
-        lackingNewest.add(parts.openPool);
-        return this.#read().finally(() => lackingNewest.delete(parts.openPool));
+        const { lackingNewest } = components.service.scheduler;
+        lackingNewest.add(components.openPool);
+        return this.#read().finally(() => lackingNewest.delete(components.openPool));
       }),
       own: this.#task('own', () => this.#uploadOwn()),
       upkeep: this.#task('upkeep', () => this.#keepUp()),
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
-      duplicates: this.#task('duplicates', () => dropDuplicates(parts, this.#writes)),
+      duplicates: this.#task('duplicates', () => dropDuplicates(components, this.#writes)),
       look: this.#task('look', () => this.#lookAtFiles()),
       download: this.#task('download', () => this.#download()),
     };
   }
 
   get isUsable(): boolean {
-    const { service, openPool } = this.#parts;
+    const { service, openPool } = this.#components;
     return service.hasBackup && service.isUsable && openPool.isMember && !openPool.isPassive;
   }
 
   get isOff(): boolean {
-    const { service, setting } = this.#parts;
+    const { service, setting } = this.#components;
     const isAbsent =
       service.offer === 'none' || (!!service.offer && !service.isDown && !service.hasBackup);
     return !setting.isOn || isAbsent;
   }
 
   get maySeal(): boolean {
-    return this.isUsable && this.stage !== 'unread' && this.#parts.service.hasReadChains;
+    return this.isUsable && this.stage !== 'unread' && this.#components.service.hasReadChains;
   }
 
   /** Whether this device has all records that the backup had at the last look, as far as they will ever come. */
@@ -134,8 +134,8 @@ export class Visit implements BackupRoute {
   get #mayUpload(): boolean {
     return (
       this.maySeal &&
-      this.#parts.setting.isOn &&
-      this.#parts.box.switch?.on !== 0 &&
+      this.#components.setting.isOn &&
+      this.#components.box.switch?.on !== 0 &&
       !this.#isPaused &&
       !this.#isWithoutKey
     );
@@ -143,7 +143,7 @@ export class Visit implements BackupRoute {
 
   /** [BKP-8] If each newcomer made a key, the grants would grow with the square of the members. */
   get #isWithoutKey(): boolean {
-    const { openPool, keys } = this.#parts;
+    const { openPool, keys } = this.#components;
     if (!this.#isPatient || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
       return false;
     // Others back up its records, but a large file only if somebody opens it.
@@ -152,11 +152,11 @@ export class Visit implements BackupRoute {
 
   /** [BKP-7] An owner who turns the mailbox off wants to keep messages off the server. */
   get #isPaused(): boolean {
-    return this.#parts.mailboxSetting.isOff;
+    return this.#components.mailboxSetting.isOff;
   }
 
   get trouble(): PoolBackup['trouble'] {
-    const { service, openPool, box, setting } = this.#parts;
+    const { service, openPool, box, setting } = this.#components;
     const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
     if (this.#isPaused) return 'paused';
     if (service.offer === 'none') return 'absent';
@@ -176,7 +176,7 @@ export class Visit implements BackupRoute {
   }
 
   stateOf(offer: OfferedFile): BackupState {
-    const { service, setting, box } = this.#parts;
+    const { service, setting, box } = this.#components;
     const { files } = this;
     // The backup has no files without an entry.
     if (!setting.isOn || !service.hasBackup || box.switch?.on === 0 || 'recipients' in offer.entry)
@@ -194,7 +194,7 @@ export class Visit implements BackupRoute {
   }
 
   isTooSlowFor({ entry }: OfferedFile): boolean {
-    const mayBeStopped = this.#parts.openPool.isHidden && this.files.sent.has(entry.id);
+    const mayBeStopped = this.#components.openPool.isHidden && this.files.sent.has(entry.id);
     return mayBeStopped || this.trouble !== undefined || this.#failures.has('read');
   }
 
@@ -204,7 +204,9 @@ export class Visit implements BackupRoute {
     const isSilent = (['read', 'look', 'download'] as const).some(
       (it) => (this.#failures.get(it) ?? 0) > 1,
     );
-    return trouble === 'down' || trouble === 'faulty' || isSilent || this.#parts.keys.hasJunkGrant;
+    return (
+      trouble === 'down' || trouble === 'faulty' || isSilent || this.#components.keys.hasJunkGrant
+    );
   }
 
   uploadSoon(): void {
@@ -226,7 +228,7 @@ export class Visit implements BackupRoute {
   }
 
   #lookAtFilesLater(): void {
-    const { random } = this.#parts.openPool.deps.platform;
+    const { random } = this.#components.openPool.deps.platform;
     this.#laterFiles.runAfter(backoffMs(FILE_LOOK_PAUSES, this.#fileWaits, random));
   }
 
@@ -238,11 +240,13 @@ export class Visit implements BackupRoute {
 
   /** Looks soon whether the backup has all that is here. */
   checkSoon(): void {
-    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.openPool.deps.platform.random));
+    this.tasks.read.runAfter(
+      backoffMs(CHECK_PAUSES, 0, this.#components.openPool.deps.platform.random),
+    );
   }
 
   #task(name: Work, work: () => Promise<void>): Task {
-    const { openPool, setting } = this.#parts;
+    const { openPool, setting } = this.#components;
     return new Task(openPool.scope, async () => {
       const last = this.#refusals.get(name);
       const isPaused = last?.reason === 'full' && openPool.scope.nowMs() < last.ms + FULL_PAUSE_MS;
@@ -269,19 +273,19 @@ export class Visit implements BackupRoute {
   }
 
   #lookLater(): void {
-    const { box, setting } = this.#parts;
+    const { box, setting } = this.#components;
     const isWaiting = this.waitsForKey || (setting.isOn && (this.trouble || box.switch?.on === 0));
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting
-        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.openPool.deps.platform.random)
+        ? backoffMs(LOOK_PAUSES, this.#waits, this.#components.openPool.deps.platform.random)
         : LOOK_PAUSES.maxMs,
     );
   }
 
   /** Resolves with false if the switch must be read again once the chains have grown. */
   #list(): Promise<boolean> {
-    const { openPool, box, keys, index, setting } = this.#parts;
+    const { openPool, box, keys, index, setting } = this.#components;
     return this.#listings.run(async () => {
       this.#listedMs = openPool.deps.session.nowMs();
       await box.look();
@@ -300,7 +304,7 @@ export class Visit implements BackupRoute {
 
   /** The key may be junk, or all who had it may be gone. So the wait has an end. */
   async #noteLacking(isLacking: boolean): Promise<void> {
-    const { openPool } = this.#parts;
+    const { openPool } = this.#components;
     const mayBeNoted = isLacking || this.waitsForKey || this.stage === 'unread';
     const waitedMs = mayBeNoted ? await msSince(openPool, 'lackedKey') : undefined;
     if (isLacking === (waitedMs === undefined)) noteMoment(openPool, 'lackedKey', isLacking);
@@ -309,7 +313,7 @@ export class Visit implements BackupRoute {
   }
 
   async #read(): Promise<void> {
-    const { service, openPool, box, fetcher, removals, setting, uploader } = this.#parts;
+    const { service, openPool, box, fetcher, removals, setting, uploader } = this.#components;
     if (!openPool.isOwn) await service.scheduler.afterMail(openPool);
     const wasEmpty = ((await msSince(openPool, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
     if (wasEmpty && !setting.wasChosen && !this.mayLackSetting) {
@@ -328,7 +332,7 @@ export class Visit implements BackupRoute {
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
       return noteMoment(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
-      await store(async () => ({ keys: await this.#parts.keys.stored() }));
+      await store(async () => ({ keys: await this.#components.keys.stored() }));
     // Bodies may have come that were lacking.
     uploader.reconsider();
     void this.tasks.upkeep.run();
@@ -345,12 +349,12 @@ export class Visit implements BackupRoute {
   }
 
   async #fetch(): Promise<boolean> {
-    const { openPool, fetcher } = this.#parts;
+    const { openPool, fetcher } = this.#components;
     this.isFetching = fetcher.isBehind;
     try {
       if (this.isFetching) {
         openPool.changed();
-        await fetchNewest(this.#parts);
+        await fetchNewest(this.#components);
       }
       await fetcher.compareOwnLogs(this.#stored.has);
       const isFetched = await fetcher.fetch();
@@ -363,7 +367,7 @@ export class Visit implements BackupRoute {
   }
 
   async #keepUp(): Promise<void> {
-    const { openPool, box, keys, setting } = this.#parts;
+    const { openPool, box, keys, setting } = this.#components;
     if (!this.maySeal || this.stage !== 'fetched') return;
     const wasOff = box.switch?.on === 0;
     await setting.write();
@@ -379,7 +383,7 @@ export class Visit implements BackupRoute {
   }
 
   async #carryOutDrops(): Promise<void> {
-    const { openPool, drops } = this.#parts;
+    const { openPool, drops } = this.#components;
     if (drops.due.length === 0) return;
     // [BKP-22] The streams of settled offers are not listed until they are asked for.
     const deleted: Id[] = [];
@@ -397,12 +401,12 @@ export class Visit implements BackupRoute {
   }
 
   async #uploadOwn(): Promise<void> {
-    for (let count = 0; await this.#uploadSome(this.#parts.needs.isOwn); count++)
+    for (let count = 0; await this.#uploadSome(this.#components.needs.isOwn); count++)
       if (count > 0) this.#onSaving('own');
   }
 
   async #uploadOthers(): Promise<void> {
-    const { openPool, box, needs } = this.#parts;
+    const { openPool, box, needs } = this.#components;
     if (openPool.deps.platform.onlySends) return;
     // A new limit hides younger messages too, which must go again at once.
     const hasLimit =
@@ -431,7 +435,7 @@ export class Visit implements BackupRoute {
 
   /** Makes one request if one is due, and otherwise merges. Resolves with whether one was. */
   #uploadSome(isAmong: (logKey: string) => boolean): Promise<boolean> {
-    const { uploader } = this.#parts;
+    const { uploader } = this.#components;
     return this.#writes.run(async () => {
       if (!this.#mayUpload) return false;
       const uploaded = await this.#rewriter.noting(() => uploader.uploadSome(isAmong));
@@ -442,7 +446,7 @@ export class Visit implements BackupRoute {
   }
 
   async #writeLimit(): Promise<void> {
-    const { openPool, box, service, fetcher } = this.#parts;
+    const { openPool, box, service, fetcher } = this.#components;
     if (!this.#mayUpload || !openPool.isOwner || this.stage !== 'fetched') return;
     const [nowMs, keptMs] = [
       Math.floor(openPool.deps.session.nowMs()),
@@ -459,13 +463,13 @@ export class Visit implements BackupRoute {
     await service.askBackup(openPool.ref, 'limit', { v: 1, keptMs, beforeMs });
     await this.#list();
     // Items that it hides may have had younger messages too.
-    this.#parts.uploader.forgetUploads();
+    this.#components.uploader.forgetUploads();
     if (box.limit?.keptMs === keptMs && box.limit.beforeMs === beforeMs)
       this.tasks.read.runAfter(WAIT_PAUSE_MS);
   }
 
   async #uploadFiles(): Promise<void> {
-    const { openPool } = this.#parts;
+    const { openPool } = this.#components;
     await openPool.allEntries();
     if (this.files.lacksRows || this.files.turns.isWaiting) await this.files.look();
     try {
@@ -494,8 +498,8 @@ export class Visit implements BackupRoute {
 
   async #download(): Promise<void> {
     const { fetcher } = this.files;
-    if (this.#parts.openPool.deps.platform.onlySends) return;
-    if (this.files.isPartial) await this.#parts.openPool.deps.swarm.offersProcessed();
+    if (this.#components.openPool.deps.platform.onlySends) return;
+    if (this.files.isPartial) await this.#components.openPool.deps.swarm.offersProcessed();
     if (this.files.lacksRows) await this.files.look();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;
@@ -506,6 +510,6 @@ export class Visit implements BackupRoute {
 
   #onSaving(name: Work): void {
     this.saving.add(name);
-    this.#parts.openPool.changed();
+    this.#components.openPool.changed();
   }
 }

@@ -6,8 +6,8 @@ import { logOf } from '../../base/log.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { PartHandlers, PoolPart } from '../../pool/pool-part.ts';
-import type { PartSummary } from '../../pool/sleep/summary.ts';
+import type { PluginPeerHandlers, PoolPlugin } from '../../pool/pool-plugin.ts';
+import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -17,17 +17,17 @@ import type { Visitor } from '../scheduler.ts';
 import type { MailboxService, Watched } from '../service.ts';
 import type { Source } from '../stream-index.ts';
 import type { Task } from '../task.ts';
-import { createParts, type Parts } from './parts.ts';
+import { type Components, createComponents } from './components.ts';
 import { Reader } from './reader.ts';
 import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
 import { Writer } from './writer.ts';
 
-export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
+export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
   readonly readers = [
     { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
   readonly ref: Ref;
-  readonly parts: Parts;
+  readonly components: Components;
   readonly urgent: readonly Task[];
   readonly #reader: Reader;
   readonly #writer: Writer;
@@ -49,7 +49,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
     this.#memo = memo;
     this.#role = memo?.role ?? 'none';
     this.ref = openPool.ref;
-    this.parts = createParts(
+    this.components = createComponents(
       service,
       openPool,
       {
@@ -62,7 +62,7 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
       },
       backup,
     );
-    this.#reader = new Reader(this.parts, {
+    this.#reader = new Reader(this.components, {
       onListed: (isFirst) => {
         const { own } = this.#writer.tasks;
         // While the task waits, the devices that are online still have time to confirm a new record.
@@ -74,11 +74,11 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
         if (hasNews && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
-        const mayHaveLost = this.parts.box.own('status', openPool.self.device) === undefined;
-        for (const part of openPool.parts.values()) part.onCaughtUp?.(mayHaveLost);
+        const mayHaveLost = this.components.box.own('status', openPool.self.device) === undefined;
+        for (const plugin of openPool.plugins.values()) plugin.onCaughtUp?.(mayHaveLost);
       },
     });
-    this.#writer = new Writer(this.parts, this.#reader);
+    this.#writer = new Writer(this.components, this.#reader);
     const { own, files, upkeep } = this.#writer.tasks;
     this.urgent = [own, files, upkeep];
   }
@@ -89,21 +89,21 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   get isMember(): boolean {
-    return this.parts.openPool.isMember;
+    return this.components.openPool.isMember;
   }
 
   get cursor(): Bytes | undefined {
-    return this.parts.box.cursor;
+    return this.components.box.cursor;
   }
 
   get needsLook(): boolean {
     const isExpected =
-      this.parts.switch.wasChosen || [...this.parts.users].some((it) => it.needsLook);
+      this.components.switch.wasChosen || [...this.components.users].some((it) => it.needsLook);
     return this.#reader.isStale || (isExpected && this.cursor === undefined);
   }
 
   onOpened(): void {
-    const { openPool, left, drops, removals } = this.parts;
+    const { openPool, left, drops, removals } = this.components;
     const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
     logOf(openPool.deps.platform, 'mailbox').spawn(
       loaded,
@@ -112,21 +112,21 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onActive(): void {
-    const { openPool, service } = this.parts;
+    const { openPool, service } = this.components;
     this.#sleeping.remove(openPool.id);
     service.scheduler.join(openPool.scope, this);
     service.add(this);
   }
 
   hasWork(): boolean {
-    const { openPool, service } = this.parts;
+    const { openPool, service } = this.components;
     if (openPool.isPassive || !openPool.isMember || !service.mayExist) return false;
     const isUnread = this.cursor !== undefined && this.#reader.stage !== 'fetched';
     return this.needsLook || isUnread || this.#tasks.some((task) => task.isPending);
   }
 
-  summary(): PartSummary {
-    const cursor = this.parts.openPool.isPassive
+  summary(): PluginSummary {
+    const cursor = this.components.openPool.isPassive
       ? this.#memo?.cursor
       : this.cursor && toHex(this.cursor);
     return { memos: { mailbox: { cursor, role: this.#role } } };
@@ -137,17 +137,17 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   stop(): void {
-    this.parts.service.remove(this);
+    this.components.service.remove(this);
   }
 
   look(): Promise<void> {
-    return this.parts.box.look();
+    return this.components.box.look();
   }
 
   /** [BOX-18] */
   async catchUp(): Promise<void> {
-    this.parts.openPool.activate();
-    await this.parts.service.readInfo();
+    this.components.openPool.activate();
+    await this.components.service.readInfo();
     if (!this.#reader.isUsable) return;
     this.#isCatchingUp = true;
     try {
@@ -159,11 +159,13 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   isBehind(): boolean {
-    return this.isMember && (this.#isUnread || [...this.parts.users].some((it) => it.isAwaiting));
+    return (
+      this.isMember && (this.#isUnread || [...this.components.users].some((it) => it.isAwaiting))
+    );
   }
 
   get #isUnread(): boolean {
-    const { openPool, service } = this.parts;
+    const { openPool, service } = this.components;
     const isRead = this.#reader.stage === 'fetched' || service.isDown;
     return this.#isInUse && !(openPool.deps.session.online && isRead);
   }
@@ -173,22 +175,22 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   get #isInUse(): boolean {
-    return this.parts.switch.isOn && this.parts.service.mayExist;
+    return this.components.switch.isOn && this.components.service.mayExist;
   }
 
   /** Whether records of a device (hex) that are not here may still wait there. Undefined if the box cannot tell. */
   hasMoreOf(device: string): boolean | undefined {
-    const { keys, statuses, recordFetcher, service } = this.parts;
+    const { keys, statuses, recordFetcher, service } = this.components;
     const isListed = recordFetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
     if (isListed || keys.lacking().length > 0 || statuses.nameMoreOf(device)) return true;
     // A box without statuses may have been emptied.
     const isRead = this.#reader.stage === 'fetched' && !service.isDown && statuses.all.size > 0;
-    return isRead && this.parts.switch.isOn ? false : undefined;
+    return isRead && this.components.switch.isOn ? false : undefined;
   }
 
   /** This device is about to remove another member (hex). */
   onRemoving(user: string): void {
-    const { keys, recordFetcher, removals } = this.parts;
+    const { keys, recordFetcher, removals } = this.components;
     const isRead = this.#reader.stage === 'fetched' && !recordFetcher.hasGap;
     if (!isRead || keys.lacking().length > 0) removals.saveListing(user);
   }
@@ -199,16 +201,17 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onServiceChanged(): void {
-    this.parts.openPool.changed();
-    if (this.parts.service.isDown) return;
+    this.components.openPool.changed();
+    if (this.components.service.isDown) return;
     if (this.#reader.stage === 'unread') void this.#reader.tasks.records.run();
     this.#writer.runAllAfter(0);
   }
 
   onFileChanged(fileId: string): void {
-    const { openPool, needs } = this.parts;
+    const { openPool, needs } = this.components;
     const [entry] = openPool.files.entriesOf(fileId);
-    if (entry === undefined || this.#reader.stage === 'unread' || !this.parts.switch.isOn) return;
+    if (entry === undefined || this.#reader.stage === 'unread' || !this.components.switch.isOn)
+      return;
     this.#reader.tasks.files.runAfter(FILES_DELAY_MS);
     this.#writer.tasks.files.runAfter(FILES_DELAY_MS);
     this.#writer.tasks.upkeep.runAfter(
@@ -217,19 +220,19 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   isUploading(entryId: string): boolean {
-    return this.parts.fileUploader.uploading.has(entryId);
+    return this.components.fileUploader.uploading.has(entryId);
   }
 
   onBackupChanged(hasUploaded: boolean): void {
-    if (this.#reader.stage === 'unread' || !this.parts.switch.isOn) return;
+    if (this.#reader.stage === 'unread' || !this.components.switch.isOn) return;
     const { files, upkeep } = this.#writer.tasks;
     // A hidden page may be stopped before its next timer. The task waits only while somebody lacks a file.
     if (!hasUploaded || files.isPending) void files.run();
-    if (this.parts.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
+    if (this.components.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
   }
 
   onMembersChanged(): void {
-    const { openPool, service, keys, recordUploader } = this.parts;
+    const { openPool, service, keys, recordUploader } = this.components;
     const role = openPool.isOwner ? 'owner' : openPool.isMember ? 'member' : 'none';
     keys.outdate();
     recordUploader.reconsider();
@@ -238,8 +241,8 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
     if (this.#reader.stage !== 'unread') this.#reader.tasks.records.runAfter(GATHER_MS);
   }
 
-  onPeer({ device }: Peer): PartHandlers {
-    const { needs } = this.parts;
+  onPeer({ device }: Peer): PluginPeerHandlers {
+    const { needs } = this.components;
     needs.onConnected(device, true);
     return {
       onClosed: () => {
@@ -250,11 +253,11 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   onSent(): void {
-    if (!this.parts.switch.isOn) return;
-    this.#writer.tasks.own.runAfter(this.parts.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
+    if (!this.components.switch.isOn) return;
+    this.#writer.tasks.own.runAfter(this.components.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
     this.#writer.onSent();
     // Browsers delay the timers of a hidden page by a second or more.
-    if (this.parts.openPool.isHidden) this.parts.service.scheduler.hurry([this]);
+    if (this.components.openPool.isHidden) this.components.service.scheduler.hurry([this]);
   }
 
   onAwayChanged(): void {
@@ -262,13 +265,13 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   #onRecord(record: HeldRecord, isNew: boolean): void {
-    const { openPool, keys, drops, needs } = this.parts;
+    const { openPool, keys, drops, needs } = this.components;
     const { own, upkeep } = this.#writer.tasks;
     if (record.header.kind === 'setting') keys.outdate();
     if (isNew && ['retract', 'setting'].includes(record.header.kind)) this.#writer.onDeletion();
     if (isNew && record.header.kind === 'ruling' && this.#reader.stage !== 'unread')
       this.#reader.tasks.records.runAfter(GATHER_MS);
-    if (!isNew || !this.parts.switch.isOn) return;
+    if (!isNew || !this.components.switch.isOn) return;
     if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     const isOwn = deviceOf(record.logKey) === openPool.deviceId;
     if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
@@ -277,8 +280,8 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
   }
 
   #onSwitched(): void {
-    const { openPool, service, left, recordUploader } = this.parts;
-    if (!this.parts.switch.isOn) {
+    const { openPool, service, left, recordUploader } = this.components;
+    if (!this.components.switch.isOn) {
       left.forgetEarlier();
       recordUploader.forgetUploads();
     }
@@ -289,15 +292,15 @@ export class MailboxInPool implements PoolPart, Visitor, Watched, MailRoute {
 
   /** The box can be read, and has not been since this room was opened. */
   get #isFirstRead(): boolean {
-    const { openPool } = this.parts;
+    const { openPool } = this.components;
     return (
       openPool.deps.session.online && openPool.isMember && !openPool.isPassive && this.#isUnread
     );
   }
 
   view(): Partial<PoolView> {
-    const { openPool, service, left, index, statuses } = this.parts;
-    const { isOn } = this.parts.switch;
+    const { openPool, service, left, index, statuses } = this.components;
+    const { isOn } = this.components.switch;
     const { waitsForKey, isFaulty } = this.#reader;
     const isFetching = this.#reader.isFetching || this.#isFirstRead;
     if (!isOn && !waitsForKey && !isFetching) return {};

@@ -6,7 +6,7 @@ import { WAIT_PAUSE_MS } from '../limits.ts';
 import type { DeviceStatus } from '../statuses.ts';
 import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
-import type { Parts } from './parts.ts';
+import type { Components } from './components.ts';
 import { WantedOffers } from './wanted-offers.ts';
 
 export interface ReaderEvents {
@@ -31,35 +31,35 @@ export class Reader {
   waitsForKey = false;
   /** Files have a task of their own, so that no message waits behind one. */
   readonly tasks: Readonly<Record<'records' | 'files' | 'look' | 'wanted', Task>>;
-  readonly #parts: Parts;
+  readonly #components: Components;
   readonly #events: ReaderEvents;
   readonly #stored: StoredBox;
   readonly #wanted: WantedOffers;
   #hadFaults = false;
 
-  constructor(parts: Parts, events: ReaderEvents) {
-    const { scope } = parts.openPool;
-    this.#parts = parts;
+  constructor(components: Components, events: ReaderEvents) {
+    const { scope } = components.openPool;
+    this.#components = components;
     this.#events = events;
-    this.#stored = new StoredBox(parts.openPool, parts.box, 'mail');
-    this.#wanted = new WantedOffers(parts.openPool, parts.offers);
+    this.#stored = new StoredBox(components.openPool, components.box, 'mail');
+    this.#wanted = new WantedOffers(components.openPool, components.offers);
     this.tasks = {
       wanted: new Task(scope, () => this.#readWanted()),
       records: new Task(scope, () => this.#read()),
       files: new Task(scope, () => this.#download()),
-      look: new Task(scope, () => parts.box.look()),
+      look: new Task(scope, () => components.box.look()),
     };
   }
 
   get isUsable(): boolean {
-    return this.#parts.service.isUsable && this.#parts.openPool.isMember;
+    return this.#components.service.isUsable && this.#components.openPool.isMember;
   }
 
   async #read(): Promise<void> {
-    const { box, keys, index, statuses, left, recordFetcher } = this.#parts;
+    const { box, keys, index, statuses, left, recordFetcher } = this.#components;
     if (!this.isUsable || this.isStale || box.cursor === undefined) return;
-    const isSwitchRead = await this.#parts.switch.read();
-    for (const user of this.#parts.users) await user.fetch();
+    const isSwitchRead = await this.#components.switch.read();
+    for (const user of this.#components.users) await user.fetch();
     const store = this.#stored.noteListing();
     const reading = box.readAhead(this.#stored);
     // Its failure is thrown below.
@@ -76,7 +76,7 @@ export class Reader {
     if (
       ahead.size > 0 &&
       recordFetcher.contradicting.size === 0 &&
-      !this.#parts.openPool.deps.platform.onlySends
+      !this.#components.openPool.deps.platform.onlySends
     )
       await store(async () => ({
         itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
@@ -91,29 +91,29 @@ export class Reader {
     const isFetched = await this.#fetchRecords(isBehind);
     if (this.isStale) return;
     this.stage = 'fetched';
-    if (isFirst) this.#parts.openPool.changed();
+    if (isFirst) this.#components.openPool.changed();
     const wasEmptied = box.switch === undefined;
     this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
     void this.tasks.files.run();
-    await this.#parts.removals.review();
+    await this.#components.removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
   }
 
   /** What has not opened may have been damaged on its way, and is read again at the next opening. */
   #hasOpened({ kind, name }: Stream): boolean {
-    const { keys, statuses } = this.#parts;
+    const { keys, statuses } = this.#components;
     return kind === 'key' ? keys.of(name) !== undefined : statuses.hasOpened(toHex(name));
   }
 
   /** Resolves with whether any was new. */
   async #readStatuses(): Promise<boolean> {
-    const all = await this.#parts.statuses.read(this.#stored.has);
+    const all = await this.#components.statuses.read(this.#stored.has);
     for (const status of all) this.#onStatus(status);
     return all.length > 0;
   }
 
   #onStatus(status: DeviceStatus): void {
-    const { openPool, statuses, recordUploader, fileUploader } = this.#parts;
+    const { openPool, statuses, recordUploader, fileUploader } = this.#components;
     recordUploader.reconsider();
     fileUploader.onStatus(status);
     if (status.wants.size > 0 && openPool.history.hasUnreadFiles) void this.tasks.wanted.run();
@@ -124,7 +124,7 @@ export class Reader {
 
   /** [BOX-25] While the backup is on, only a device that cannot read it wants a settled file. */
   async #readWanted(): Promise<void> {
-    const { statuses, fileUploader, backup } = this.#parts;
+    const { statuses, fileUploader, backup } = this.#components;
     const asking = [...statuses.all.values()].filter((it) => it.lacksBackup || backup().isOff);
     if (!(await this.#wanted.read(asking.flatMap(({ wants }) => [...wants])))) return;
     for (const status of asking) fileUploader.onStatus(status);
@@ -132,7 +132,7 @@ export class Reader {
   }
 
   async #fetchRecords(isBehind: boolean): Promise<boolean> {
-    const { openPool, keys, statuses, recordFetcher } = this.#parts;
+    const { openPool, keys, statuses, recordFetcher } = this.#components;
     this.isFetching = isBehind;
     if (isBehind) openPool.changed();
     try {
@@ -148,10 +148,10 @@ export class Reader {
   }
 
   async #download(): Promise<void> {
-    const { openPool, fileFetcher } = this.#parts;
+    const { openPool, fileFetcher } = this.#components;
     if (openPool.deps.platform.onlySends) return;
     await openPool.allEntries();
-    if (fileFetcher.hasNewPointer()) this.#parts.backup().onPointer();
+    if (fileFetcher.hasNewPointer()) this.#components.backup().onPointer();
     if (!this.isUsable || !(await fileFetcher.fetch())) return;
     this.#checkForFaults();
     openPool.changed();
@@ -160,7 +160,7 @@ export class Reader {
 
   /** An item may have ended between the look and the read. So it is a fault only if it is still listed after another look. */
   #checkForFaults(): void {
-    const { recordFetcher, fileFetcher } = this.#parts;
+    const { recordFetcher, fileFetcher } = this.#components;
     const hasFaults = recordFetcher.failedLogs().length > 0 || fileFetcher.failedTags().length > 0;
     if (hasFaults && !this.#hadFaults) this.tasks.look.runAfter(WAIT_PAUSE_MS);
     this.isFaulty = hasFaults && this.#hadFaults;

@@ -10,7 +10,7 @@ import {
 } from '../limits.ts';
 import { tagOf } from '../statuses.ts';
 import { NotNow, Task } from '../task.ts';
-import type { Parts } from './parts.ts';
+import type { Components } from './components.ts';
 import type { Reader } from './reader.ts';
 
 export class Writer {
@@ -18,7 +18,7 @@ export class Writer {
   trouble: MailboxTrouble | undefined;
   /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
   readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
-  readonly #parts: Parts;
+  readonly #components: Components;
   readonly #reader: Reader;
   /** A drop waits for the records that are on their way, because the retracted body may be among them. */
   readonly #turns = new Turns();
@@ -30,9 +30,9 @@ export class Writer {
   /** The drops and grants that an earlier run has left are done. */
   #hasKeptUp = false;
 
-  constructor(parts: Parts, reader: Reader) {
-    const { scope } = parts.openPool;
-    this.#parts = parts;
+  constructor(components: Components, reader: Reader) {
+    const { scope } = components.openPool;
+    this.#components = components;
     this.#reader = reader;
     this.tasks = {
       own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
@@ -44,7 +44,7 @@ export class Writer {
 
   get isReady(): boolean {
     const reader = this.#reader;
-    return reader.isUsable && reader.stage !== 'unread' && this.#parts.service.hasReadChains;
+    return reader.isUsable && reader.stage !== 'unread' && this.#components.service.hasReadChains;
   }
 
   onSent(): void {
@@ -55,7 +55,7 @@ export class Writer {
   /** Undefined while only an earlier run may have left something. */
   get hasUnsent(): boolean | undefined {
     const { sent, own, files } = this.#counts;
-    const { left, fileUploader } = this.#parts;
+    const { left, fileUploader } = this.#components;
     const isUploading = Object.values(left.files).some(({ state }) => state === 'uploading');
     if (isUploading || fileUploader.hasUndecided) return true;
     if (Math.min(own, files) < sent) return sent > 0 || undefined;
@@ -63,26 +63,26 @@ export class Writer {
   }
 
   runAllAfter(delayMs: number): void {
-    if (!this.#parts.switch.wasChosen && this.#parts.box.streams.size === 0) return;
+    if (!this.#components.switch.wasChosen && this.#components.box.streams.size === 0) return;
     for (const task of [this.tasks.own, this.tasks.upkeep, this.tasks.files])
       task.runAfter(delayMs);
   }
 
   /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
   onDeletion(): void {
-    this.#deletionMs = this.#parts.openPool.deps.platform.clock.nowMs();
+    this.#deletionMs = this.#components.openPool.deps.platform.clock.nowMs();
   }
 
   #nameLoss(): void {
-    const sinceMs = this.#parts.openPool.deps.platform.clock.nowMs() - this.#deletionMs;
+    const sinceMs = this.#components.openPool.deps.platform.clock.nowMs() - this.#deletionMs;
     if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
     this.#mayHaveLost = false;
   }
 
   /** Repeats a step until it says that nothing more is due. */
   async #repeat(step: () => Promise<boolean>): Promise<void> {
-    await this.#parts.service.scheduler.beforeWriting(
-      this.#parts.openPool,
+    await this.#components.service.scheduler.beforeWriting(
+      this.#components.openPool,
       () => this.#counts.sent > 0,
     );
     try {
@@ -97,21 +97,21 @@ export class Writer {
 
   /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
   async #onRefusedAsOff(): Promise<void> {
-    await this.#parts.box.look();
+    await this.#components.box.look();
     await this.#reader.tasks.records.run();
-    if (this.#parts.switch.isOn) this.#show('faulty');
+    if (this.#components.switch.isOn) this.#show('faulty');
   }
 
   async #writeOwn(): Promise<boolean> {
     const { sent } = this.#counts;
-    await this.#parts.switch.write();
-    const hasUploaded = await this.#uploadRecords((logKey) => this.#parts.needs.isOwn(logKey));
+    await this.#components.switch.write();
+    const hasUploaded = await this.#uploadRecords((logKey) => this.#components.needs.isOwn(logKey));
     if (!hasUploaded) this.#counts.own = sent;
     return hasUploaded;
   }
 
   async #keepUp(): Promise<boolean> {
-    const { box, keys, needs, drops, left, index, recordUploader } = this.#parts;
+    const { box, keys, needs, drops, left, index, recordUploader } = this.#components;
     if (this.#reader.stage !== 'fetched') return false;
     this.#nameLoss();
     if (await this.#turns.run(() => drops.carryOut())) {
@@ -123,7 +123,7 @@ export class Writer {
     if (box.switch?.on === 0) return false;
     await keys.grantAll();
     this.#hasKeptUp = true;
-    if (this.#parts.openPool.deps.platform.onlySends) return false;
+    if (this.#components.openPool.deps.platform.onlySends) return false;
     await this.#writeStatus();
     const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
     if (!hasUploaded) needs.onRefilled();
@@ -131,10 +131,10 @@ export class Writer {
   }
 
   async #writeStatus(): Promise<void> {
-    const { openPool, statuses, recordFetcher, fileFetcher } = this.#parts;
+    const { openPool, statuses, recordFetcher, fileFetcher } = this.#components;
     await openPool.allEntries();
     const news = {
-      ...fileFetcher.tags(this.#parts.backup()),
+      ...fileFetcher.tags(this.#components.backup()),
       failed: [
         ...recordFetcher.failedLogs().map((logKey) => tagOf(logKey)),
         ...fileFetcher.failedTags(),
@@ -142,13 +142,13 @@ export class Writer {
       contradicting: [...recordFetcher.contradicting.values()],
       hasGap: recordFetcher.hasGap,
     };
-    await statuses.write(news, this.#parts.switch);
+    await statuses.write(news, this.#components.switch);
   }
 
   /** Makes one request, if one is due. Resolves with whether it was. */
   async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
-    const { left, index, recordUploader } = this.#parts;
-    if (!this.#parts.switch.isOn) return false;
+    const { left, index, recordUploader } = this.#components;
+    if (!this.#components.switch.isOn) return false;
     const uploaded = await this.#turns.run(() => recordUploader.uploadSome(isAmong));
     if (uploaded === undefined) return false;
     if (uploaded.some((record) => left.shouldBeThere(record))) {
@@ -161,9 +161,9 @@ export class Writer {
   }
 
   async #uploadFiles(): Promise<void> {
-    const { openPool, left, fileUploader } = this.#parts;
+    const { openPool, left, fileUploader } = this.#components;
     await openPool.allEntries();
-    while (this.isReady && this.#parts.switch.isOn) {
+    while (this.isReady && this.#components.switch.isOn) {
       const { sent } = this.#counts;
       const result = await fileUploader.uploadSome();
       if (result === 'uploaded') continue;
@@ -172,12 +172,12 @@ export class Writer {
       return;
     }
     fileUploader.uploading = new Set();
-    if (!this.#parts.switch.isOn) left.updateFiles({});
+    if (!this.#components.switch.isOn) left.updateFiles({});
   }
 
   #show(trouble: MailboxTrouble | undefined): void {
     this.trouble = trouble;
     if (trouble !== undefined) this.tasks.endTrouble.postpone(TROUBLE_SHOWN_MS);
-    this.#parts.openPool.changed();
+    this.#components.openPool.changed();
   }
 }

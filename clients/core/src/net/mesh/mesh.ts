@@ -15,7 +15,7 @@ import type { DeviceConnection } from './device-connection.ts';
 import type { MeshDeps } from './mesh-deps.ts';
 import { MinuteLimit } from './minute-limit.ts';
 import type { OnlineDevice } from './online-devices.ts';
-import { type MeshParts, PoolMesh } from './pool-mesh.ts';
+import { type MeshComponents, PoolMesh } from './pool-mesh.ts';
 import { RecentIds } from './recent-ids.ts';
 import { Scores } from './scores.ts';
 import { SignalQueues } from './signal-queues.ts';
@@ -25,7 +25,7 @@ type SignalFrame = Extract<ServerFrame, { type: 'signal' }>;
 
 export class Mesh {
   readonly #deps: MeshDeps;
-  readonly #parts: MeshParts;
+  readonly #components: MeshComponents;
   /** By pool id in hex. */
   readonly #pools = new Map<string, PoolMesh>();
   #isStopped = false;
@@ -34,7 +34,7 @@ export class Mesh {
     const { clock, deviceKind } = deps.platform;
     const max = deviceKind === 'anchor' ? ALWAYS_ON_CONNECTIONS_MAX : CONNECTIONS_MAX;
     this.#deps = deps;
-    this.#parts = {
+    this.#components = {
       mesh: deps,
       scores: new Scores(
         clock,
@@ -57,7 +57,7 @@ export class Mesh {
   stop(): void {
     this.#isStopped = true;
     this.restart();
-    this.#parts.scores.stop();
+    this.#components.scores.stop();
   }
 
   isOnline(pool: string, device: string): boolean {
@@ -135,12 +135,12 @@ export class Mesh {
   }
 
   relayedPairs(): Relaying['pairs'] {
-    return this.#parts.relay.pairs();
+    return this.#components.relay.pairs();
   }
 
   /** This device has begun or ceased to relay for others. */
   onQuotaChanged(): void {
-    if (!this.#deps.relayQuota.mayRelay) this.#parts.relay.endCircuits();
+    if (!this.#deps.relayQuota.mayRelay) this.#components.relay.endCircuits();
     for (const pool of this.#pools.values()) pool.tellNeighboursSoon();
   }
 
@@ -176,7 +176,7 @@ export class Mesh {
   #meshOf(pool: Ref): PoolMesh | undefined {
     const id = toHex(pool[1]);
     const self = this.#pools.has(id) || this.#isStopped ? undefined : this.#deps.self();
-    if (self !== undefined) this.#pools.set(id, new PoolMesh(this.#parts, pool, self));
+    if (self !== undefined) this.#pools.set(id, new PoolMesh(this.#components, pool, self));
     return this.#pools.get(id);
   }
 

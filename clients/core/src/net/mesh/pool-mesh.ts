@@ -36,7 +36,7 @@ import { type Route, SignalRoutes } from './signal-routes.ts';
 import { type DevicePath, Target } from './target.ts';
 
 /** What the pools share. */
-export interface MeshParts {
+export interface MeshComponents {
   readonly mesh: MeshDeps;
   readonly scores: Scores;
   readonly relay: Relay;
@@ -58,7 +58,7 @@ export class PoolMesh {
   readonly online: OnlineDevices;
   /** By device id in hex. */
   readonly targets = new Map<string, Target>();
-  readonly #parts: MeshParts;
+  readonly #components: MeshComponents;
   readonly #pool: Ref;
   readonly #self: MeshSelf;
   readonly #neighbourMap = new NeighbourMap();
@@ -77,10 +77,10 @@ export class PoolMesh {
   #cancelUpdate: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
-    const { mesh, scores } = parts;
+  constructor(components: MeshComponents, pool: Ref, self: MeshSelf) {
+    const { mesh, scores } = components;
     const [id, neighbourMap, targets] = [toHex(self.device), this.#neighbourMap, this.targets];
-    this.#parts = parts;
+    this.#components = components;
     this.#pool = pool;
     this.#self = self;
     this.online = new OnlineDevices(id);
@@ -108,7 +108,7 @@ export class PoolMesh {
       onChanged: () => this.update(),
     });
     this.#circuits = new PoolCircuits({
-      ...{ ...parts, self: id },
+      ...{ ...components, self: id },
       directTo: (other) => targets.get(other)?.direct.active,
       onOffer: (relay, offer) => {
         const from = toHex(offer.from);
@@ -149,7 +149,7 @@ export class PoolMesh {
   /** Opens and closes connections. `devices` (hex) came online, went offline or are in a chain that has grown. */
   update(devices: Iterable<string> = []): void {
     if (this.#isStopped) return;
-    const { mesh } = this.#parts;
+    const { mesh } = this.#components;
     const [pool, choice] = [this.#pool, this.#choice];
     const isKnown = (id: string) => mesh.device(pool, id) !== undefined;
     const changed = new Set(devices);
@@ -198,7 +198,7 @@ export class PoolMesh {
   }
 
   #choose(): readonly string[] {
-    const [{ mesh }, { neighbours, spares }] = [this.#parts, this.#choice];
+    const [{ mesh }, { neighbours, spares }] = [this.#components, this.#choice];
     const all = [...new Set([...neighbours, ...spares])];
     return all.filter((id) => mesh.keepsIdle(this.#pool, id) || mesh.need(this.#pool, id));
   }
@@ -208,7 +208,7 @@ export class PoolMesh {
     const isSame =
       chosen.length === this.#chosen.size && chosen.every((id) => this.#chosen.has(id));
     const hasGotSpace = (id: string) =>
-      !this.targets.has(id) && this.#target(id, () => !!this.#parts.mesh.need(this.#pool, id));
+      !this.targets.has(id) && this.#target(id, () => !!this.#components.mesh.need(this.#pool, id));
     if (!isSame || chosen.some(hasGotSpace)) this.update();
   }
 
@@ -220,14 +220,14 @@ export class PoolMesh {
 
   idleTargets(): readonly Target[] {
     return [...this.targets.values()].filter(
-      ({ id, isIdle }) => isIdle && this.#parts.mesh.need(this.#pool, id) !== 'inUse',
+      ({ id, isIdle }) => isIdle && this.#components.mesh.need(this.#pool, id) !== 'inUse',
     );
   }
 
   giveWay(target: Target): void {
     const { id, peer } = target;
     if (!peer || this.#neighbourMap.isWantedBy(peer))
-      this.#gaveWayMs.set(id, this.#parts.mesh.platform.clock.nowMs());
+      this.#gaveWayMs.set(id, this.#components.mesh.platform.clock.nowMs());
     this.#remove(target);
     this.#updateLater();
   }
@@ -249,9 +249,9 @@ export class PoolMesh {
 
   /** `back` is the way on which the signal came; `before` runs first, in the order of this sender's signals. */
   onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
-    this.#parts.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
+    this.#components.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
       await before?.();
-      const { mesh } = this.#parts;
+      const { mesh } = this.#components;
       const handle = async () => {
         const target = this.#target(from);
         await target?.direct.onSignal(body, back);
@@ -265,7 +265,7 @@ export class PoolMesh {
   /** Every neighbour gets the list, so the delay grows with the number of connections, and more changes are sent together. */
   tellNeighboursSoon(): void {
     if (this.#isStopped || this.#cancelTelling || this.#peers().length === 0) return;
-    this.#cancelTelling = this.#parts.mesh.platform.clock.after(
+    this.#cancelTelling = this.#components.mesh.platform.clock.after(
       NEIGHBOURS_DELAY_MS * this.targets.size,
       () => {
         this.#cancelTelling = undefined;
@@ -288,7 +288,7 @@ export class PoolMesh {
       .map(({ device }) => device)
       .slice(0, LINKS_MAX);
     const devices = ids.flatMap((id) => fromHex(id) ?? []);
-    const relays = this.#parts.mesh.relayQuota.mayRelay ? 1 : 0;
+    const relays = this.#components.mesh.relayQuota.mayRelay ? 1 : 0;
     const list = ids.join();
     for (const peer of peers) {
       const wants = this.#chosen.has(peer.device) ? 1 : 0;
@@ -305,7 +305,7 @@ export class PoolMesh {
   /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
   #isKept(target: Target): boolean {
     const { id, peer, direct, circuit } = target;
-    const nowMs = this.#parts.mesh.platform.clock.nowMs();
+    const nowMs = this.#components.mesh.platform.clock.nowMs();
     if (peer === undefined) {
       const isThere = this.online.has(id) || direct.isIntroducedByPeer;
       return circuit.isOpening || (direct.pending !== undefined && isThere);
@@ -319,32 +319,32 @@ export class PoolMesh {
     if (this.#isStopped) return;
     const lacksSpace = [...this.#wanted].some((id) => !this.targets.has(id));
     const delayMs = lacksSpace ? IDLE_CONNECTION_MS : UNWANTED_CONNECTION_MS / 2;
-    this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(delayMs, () => {
+    this.#cancelUpdate ??= this.#components.mesh.platform.clock.after(delayMs, () => {
       this.#cancelUpdate = undefined;
       this.update();
     });
   }
 
   #carriersTo(device: string): readonly Peer[] {
-    const kindOf = (id: string) => this.#parts.mesh.device(this.#pool, id)?.kind ?? 'browser';
+    const kindOf = (id: string) => this.#components.mesh.device(this.#pool, id)?.kind ?? 'browser';
     return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
   /** A device that asks for a connection does not say why. Without a pause, those that ask would replace each other without end. */
   #mayNeed(id: string): boolean {
-    const nowMs = this.#parts.mesh.platform.clock.nowMs();
+    const nowMs = this.#components.mesh.platform.clock.nowMs();
     return nowMs >= (this.#gaveWayMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
   }
 
   #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {
     const held = this.targets.get(id);
     if (held !== undefined || this.#isStopped) return held;
-    const { mesh, scores, hasSpace, makeSpace } = this.#parts;
+    const { mesh, scores, hasSpace, makeSpace } = this.#components;
     const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
     if (!remote || mesh.isAsleep(this.#pool) || this.#choice.isAvoided(id)) return undefined;
     if (!hasSpace() && !(isNeeded() && makeSpace())) return undefined;
     const target: Target = new Target({
-      ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
+      ...{ ...this.#components, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
       ...{ routes: this.#routes, circuits: this.#circuits },
       relays: () => this.#carriersTo(id).filter((peer) => this.#neighbourMap.mayRelay(peer)),
       onPeer: (peer, head) => this.#onPeer(target, peer, head),
@@ -372,7 +372,7 @@ export class PoolMesh {
 
   #onChanged(target: Target): void {
     this.#removeIfIdle(target);
-    this.#parts.mesh.onChanged(this.#pool, [target.id]);
+    this.#components.mesh.onChanged(this.#pool, [target.id]);
   }
 
   #offerCircuits(): void {
@@ -380,7 +380,7 @@ export class PoolMesh {
   }
 
   #onPeer(target: Target, peer: Peer, head: Head): PeerHandlers {
-    const { mesh, relay } = this.#parts;
+    const { mesh, relay } = this.#components;
     const handlers = mesh.onPeer(peer, head);
     const markNeeded = () => {
       target.neededMs = mesh.platform.clock.nowMs();
@@ -426,7 +426,8 @@ export class PoolMesh {
     if (frame.type === 'signal' || frame.type === 'circuitOffer') {
       const to = frame.type === 'signal' ? frame.ahead.at(-1) : frame.to;
       const isBrought = to !== undefined && equalBytes(to, this.#self.device);
-      if (!this.#parts[isBrought ? 'broughtLimit' : 'passedLimit'].allows(peer.device)) return true;
+      if (!this.#components[isBrought ? 'broughtLimit' : 'passedLimit'].allows(peer.device))
+        return true;
     }
     if (frame.type === 'links') {
       this.#neighbourMap.set(peer, frame);
@@ -436,7 +437,7 @@ export class PoolMesh {
       this.#offerCircuits();
     } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);
     else if (frame.type === 'locate') {
-      if (this.#parts.mesh.device(this.#pool, toHex(frame.from)))
+      if (this.#components.mesh.device(this.#pool, toHex(frame.from)))
         this.#sources.onLocate(peer, frame);
     } else if (!('circuit' in frame)) return false;
     else if (peer.through === undefined) this.#circuits.onFrame(peer, frame);

@@ -1,12 +1,12 @@
 // [LIVE-4] A phone stops a hidden page within seconds, but its connections seem open for much longer. So the page says so first.
 
 import { encodeCbor } from '@rockpool/protocol';
-import type { PoolPart } from '../pool-part.ts';
+import type { PoolPlugin } from '../pool-plugin.ts';
 import type { Topic, TopicDeps } from './topic.ts';
 
 interface PoolForAway {
   readonly isHidden: boolean;
-  readonly parts: { values(): Iterable<PoolPart> };
+  readonly plugins: { values(): Iterable<PoolPlugin> };
 }
 
 export class AwayDevices implements Topic {
@@ -37,7 +37,7 @@ export class AwayDevices implements Topic {
 
   onAnnounced(): void {
     this.#devices = this.#deps.announced();
-    for (const part of this.#openPool.parts.values()) part.onAwayChanged?.();
+    for (const plugin of this.#openPool.plugins.values()) plugin.onAwayChanged?.();
   }
 
   /** The topic has announcements only. */

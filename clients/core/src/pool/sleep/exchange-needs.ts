@@ -14,7 +14,7 @@ export function hasAllRecords({ logs, entries }: PoolInstance, device: string): 
 }
 
 /** Whether something is open that no lengths of logs show: a gap, a missing body, a ruling or a file. */
-export function isLacking({ logs, files, parts, deps }: PoolInstance): boolean {
+export function isLacking({ logs, files, plugins, deps }: PoolInstance): boolean {
   const isWanted = ({ id }: { readonly id: string }) => {
     const file = deps.swarm.file(id);
     return file?.wanted === true && !file.complete;
@@ -23,7 +23,7 @@ export function isLacking({ logs, files, parts, deps }: PoolInstance): boolean {
     logs.logsWithLoose().length + logs.missingBodies.firstAwaited().size > 0 ||
     logs.unconfirmed.awaitingRuling().some(([key]) => logs.ends.removalEndOf(key)) ||
     [...files.all()].some(isWanted) ||
-    [...parts.values()].some((part) => part.isLacking?.())
+    [...plugins.values()].some((plugin) => plugin.isLacking?.())
   );
 }
 

@@ -14,10 +14,10 @@ import { basisOf, type Summary } from './summary.ts';
 
 export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
   const view = openPool.view();
-  const parts = [...openPool.parts.values()].flatMap((part) => part.summary?.(view) ?? []);
-  const kept = [...listedEntries(view), ...parts.flatMap(({ entries = [] }) => entries)];
+  const plugins = [...openPool.plugins.values()].flatMap((plugin) => plugin.summary?.(view) ?? []);
+  const kept = [...listedEntries(view), ...plugins.flatMap(({ entries = [] }) => entries)];
   const devices = view.members.flatMap((it) => it.devices.map(({ deviceId }) => deviceId));
-  const messages = [...kept, ...parts.flatMap(({ hidden = [] }) => hidden)].filter(isTextOrFile);
+  const messages = [...kept, ...plugins.flatMap(({ hidden = [] }) => hidden)].filter(isTextOrFile);
   const expiryMs = messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + keptMsOf(view);
   return {
     ...(expiryMs < Infinity && { expiryMs }),
@@ -26,11 +26,11 @@ export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
     isMember: openPool.isMember,
     inStep: devices.filter((device) => hasAllRecords(openPool, device)),
     isLacking,
-    view: parts.reduce(
+    view: plugins.reduce(
       (short, { shorten }) => shorten?.(short) ?? short,
       shortView(view, new Set(kept.map(({ id }) => id))),
     ),
-    memos: Object.assign({}, ...parts.map(({ memos }) => memos)),
+    memos: Object.assign({}, ...plugins.map(({ memos }) => memos)),
     screen: screenOf(openPool, view),
   };
 }

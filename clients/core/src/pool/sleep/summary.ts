@@ -34,7 +34,7 @@ export interface Memos {
 }
 
 /** What one feature adds to a summary. */
-export interface PartSummary {
+export interface PluginSummary {
   readonly memos?: Partial<Memos>;
   /** They stay in the view, beside those that the list of pools shows. */
   readonly entries?: readonly Entry[];

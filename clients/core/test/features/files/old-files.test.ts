@@ -133,7 +133,7 @@ t.test('[FILE-26] [BKP-22] an old file that the backup has lost is uploaded agai
         { account: it.openPool.self.user[1], kind: 'file', name: lost?.name, from: 0, to: 1 },
       ];
       return world.time.settled(
-        boxesOf(it.openPool).backup.parts.service.askBackup(it.openPool.ref, 'drop', {
+        boxesOf(it.openPool).backup.components.service.askBackup(it.openPool.ref, 'drop', {
           v: 1,
           parts,
         } as never),

@@ -4,7 +4,7 @@ import { type Bytes, decodeKnownFields, encodeCbor, type Shape, toHex } from '@r
 import {
   BACKUP_PAGE_RANGES,
   MAILBOX_ANSWER_BYTES_MAX,
-  MAILBOX_PARTS_MAX,
+  MAILBOX_SLICES_MAX,
 } from '@rockpool/protocol/limits';
 import {
   BACKUP_REQUESTS,
@@ -189,8 +189,8 @@ t.test('[BKP-13] a server that always has more pages is not asked for ever', asy
 t.test('[BKP-13] all streams of a large listing can be read', async (t) => {
   const box = boxOver(async () => ({ items: [], more: 0 }));
   const part = allItemsOf({ ranges: [[0, 1]] } as unknown as Stream);
-  const parts = numbers(READ_PAGES_MAX * MAILBOX_PARTS_MAX + 1).map(() => part);
-  t.equal((await Array.fromAsync(box.readParts(parts))).length, parts.length);
+  const parts = numbers(READ_PAGES_MAX * MAILBOX_SLICES_MAX + 1).map(() => part);
+  t.equal((await Array.fromAsync(box.readSlices(parts))).length, parts.length);
 });
 
 t.test('the index of labels looks only at the streams that have changed', async (t) => {
@@ -220,7 +220,7 @@ t.test('the index of labels looks only at the streams that have changed', async 
 
 t.test('[BOX-23] all grants are read ahead, so that all can be stored', async (t) => {
   const server = new Server();
-  const count = MAILBOX_PARTS_MAX + 10;
+  const count = MAILBOX_SLICES_MAX + 10;
   await server.fill('key', count);
   const readAhead = async () => {
     const box = boxOver(server.ask);

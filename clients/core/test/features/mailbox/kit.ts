@@ -1,10 +1,10 @@
 // The parts of the mailbox beside a real room, over a box of their own. So a test decides what is in the box, and when each step runs.
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
-import type { MailboxItem, MailboxPart, MailboxRequest } from '@rockpool/protocol/mailbox';
+import type { MailboxItem, MailboxRequest, MailboxSlice } from '@rockpool/protocol/mailbox';
 import { decoded, grantsShape, type KeyStatement } from '../../../src/mailbox/forms.ts';
 import { KeyRules } from '../../../src/mailbox/key-rules.ts';
-import { createParts } from '../../../src/mailbox/mail/parts.ts';
+import { createComponents } from '../../../src/mailbox/mail/components.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { Scheduler } from '../../../src/mailbox/scheduler.ts';
 import type { MailboxService } from '../../../src/mailbox/service.ts';
@@ -14,13 +14,13 @@ import type { TestClient } from '../../../testing/test-client.ts';
 
 export type Stored = MailboxItem & { readonly account: Bytes };
 
-const streamOf = ({ account, kind, name }: Stored | MailboxPart) =>
+const streamOf = ({ account, kind, name }: Stored | MailboxSlice) =>
   toHex(encodeCbor([account, kind, name]));
 
 /** It refuses nothing, and never drops. */
 export class LocalBox {
   readonly items: Stored[] = [];
-  readonly dropped: MailboxPart[] = [];
+  readonly dropped: MailboxSlice[] = [];
   readonly switches: unknown[] = [];
 
   /** The parts of a device. They learn of new links as those of the engine do. */
@@ -36,22 +36,22 @@ export class LocalBox {
       ...{ engine, ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true },
       ...{ scheduler: new Scheduler(engine.openPools, engine.pools), countsOf: () => counts },
     };
-    const parts = createParts(
+    const components = createComponents(
       service as unknown as MailboxService,
       openPool,
       events,
       () => boxesOf(openPool).backup.route,
     );
-    openPool.parts.set(`beside ${openPool.parts.size}`, {
-      onMembersChanged: () => parts.keys.outdate(),
+    openPool.plugins.set(`beside ${openPool.plugins.size}`, {
+      onMembersChanged: () => components.keys.outdate(),
     });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
-      await parts.box.look();
-      await parts.keys.read();
-      await parts.index.update();
+      await components.box.look();
+      await components.keys.read();
+      await components.index.update();
     };
-    return { ...parts, state, done, read: () => done(read()) };
+    return { ...components, state, done, read: () => done(read()) };
   }
 
   ofKind(kind: Stored['kind']): readonly Stored[] {

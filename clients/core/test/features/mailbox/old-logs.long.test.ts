@@ -32,7 +32,7 @@ async function renew(times: number, places: readonly TestDevice[]): Promise<void
 
 /** The number of entries in this device's status, as the box has it. */
 async function entriesOfStatus({ openPool, world }: TestClient): Promise<number | undefined> {
-  const { box, keys } = boxesOf(openPool).mail.parts;
+  const { box, keys } = boxesOf(openPool).mail.components;
   const read = async () => {
     await box.look();
     for await (const [, [item]] of box.readAll([box.own('status', openPool.self.device)!])) {
@@ -47,7 +47,7 @@ async function entriesOfStatus({ openPool, world }: TestClient): Promise<number 
 }
 
 /** The logs of which the box has records. */
-const listedLogs = ({ openPool }: TestClient) => boxesOf(openPool).mail.parts.index.logKeys();
+const listedLogs = ({ openPool }: TestClient) => boxesOf(openPool).mail.components.index.logKeys();
 
 t.test(
   '[BOX-22] a status does not grow with the years, and still says what is lacking',
@@ -104,7 +104,7 @@ t.test('finding the devices that need a record takes no longer after renewals', 
       const { chains } = openPool.deps;
       const [user, read] = [chains.user.bind(chains), [] as unknown[]];
       const undo = pretend(chains, 'user', (ref: Ref) => read.push(ref) && user(ref));
-      t.ok([...boxesOf(openPool).mail.parts.needs.devices()].length > 0);
+      t.ok([...boxesOf(openPool).mail.components.needs.devices()].length > 0);
       undo();
       return read.length;
     });

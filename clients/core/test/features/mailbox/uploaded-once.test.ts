@@ -188,7 +188,7 @@ t.test('[BOX-17] a pass over the files lists the devices once', async (t) => {
   await visit(a, async (it) => {
     for (let at = 0; at < 5; at++) await offer(it, fileOf('a.jpg', Uint8Array.of(at)));
     await world.time.pass(3_000);
-    const { needs, fileUploader } = boxesOf(it.openPool).mail.parts;
+    const { needs, fileUploader } = boxesOf(it.openPool).mail.components;
     const calls = t.capture(needs, 'devices', needs.devices);
     await fileUploader.uploadSome();
     t.equal(calls().length, 1);

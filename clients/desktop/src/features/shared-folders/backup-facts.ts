@@ -40,9 +40,9 @@ export function isAllInBackup(folders: SharedFolders, folder: Folder): boolean {
 
 /** [FOLD-23] What this person may say about the backup. `asked`: they have shared the folder, and nobody has chosen yet. */
 export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHere['backupChoice'] {
-  const { settings, parts } = folder;
+  const { settings, context } = folder;
   const mail = folders.mailOf(settings.pool);
-  if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !parts.mayWrite()) return undefined;
+  if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !context.mayWrite()) return undefined;
   const { records, backup, openPool } = mail;
   if (!records.mayBackUp(settings.id)) return 'notTheirs';
   const mayEnd = records.mayEnd(settings.id, settings.definition);

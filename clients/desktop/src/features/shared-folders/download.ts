@@ -23,11 +23,11 @@ import {
   lengthOf,
 } from '@rockpool/client-core/folders';
 import { type Bytes, equalRefs } from '@rockpool/protocol';
-import { FOLDER_PART, type FolderChange } from '@rockpool/protocol/live';
+import { FOLDER_CHUNK, type FolderChange } from '@rockpool/protocol/live';
 import { markAsDownloaded } from '@rockpool/system/download-mark';
 import { binPathOf } from './bin.ts';
 import { readBlock, sha256 } from './blocks.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { FolderContext } from './folder-context.ts';
 import { BLOCKS_AT_ONCE_MAX, FREE_BYTES_MIN } from './limits.ts';
 import { pace } from './pace.ts';
 import { Problem, reasonOf } from './problem.ts';
@@ -65,12 +65,12 @@ export function withExecuteBits(mode: number, isExecutable: boolean): number {
 
 /** Resolves when the file is complete and durable. `promised` counts the space that running downloads need. */
 export async function download(
-  parts: FolderParts,
+  context: FolderContext,
   target: FolderChange,
   promised: { bytes: number },
   onFilled: (bytes: number) => void,
 ): Promise<Downloaded> {
-  const { tree } = parts;
+  const { tree } = context;
   const path = unfinishedPathOf(target.path);
   let left = tree.stat(path);
   // After a crash in `place`, the leftover file is a hard link to the person's file.
@@ -86,10 +86,10 @@ export async function download(
   files.defer(() => {
     promised.bytes -= neededBytes;
   });
-  const donors = openDonors(parts, target, files);
-  const holders = donors.length + parts.sources.size + parts.parcels.size;
-  if (holders === 0 && !parts.backup?.isOn && target.size > 0) throw new Problem('unavailable');
-  const hashes = await hashesOf(parts, target);
+  const donors = openDonors(context, target, files);
+  const holders = donors.length + context.sources.size + context.parcels.size;
+  if (holders === 0 && !context.backup?.isOn && target.size > 0) throw new Problem('unavailable');
+  const hashes = await hashesOf(context, target);
   let opened: number | undefined;
   // The file is created with its first block, so a download that gets no block leaves nothing behind.
   const open = () => {
@@ -100,12 +100,12 @@ export async function download(
     ftruncateSync(open(), target.size);
     donors.unshift({ file: open(), size: target.size, isTarget: true });
   }
-  await fill(parts, target, { open, donors, hashes: hashes ?? target.data }, onFilled);
+  await fill(context, target, { open, donors, hashes: hashes ?? target.data }, onFilled);
   const file = open();
-  if (!isByThisPerson(parts, target)) await markAsDownloaded([tree.at(path)]);
+  if (!isByThisPerson(context, target)) await markAsDownloaded([tree.at(path)]);
   // A private file stays private when it is replaced.
   const before =
-    parts.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;
+    context.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;
   const { mode } = before?.isFile() ? before : fstatSync(file);
   try {
     futimesSync(file, new Date(), target.modifiedMs / 1000);
@@ -119,7 +119,7 @@ export async function download(
 }
 
 /** The mark of a download makes office programs open a file for reading only, which a person's own documents do not deserve. */
-function isByThisPerson({ ledger, pool }: FolderParts, target: FolderChange): boolean {
+function isByThisPerson({ ledger, pool }: FolderContext, target: FolderChange): boolean {
   const { knownDevice, self } = pool().deps;
   const version = ledger.index.versions(target.path).find((it) => isSameContent(it, target));
   const [author, me] = [ledger.batches.authorOf(version?.batch) ?? '', self].map(knownDevice);
@@ -127,12 +127,13 @@ function isByThisPerson({ ledger, pool }: FolderParts, target: FolderChange): bo
 }
 
 /** Whether this device, a connected one or the backup has the content. */
-export async function isAvailable(parts: FolderParts, target: Wanted): Promise<boolean> {
+export async function isAvailable(context: FolderContext, target: Wanted): Promise<boolean> {
   const { kind, size, data } = target;
-  if (kind !== 'file' || size === 0 || parts.ledger.has(data) || parts.bin.find(data)) return true;
+  if (kind !== 'file' || size === 0 || context.ledger.has(data) || context.bin.find(data))
+    return true;
   try {
-    const hash = hashAt((await hashesOf(parts, target)) ?? data, 0);
-    await fetchPart(parts, target, FOLDER_PART.firstBlock, { hash, length: lengthOf(size, 0) });
+    const hash = hashAt((await hashesOf(context, target)) ?? data, 0);
+    await fetchChunk(context, target, FOLDER_CHUNK.firstBlock, { hash, length: lengthOf(size, 0) });
     return true;
   } catch (error) {
     if (reasonOf(error) !== 'unavailable') throw error;
@@ -140,18 +141,20 @@ export async function isAvailable(parts: FolderParts, target: Wanted): Promise<b
   }
 }
 
-async function hashesOf(parts: FolderParts, target: Wanted): Promise<string | undefined> {
+async function hashesOf(context: FolderContext, target: Wanted): Promise<string | undefined> {
   const count = blockCountOf(target.size);
   if (count === 1) return undefined;
-  const [twin = ''] = parts.ledger.pathsOf(target.data);
-  const here = parts.ledger.held(twin)?.hashes ?? parts.bin.find(target.data)?.hashes;
+  const [twin = ''] = context.ledger.pathsOf(target.data);
+  const here = context.ledger.held(twin)?.hashes ?? context.bin.find(target.data)?.hashes;
   if (here?.length === 2 * count * HASH_BYTES) return here;
   const expected = { hash: target.data, length: count * HASH_BYTES };
-  return Buffer.from(await fetchPart(parts, target, FOLDER_PART.hashes, expected)).toString('hex');
+  return Buffer.from(await fetchChunk(context, target, FOLDER_CHUNK.hashes, expected)).toString(
+    'hex',
+  );
 }
 
 function openDonors(
-  { tree, ledger, bin }: FolderParts,
+  { tree, ledger, bin }: FolderContext,
   target: FolderChange,
   files: DisposableStack,
 ) {
@@ -181,7 +184,7 @@ function openDonors(
 }
 
 async function fill(
-  parts: FolderParts,
+  context: FolderContext,
   target: FolderChange,
   { open, donors, hashes }: { open(): number; donors: readonly Donor[]; hashes: string },
   onFilled: (bytes: number) => void,
@@ -194,8 +197,8 @@ async function fill(
     }
   };
   const fillBlock = async (block: number) => {
-    await pace(parts.stop);
-    if (parts.settings().isPaused) throw new Problem('changing');
+    await pace(context.stop);
+    if (context.settings().isPaused) throw new Problem('changing');
     const expected = { hash: hashAt(hashes, block), length: lengthOf(target.size, block) };
     for (const donor of donors) {
       const at = donor.blocks === undefined ? block : donor.blocks.get(expected.hash);
@@ -204,7 +207,7 @@ async function fill(
       if (!donor.isTarget) write(block, content);
       return onFilled(expected.length);
     }
-    const content = await fetchPart(parts, target, FOLDER_PART.firstBlock + block, expected);
+    const content = await fetchChunk(context, target, FOLDER_CHUNK.firstBlock + block, expected);
     write(block, content);
     freeBuffer(content);
     onFilled(expected.length);
@@ -220,24 +223,24 @@ async function fill(
   if (errors.length > 0) throw errors[0];
 }
 
-async function fetchPart(
-  { sources, parcels, backup, stop }: FolderParts,
+async function fetchChunk(
+  { sources, parcels, backup, stop }: FolderContext,
   target: Wanted,
-  part: number,
+  chunk: number,
   { hash, length }: { readonly hash: string; readonly length: number },
 ): Promise<Bytes> {
   for (const parcel of [...parcels]) {
     // It may have been withdrawn a moment ago.
-    const content = await parcel.get(target.data, part, length).catch(() => undefined);
+    const content = await parcel.get(target.data, chunk, length).catch(() => undefined);
     if (content?.length === length && sha256(content) === hash) return new Uint8Array(content);
   }
   for (const source of [...sources]) {
-    const content = await source.get(target.data, part, length);
+    const content = await source.get(target.data, chunk, length);
     stop.throwIfAborted();
     if (content?.length === length && sha256(content) === hash) return content;
     if (sources.delete(source)) sources.add(source);
   }
-  const content = await backup?.get(target.data, part);
+  const content = await backup?.get(target.data, chunk);
   stop.throwIfAborted();
   if (content?.length === length && sha256(content) === hash) return content;
   throw new Problem('unavailable');

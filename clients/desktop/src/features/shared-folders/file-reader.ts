@@ -5,7 +5,7 @@ import { parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER } from '@rockpool/client-core/folders';
 import { birthOf } from '../../platform/birth.ts';
 import { type Hashed, hashFile } from './blocks.ts';
-import type { Finding, FolderParts } from './folder-parts.ts';
+import type { Finding, FolderContext } from './folder-context.ts';
 import { LargeFiles, type LargeResult } from './large-files.ts';
 import { COARSE_SETTLE_MS, GROWTH_BYTES_PER_MS_MAX, LARGE_FILE_BYTES } from './limits.ts';
 import { isOpenDatabase } from './locks.ts';
@@ -16,16 +16,16 @@ export class FileReader {
   readonly large: LargeFiles;
   /** Changed paths whose reading is put off until their time in `#resting`. */
   readonly deferred = new Set<string>();
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   /** Until when a path is not read again. */
   readonly #resting = new Map<string, number>();
   /** For files that have changed too often to be read: since when, and their size then. */
   readonly #restless = new Map<string, { readonly sinceMs: number; readonly size: number }>();
   #results: ReadonlyMap<string, LargeResult> = new Map();
 
-  constructor(parts: FolderParts) {
-    this.#parts = parts;
-    this.large = new LargeFiles(parts);
+  constructor(context: FolderContext) {
+    this.#context = context;
+    this.large = new LargeFiles(context);
   }
 
   /** Changed paths that are not read yet. */
@@ -52,7 +52,7 @@ export class FileReader {
   /** Ends a scan. */
   wakeForDeferred(): void {
     for (const path of this.deferred) {
-      this.#parts.wake((this.#resting.get(path) ?? 0) - performance.now());
+      this.#context.wake((this.#resting.get(path) ?? 0) - performance.now());
     }
   }
 
@@ -68,7 +68,7 @@ export class FileReader {
 
   /** Returns undefined if the path will be read later. */
   async read(path: string): Promise<Finding | undefined> {
-    const { tree } = this.#parts;
+    const { tree } = this.#context;
     // A folder above it may have become a link since the walk.
     const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
     if (stat === undefined) throw new Problem('changing');
@@ -93,7 +93,7 @@ export class FileReader {
       return [result.stat, result.outcome];
     }
     const isGrowing = this.#isGrowing(path, stat);
-    const settleMs = stat.ctimeMs % 1000 === 0 ? COARSE_SETTLE_MS : this.#parts.timing.settleMs;
+    const settleMs = stat.ctimeMs % 1000 === 0 ? COARSE_SETTLE_MS : this.#context.timing.settleMs;
     const isSettled = isGrowing || Math.abs(Date.now() - stat.ctimeMs) >= settleMs;
     if (this.#resting.has(path) || !isSettled) return this.defer(path, settleMs);
     if (isGrowing || stat.size >= LARGE_FILE_BYTES)
@@ -112,11 +112,11 @@ export class FileReader {
     this.#restless.set(path, first);
     const [grown, passedMs] = [size - first.size, performance.now() - first.sinceMs];
     const isSlow = grown > 0 && grown < passedMs * GROWTH_BYTES_PER_MS_MAX;
-    return isSlow && passedMs >= this.#parts.timing.lastingMs;
+    return isSlow && passedMs >= this.#context.timing.lastingMs;
   }
 
   async #hash(path: string, stat: Stats): Promise<Hashed> {
-    const { tree, stop } = this.#parts;
+    const { tree, stop } = this.#context;
     const file = tree.open(path, stampOf(stat));
     try {
       const hashed = await hashFile(file, stat.size, stop);
@@ -128,7 +128,7 @@ export class FileReader {
   }
 
   #findingOf(path: string, stat: Stats, { data, hashes }: Hashed): Finding {
-    const [held, hasBit] = [this.#parts.ledger.held(path), hasExecuteBit(stat)];
+    const [held, hasBit] = [this.#context.ledger.held(path), hasExecuteBit(stat)];
     const isExecutable = held?.hasExecuteBit === hasBit ? held.isExecutable : hasBit;
     const modifiedMs = Math.min(Math.max(0, Math.round(stat.mtimeMs)), Number.MAX_SAFE_INTEGER);
     return {
@@ -139,6 +139,6 @@ export class FileReader {
   }
 
   #rest(path: string, spentMs: number): void {
-    this.#resting.set(path, performance.now() + this.#parts.timing.restMs + 10 * spentMs);
+    this.#resting.set(path, performance.now() + this.#context.timing.restMs + 10 * spentMs);
   }
 }

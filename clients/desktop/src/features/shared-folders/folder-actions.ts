@@ -84,7 +84,7 @@ export async function rowsFor(
     return (await act(task, inFolder)) ?? statusRows(folder);
   } catch (error) {
     if (error instanceof AgentError || gone.aborted) throw error;
-    const reason = folder.parts.stop.aborted ? folder.failure : reasonOf(error);
+    const reason = folder.context.stop.aborted ? folder.failure : reasonOf(error);
     throw new AgentError(
       'SHARED_FOLDER_UNUSABLE',
       `${folder.settings.root}: ${reason ?? 'stopped'}`,
@@ -99,10 +99,10 @@ async function act(
 ): Promise<readonly FolderRow[] | undefined> {
   const { folders, folder } = task;
   const { action, path = '', how = 'fetch', binBytes, timeMs = 0, wait } = request;
-  const { parts, settings } = folder;
+  const { context, settings } = folder;
   if (action === 'paths') return pathsOf(folder, path);
   if (action === 'versions') {
-    const files = await folder.inTurn(() => parts.bin.list(path, parts.stop));
+    const files = await folder.inTurn(() => context.bin.list(path, context.stop));
     return files.map(({ path, version, size }) => ({ event: 'version', path, version, size }));
   }
   if (action === 'changes') return changesOf(task, path, timeMs);
@@ -124,7 +124,7 @@ async function act(
   if (action === 'set' && request.isKept !== undefined) await setKept(task, request.isKept);
   if (action === 'set' && request.isBackedUp !== undefined)
     await setBackedUp(folders, { ...settings, name: settings.root }, request.isBackedUp);
-  if (action === 'confirm') await folder.inTurn(async () => parts.gitignores?.confirm());
+  if (action === 'confirm') await folder.inTurn(async () => context.gitignores?.confirm());
   if (action === 'scan' || action === 'confirm') await scan(task);
   if (action === 'wait') await waitForSecondCopy(task);
   if (action === 'get') await want(task, path);
@@ -198,9 +198,9 @@ function offers({ rockpool, folders }: Context) {
 }
 
 /** Makes the path relative to the folder, in case the person has typed the full path on the disk. */
-function inside({ settings, parts }: Folder, path = ''): string {
+function inside({ settings, context }: Folder, path = ''): string {
   const root = pathInFolder(settings.root);
-  const isOnDisk = isWithin(path, root) && parts.ledger.index.target(path) === undefined;
+  const isOnDisk = isWithin(path, root) && context.ledger.index.target(path) === undefined;
   return isOnDisk ? pathInFolder(path.slice(root.length)) : path;
 }
 

@@ -1,20 +1,20 @@
 // The exchange with one connected device about all shared folders of a pool.
 
 import type { LivePeer, ProgramTopicDeps, TransferLimitPort } from '@rockpool/client-core';
-import { type ComputerLink, PartRequests } from '@rockpool/client-core/folders';
+import { ChunkRequests, type ComputerLink } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
+  FOLDER_CHUNK,
   FOLDER_IDS_PER_FRAME_MAX,
-  FOLDER_PART,
   FOLDERS_PER_POOL_MAX,
   type FolderFrame,
 } from '@rockpool/protocol/live';
 import type { ReplacedBatch } from './batches.ts';
+import { ChunkAnswers } from './chunk-answers.ts';
 import type { Folder } from './folder.ts';
 import { Following, type Frame } from './following.ts';
 import { HISTORY_BATCHES_MAX, RECALLED_KEPT_MS } from './limits.ts';
-import { PartAnswers } from './part-answers.ts';
-import { readPart } from './read-part.ts';
+import { readChunk } from './read-chunk.ts';
 
 interface Recalled {
   readonly batches: ReadonlyMap<string, ReplacedBatch>;
@@ -30,8 +30,8 @@ export function after(delayMs: number, run: () => void): () => void {
 }
 
 export class FolderExchange implements ComputerLink {
-  readonly requests: PartRequests;
-  readonly answers: PartAnswers;
+  readonly requests: ChunkRequests;
+  readonly answers: ChunkAnswers;
   /** The folders that both devices have joined. Like the other maps, it is keyed by folder id. */
   readonly following = new Map<string, Following>();
   readonly #deps: ProgramTopicDeps;
@@ -60,13 +60,13 @@ export class FolderExchange implements ComputerLink {
     this.#limits = limits;
     this.#folders = folders;
     const files = deps.files(peer);
-    this.requests = new PartRequests({
+    this.requests = new ChunkRequests({
       limits,
       after,
       send: (frame) => this.send(frame),
       openDirect: () => files.extra?.open(),
     });
-    this.answers = new PartAnswers({ files, limits, read: (...names) => this.#read(...names) });
+    this.answers = new ChunkAnswers({ files, limits, read: (...names) => this.#read(...names) });
   }
 
   get device(): string {
@@ -96,12 +96,12 @@ export class FolderExchange implements ComputerLink {
     const id = toHex(frame.folder);
     const [following, folder] = [this.following.get(id), this.#folders.get(id)];
     if (frame.type === 'more') following?.folder.puller.retry('unavailable');
-    else if (frame.type === 'ids') following?.onIds(frame).catch(following.folder.parts.fail);
+    else if (frame.type === 'ids') following?.onIds(frame).catch(following.folder.context.fail);
     else if (frame.type === 'recalled')
-      following?.onRecalled(frame).catch(following.folder.parts.fail);
+      following?.onRecalled(frame).catch(following.folder.context.fail);
     else if (frame.type === 'list') this.#onList(id, frame);
     else if (folder === undefined) return;
-    else if (frame.type === 'recall') this.#answerRecall(id, folder).catch(folder.parts.fail);
+    else if (frame.type === 'recall') this.#answerRecall(id, folder).catch(folder.context.fail);
     else this.#onProgress(id, frame);
   }
 
@@ -159,7 +159,7 @@ export class FolderExchange implements ComputerLink {
     const following = this.following.get(id);
     this.#progress.set(id, progress);
     following?.noteProgress();
-    following?.answer().catch(following.folder.parts.fail);
+    following?.answer().catch(following.folder.context.fail);
   }
 
   /** [FOLD-11] Answers the other device's `list`, but only once there is something new to report. */
@@ -167,7 +167,7 @@ export class FolderExchange implements ComputerLink {
     const [list, folder] = [this.#lists.get(id), this.#folders.get(id)];
     if (list === undefined || folder === undefined) return;
     const { after } = list;
-    const { batches } = folder.parts.ledger;
+    const { batches } = folder.context.ledger;
     const { ids, times, upTo, isCut } = batches.list(after, FOLDER_IDS_PER_FRAME_MAX);
     const hasMore = isCut || folder.isStarting ? 1 : 0;
     if (ids.length === 0 && hasMore === list.hasMore) return;
@@ -181,7 +181,7 @@ export class FolderExchange implements ComputerLink {
     if (this.#recalled.has(id) && this.#recalled.get(id) === undefined) return;
     clearTimeout(this.#recalled.get(id)?.timer);
     this.#recalled.set(id, undefined);
-    const batches = await folder.parts.ledger.batches.replaced();
+    const batches = await folder.context.ledger.batches.replaced();
     const timer = setTimeout(() => this.#recalled.delete(id), RECALLED_KEPT_MS).unref();
     this.#recalled.set(id, { batches, timer });
     const all = [...batches]
@@ -208,12 +208,14 @@ export class FolderExchange implements ComputerLink {
     const [id, name] = [toHex(folderId), toHex(hash)];
     const folder = this.#folders.get(id);
     if (folder === undefined) return undefined;
-    if (part === FOLDER_PART.batch) {
-      return readPart(folder.parts, name, part) ?? this.#recalled.get(id)?.batches.get(name)?.bytes;
+    if (part === FOLDER_CHUNK.batch) {
+      return (
+        readChunk(folder.context, name, part) ?? this.#recalled.get(id)?.batches.get(name)?.bytes
+      );
     }
     // While paused, this device answers that it lacks the content, so that the other device asks a third one.
     const isPaused = this.#isPaused(id);
-    const content = isPaused ? undefined : readPart(folder.parts, name, part);
+    const content = isPaused ? undefined : readChunk(folder.context, name, part);
     if (content === undefined) (isPaused ? this.#wasPausedFor : this.#lackedContent).add(id);
     return content;
   }

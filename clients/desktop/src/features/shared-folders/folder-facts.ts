@@ -60,13 +60,13 @@ export function joinedRow(
   folders: SharedFolders,
   folder: Folder,
 ): Extract<FolderRow, { event: 'folder' }> {
-  const { settings, failure, parts } = folder;
+  const { settings, failure, context } = folder;
   const devices = folders.offered().find(({ id }) => id === settings.id)?.devices ?? [];
   return {
     ...offeredRow(view, { ...settings, devices }),
     ...standingOf(folders, folder),
     path: settings.root,
-    isReadOnly: !parts.mayWrite(),
+    isReadOnly: !context.mayWrite(),
     isOnDemand: isOnDemand(settings),
     binBytes: settings.binBytes,
     hasSecondCopy: hasSecondCopy(folders, folder),
@@ -85,7 +85,7 @@ export function firstPaths(paths: readonly string[]): SomePaths {
   return { count: paths.length, first: paths.toSorted().slice(0, NAMED_FILES_MAX) };
 }
 
-export function loosenedOf({ parts: { gitignores } }: Folder): Pick<SharedFolder, 'loosened'> {
+export function loosenedOf({ context: { gitignores } }: Folder): Pick<SharedFolder, 'loosened'> {
   if (!gitignores?.loosened.length) return {};
   const [files, withheld] = [firstPaths(gitignores.loosened), firstPaths(gitignores.withheld)];
   return { loosened: { files, withheld } };
@@ -164,7 +164,7 @@ export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
   const isElsewhere =
     folders.followings(folder).some((it) => it.progress?.files === 0) ||
     isAllInBackup(folders, folder);
-  return isAtRest && isElsewhere && folder.parts.ledger.counts.unshared === 0;
+  return isAtRest && isElsewhere && folder.context.ledger.counts.unshared === 0;
 }
 
 /** The other devices that are connected, online or remembered, as far as they still have the folder. */
@@ -189,7 +189,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
     const reported = record ? folder.devices.stillLacked(record) : undefined;
     // A connected device is shown as lacking nothing only if it has reported that itself.
     const lacks = progress ?? (following && reported?.files === 0 ? undefined : reported);
-    const nowMs = Math.floor(folder.parts.clock.nowMs());
+    const nowMs = Math.floor(folder.context.clock.nowMs());
     const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
     return {
       ...{ id, ...(name !== undefined && { name }), person, isConnected: following !== undefined },
@@ -217,12 +217,12 @@ export function toldBeforeOf(folder: Folder): FolderCounts['toldBefore'] {
   const { toldFiles: files, beganAtMs: sinceMs } = folder.scanner.losses;
   if (folder.settings.isEmptied && files > 0) return { files, sinceMs };
   const noted = toldBeforePause.get(folder);
-  return noted && folder.parts.clock.nowMs() - noted.sinceMs < TOLD_SHOWN_MS ? noted : undefined;
+  return noted && folder.context.clock.nowMs() - noted.sinceMs < TOLD_SHOWN_MS ? noted : undefined;
 }
 
 export function countsOf(folder: Folder): FolderCounts {
-  const { parts, puller, scanner, settings } = folder;
-  const { ledger, bin } = parts;
+  const { context, puller, scanner, settings } = folder;
+  const { ledger, bin } = context;
   const [{ binLoss }, toldBefore] = [settings, toldBeforeOf(folder)];
   const counts = {
     ...{ ...ledger.counts, neededFiles: 0, neededBytes: 0 },
@@ -249,20 +249,20 @@ export function problemsOf({ scanner, puller }: Folder, top = '') {
     .map(([path, reason]) => ({ event: 'problem', path, reason }) as const);
 }
 
-export function conflictsOf({ parts: { ledger } }: Folder) {
+export function conflictsOf({ context: { ledger } }: Folder) {
   const all = ledger.counts.conflicts === 0 ? [] : Array.from(ledger.allHeld(), ([path]) => path);
   const copies = all.filter(isConflictCopy);
   return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
 }
 
-export function unsharedOf({ parts: { ledger } }: Folder) {
+export function unsharedOf({ context: { ledger } }: Folder) {
   const all = ledger.counts.unshared === 0 ? [] : [...ledger.allHeld()];
   const paths = all.flatMap(([path, { isUnshared }]) => (isUnshared ? path : []));
   return paths.sort().map((path) => ({ event: 'unshared', path }) as const);
 }
 
 /** The paths in the index, whether or not their content is on this device. */
-export function pathsOf({ parts: { ledger } }: Folder, top: string) {
+export function pathsOf({ context: { ledger } }: Folder, top: string) {
   const paths = [...ledger.index.paths(top)];
   return paths.sort().flatMap((path) => {
     const [target, held] = [ledger.index.target(path), ledger.held(path)];

@@ -31,11 +31,11 @@ const TRYING_MS = 3_000;
 
 /** Includes what the connected devices remember. */
 export async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
-  const { parts } = folder;
-  await recallHistory(parts, false);
+  const { context } = folder;
+  await recallHistory(context, false);
   return folder.inTurn(async () => {
-    await parts.save();
-    return parts.ledger.batches.history(parts.stop);
+    await context.save();
+    return context.ledger.batches.history(context.stop);
   });
 }
 
@@ -44,7 +44,7 @@ export async function changesOf(
   top: string,
   sinceMs: number,
 ): Promise<readonly FolderRow[]> {
-  const { deps } = folder.parts.pool();
+  const { deps } = folder.context.pool();
   const isAsked = (path: string | undefined) => path !== undefined && isWithin(path, top);
   const history = await historyOf(folder);
   requireKnown(folder, top);
@@ -63,7 +63,7 @@ export async function restoreFiles(
 ): Promise<readonly FolderRow[]> {
   if (timeMs !== undefined) return restoreAsOf(task, { top, timeMs, isDryRun });
   const { folder } = task;
-  const mayRewind = version === undefined && folder.parts.mayWrite() && isRunning(task);
+  const mayRewind = version === undefined && folder.context.mayWrite() && isRunning(task);
   const rows = await (mayRewind
     ? restorePrevious(task, top)
     : restoreFromBin(folder, top, version));
@@ -77,19 +77,19 @@ export async function restoreFiles(
 
 /** Makes the version with this hash the present one, on all devices. */
 export async function restoreVersion(task: FolderTask, path: string, hash: string) {
-  const { parts } = task.folder;
+  const { context } = task.folder;
   requireWriter(task);
   await scanAndTell(task);
   const versions = filesOf(await historyOf(task.folder)).get(path);
   const change = versions?.findLast(({ data }) => data === hash);
   // A directory that has taken the file's name would keep it.
-  if (change === undefined || parts.ledger.index.target(path)?.kind === 'folder')
+  if (change === undefined || context.ledger.index.target(path)?.kind === 'folder')
     throw new AgentError('SHARED_PATH_UNKNOWN', path);
-  return apply(task, path, [{ change, isAvailable: await isAvailable(parts, change) }]);
+  return apply(task, path, [{ change, isAvailable: await isAvailable(context, change) }]);
 }
 
 async function restoreFromBin(folder: Folder, top: string, version?: number) {
-  const files = await folder.inTurn(() => restore(folder.parts, top, version));
+  const files = await folder.inTurn(() => restore(folder.context, top, version));
   return files.map(
     ({ path, version, size }) => ({ event: 'restored', path, version, size }) as const,
   );
@@ -98,19 +98,19 @@ async function restoreFromBin(folder: Folder, top: string, version?: number) {
 /** This device's bin may lack what was written or deleted here, so the history says which version is the previous one. */
 async function restorePrevious(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
   const { folder } = task;
-  const { parts } = folder;
+  const { context } = folder;
   await scanAndTell(task);
   const history = await historyOf(folder);
-  const binned = await folder.inTurn(() => parts.bin.list(top, parts.stop));
+  const binned = await folder.inTurn(() => context.bin.list(top, context.stop));
   const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
   const renamed = renamedAway(history);
-  const previous = (await previousVersions(parts, history, top)).filter(({ change }) => {
+  const previous = (await previousVersions(context, history, top)).filter(({ change }) => {
     return change.path === top || !renamed.has(change.path);
   });
   const elsewhere = previous.filter(({ change }) => newestHere.get(change.path) !== change.data);
   const [files, chosen] = [filesOf(history), new Map(previous.map((it) => [it.change.path, it]))];
   const hasLater = (path: string) => {
-    const present = parts.ledger.index.target(path)?.data;
+    const present = context.ledger.index.target(path)?.data;
     const last = files.get(path)?.findLast(({ data }) => data !== present);
     return last !== undefined && last.data !== chosen.get(path)?.change.data;
   };
@@ -135,23 +135,23 @@ async function restoreAsOf(
   task: FolderTask,
   { top, timeMs, isDryRun }: { top: string; timeMs: number; isDryRun: boolean },
 ) {
-  const { parts } = task.folder;
+  const { context } = task.folder;
   requireWriter(task);
   await scanAndTell(task);
   const history = await historyOf(task.folder);
   requireKnown(task.folder, top);
-  const startMs = historyStartMs(parts);
+  const startMs = historyStartMs(context);
   if (timeMs < startMs) {
-    const start = new Date(Math.min(startMs, parts.clock.nowMs()) + 999).toISOString();
+    const start = new Date(Math.min(startMs, context.clock.nowMs()) + 999).toISOString();
     throw new AgentError('SHARED_FOLDER_NO_HISTORY', `It begins at ${start.slice(0, 19)}Z.`);
   }
-  const rewound = await rewoundTo(parts, history, { top, timeMs });
+  const rewound = await rewoundTo(context, history, { top, timeMs });
   if (!isDryRun) forgetToldBefore(task.folder);
   return isDryRun ? rowsFor(task, rewound) : apply(task, top, rewound);
 }
 
 export async function giveUp(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
-  const { parts, puller } = task.folder;
+  const { context, puller } = task.folder;
   requireWriter(task);
   const history = await historyOf(task.folder);
   // A file that is still being fetched after this wait is taken to be arriving, and is not given up.
@@ -159,23 +159,23 @@ export async function giveUp(task: FolderTask, top: string): Promise<readonly Fo
   const waiting = [...puller.problems].flatMap(([path, reason]) => {
     return reason === 'unavailable' && isWithin(path, top) ? path : [];
   });
-  return apply(task, top, await givenUp(parts, history, waiting));
+  return apply(task, top, await givenUp(context, history, waiting));
 }
 
-function requireKnown({ parts }: Folder, path: string): void {
-  if (path !== '' && parts.ledger.index.target(path) === undefined) {
+function requireKnown({ context }: Folder, path: string): void {
+  if (path !== '' && context.ledger.index.target(path) === undefined) {
     throw new AgentError('SHARED_PATH_UNKNOWN', path);
   }
 }
 
 function requireWriter(task: FolderTask): void {
   requireRunning(task);
-  if (!task.folder.parts.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
+  if (!task.folder.context.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
 }
 
 async function apply(task: FolderTask, top: string, rewound: readonly Rewound[]) {
   const rows = rowsFor(task, rewound);
-  await task.folder.inTurn(() => applyRewound(task.folder.parts, rewound));
+  await task.folder.inTurn(() => applyRewound(task.folder.context, rewound));
   await waitUntilFollowed(task, top);
   return rows;
 }
@@ -184,7 +184,7 @@ async function apply(task: FolderTask, top: string, rewound: readonly Rewound[])
 function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]) {
   return rewound.flatMap(({ change, isAvailable }) => {
     // A folder that comes back removes the file in its place.
-    const present = folder.parts.ledger.index.target(change.path);
+    const present = folder.context.ledger.index.target(change.path);
     const isRemoved = ['deleted', 'folder'].includes(change.kind) && present?.kind !== 'deleted';
     const { kind, size } = (isRemoved && present) || change;
     const action = isRemoved ? 'removed' : isAvailable ? 'restored' : 'unavailable';

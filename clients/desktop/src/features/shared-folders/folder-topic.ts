@@ -16,8 +16,8 @@ import {
   readKnownFolders,
 } from '@rockpool/protocol/live';
 import type { Folder } from './folder.ts';
+import type { FolderPool } from './folder-context.ts';
 import { after, FolderExchange } from './folder-exchange.ts';
-import type { FolderPool } from './folder-parts.ts';
 import type { Following } from './following.ts';
 import { LISTED_PAST_KEPT_MS, WANTED_DEVICES_MAX } from './limits.ts';
 import { ParcelExchange } from './parcels/parcel-exchange.ts';

@@ -28,7 +28,7 @@ export function troublesOf(folders: SharedFolders): readonly FolderTrouble[] {
     const isFull = question === 'diskFull' || folder.failure === 'diskFull';
     const counts = [
       [isFull ? 'diskFull' : 'stopped', Number(question !== undefined)],
-      ['conflicts', folder.parts.ledger.counts.conflicts],
+      ['conflicts', folder.context.ledger.counts.conflicts],
       ['noSecondCopy', Number(hasLongUnsent({ folders, folder }))],
       ['otherTool', Number(folder.upkeep.hasOtherTool)],
     ] as const;
@@ -48,9 +48,9 @@ export function questionOf({ folders, folder }: Subject): FolderQuestion | undef
 
 /** This device has changes that have not left it, and no other one has had all its files for days. */
 function hasLongUnsent({ folders, folder }: Subject): boolean {
-  const { settings, parts } = folder;
-  const { ledger, clock } = parts;
-  if (settings.isPaused || !folder.hasPool || !parts.mayWrite()) return false;
+  const { settings, context } = folder;
+  const { ledger, clock } = context;
+  if (settings.isPaused || !folder.hasPool || !context.mayWrite()) return false;
   if (ledger.counts.files === 0 || folders.followings(folder).length > 0) return false;
   const isLongAgo = (ms: number) => clock.nowMs() - ms > OUT_OF_STEP_MS;
   const inStepMs = Math.max(settings.historySinceMs ?? Infinity, inStepMsOf(folders, folder));

@@ -55,8 +55,8 @@ async function until(task: FolderTask, holds: () => boolean, maxMs = Infinity): 
   return false;
 }
 
-function exists({ parts }: Folder, path: string): boolean {
-  return path === '' || (parts.ledger.index.target(path)?.kind ?? 'deleted') !== 'deleted';
+function exists({ context }: Folder, path: string): boolean {
+  return path === '' || (context.ledger.index.target(path)?.kind ?? 'deleted') !== 'deleted';
 }
 
 async function setWanted(folder: Folder, top: string, isIn: boolean): Promise<void> {
@@ -71,7 +71,7 @@ async function setWanted(folder: Folder, top: string, isIn: boolean): Promise<vo
 }
 
 export async function want({ folders, folder, gone }: FolderTask, path: string): Promise<void> {
-  const { ledger, stop } = folder.parts;
+  const { ledger, stop } = folder.context;
   while (!exists(folder, path)) {
     const others = folders.followings(folder);
     const reading = readingOf(folders, folder);
@@ -150,7 +150,7 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
         'SHARED_FOLDER_ONLY_HERE',
         `${lasting.path}: ${reasonInWords(lasting.reason)}`,
       );
-    if (folder.parts.ledger.counts.unshared > 0) {
+    if (folder.context.ledger.counts.unshared > 0) {
       throw new AgentError('SHARED_FOLDER_ONLY_HERE', 'this device only reads');
     }
     const isConfirmed =
@@ -184,7 +184,7 @@ export async function freeFiles(task: FolderTask, top: string) {
     return await folder.inTurn(() => {
       const isKept = folders.followings(folder).some((it) => asked.includes(it) && keepsAll(it));
       if (!isKept) throw new AgentError('SHARED_FOLDER_NO_KEEPER');
-      return free(folder.parts, top);
+      return free(folder.context, top);
     });
   } catch (error) {
     await folder.change({ wanted, freed });

@@ -19,7 +19,7 @@ import { offeredRow, poolWith, standingOf } from './folder-facts.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 export function folderWarnings(folders: SharedFolders, folder: Folder): readonly string[] {
-  const { settings, failure = '', upkeep, parts } = folder;
+  const { settings, failure = '', upkeep, context } = folder;
   const [id, subject] = [shortId(settings.id), `The shared folder ${settings.definition.name}`];
   const { state, unsent } = standingOf(folders, folder);
   const pause = state === 'failed' ? reasonInWords(failure) : PAUSE_ADVICE[state]?.(id);
@@ -36,8 +36,8 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
       `${subject} has changes that are not ${unsent.isForBackup ? 'backed up' : 'sent'}. ${obstacleInWords(unsent)}`,
     folders.followings(folder).some((it) => it.hasLongRefused) &&
       `${subject} is incomplete. ${NEEDS_WRITER}`,
-    parts.ledger.counts.conflicts > 0 && `${subject} has conflict copies. ${more}`,
-    (parts.gitignores?.loosened.length ?? 0) > 0 &&
+    context.ledger.counts.conflicts > 0 && `${subject} has conflict copies. ${more}`,
+    (context.gitignores?.loosened.length ?? 0) > 0 &&
       `${subject} keeps its former .gitignore rules here, because another device has loosened them. ${more}`,
     upkeep.hasOtherTool &&
       `${subject} is also synced by another program, which can cause conflicts. Stop that, or let it ignore .rockpool.`,

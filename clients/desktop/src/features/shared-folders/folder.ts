@@ -7,7 +7,7 @@ import { Turns } from '@rockpool/client-core/turns';
 import { releaseMemoryAtRest } from '../../platform/release-memory.ts';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';
-import type { Finding, FolderParts, FolderPool } from './folder-parts.ts';
+import type { Finding, FolderContext, FolderPool } from './folder-context.ts';
 import { type FolderSettings, saveSettings } from './folder-settings.ts';
 import { followFreed } from './free.ts';
 import { Generation } from './generation.ts';
@@ -47,7 +47,7 @@ function exactMs(serverMs: number, localMs: number): number {
 
 export class Folder {
   settings: FolderSettings;
-  readonly parts: FolderParts;
+  readonly context: FolderContext;
   readonly scanner: Scanner;
   readonly puller: Puller;
   readonly upkeep: Upkeep;
@@ -85,7 +85,7 @@ export class Folder {
       isRight: () => this.#pool?.deps.isClockRight() ?? false,
     };
     const [bin, stop] = [new Bin(tree, ledger, clock), this.#stop.signal];
-    this.parts = {
+    this.context = {
       ...{ tree, ledger, timing, clock, bin, stop },
       spares: new Spares({ tree, ledger, bin, stop, binBytes: () => this.settings.binBytes }),
       sources: new Set(),
@@ -96,20 +96,20 @@ export class Folder {
       mayWrite: () => !this.settings.isReadOnly && this.#isWriter,
       requireDirectory: () => this.#requireDirectory(),
       record: (findings) => this.#record(findings),
-      publish: (changes, alongside) => publish(this.parts, changes, alongside),
+      publish: (changes, alongside) => publish(this.context, changes, alongside),
       save: () => this.#save(),
       suspect: (path) => this.scanner.suspect(path),
       wake: (delayMs) => this.#wake(delayMs),
       fail: (error) => this.#fail(error),
     };
     if (settings.definition.gitignore) {
-      const gitignores = new Gitignores(this.parts);
-      this.parts.gitignores = gitignores;
+      const gitignores = new Gitignores(this.context);
+      this.context.gitignores = gitignores;
       tree.alsoIgnores = (path, isFolder) => gitignores.ignores(path, isFolder);
     }
-    this.scanner = new Scanner(this.parts);
-    this.puller = new Puller(this.parts);
-    this.upkeep = new Upkeep(this.parts, this.scanner, this.puller);
+    this.scanner = new Scanner(this.context);
+    this.puller = new Puller(this.context);
+    this.upkeep = new Upkeep(this.context, this.scanner, this.puller);
     this.devices = new DeviceRecords(ledger);
   }
 
@@ -129,8 +129,8 @@ export class Folder {
   get isBusy(): boolean {
     return (
       this.#turnsOpen > 0 ||
-      this.parts.tree.hasFormerRules ||
-      this.parts.gitignores?.isBusy === true ||
+      this.context.tree.hasFormerRules ||
+      this.context.gitignores?.isBusy === true ||
       this.scanner.isBusy ||
       this.puller.isBusy
     );
@@ -155,7 +155,7 @@ export class Folder {
   async change(settings: Partial<FolderSettings>): Promise<void> {
     this.settings = { ...this.settings, ...settings };
     await saveSettings(this.#store, this.settings);
-    if (settings.wanted !== undefined) this.parts.ledger.touchAll();
+    if (settings.wanted !== undefined) this.context.ledger.touchAll();
     if (settings.binBytes !== undefined) this.puller.retry('binFull');
     this.#wake();
   }
@@ -172,19 +172,19 @@ export class Folder {
 
   /** Ends a pause. `fetch` brings back what the disk has lost; `delete` takes the disk as it is, for all devices. */
   resume(how: 'fetch' | 'delete'): Promise<void> {
-    const { parts, scanner } = this;
+    const { context, scanner } = this;
     return this.inTurn(async () => {
       await this.change({ isPaused: false });
-      const halt = await findHalt(parts);
-      if (halt !== undefined && how === 'fetch') await startOver(parts);
-      else if (halt === 'setBack') parts.ledger.generation.beginAnew();
+      const halt = await findHalt(context);
+      if (halt !== undefined && how === 'fetch') await startOver(context);
+      else if (halt === 'setBack') context.ledger.generation.beginAnew();
       this.#requireDirectory();
       this.halt = undefined;
       await this.#readIgnoreRules();
       scanner.suspect('');
       await this.#scan();
       await scanner.readUnread();
-      if (how === 'fetch') await undoLosses(parts, scanner);
+      if (how === 'fetch') await undoLosses(context, scanner);
       else await scanner.tellAllLosses();
       if (how === 'delete') this.puller.allowDeletions();
       scanner.losses.clear();
@@ -221,7 +221,7 @@ export class Folder {
         this.#isTurnWaiting = false;
         await this.#turn();
       };
-      this.inTurn(turn).catch(this.parts.fail);
+      this.inTurn(turn).catch(this.context.fail);
     }
   }
 
@@ -231,14 +231,14 @@ export class Folder {
     try {
       const mayHaveMissed = this.halt !== undefined || this.failure !== undefined;
       if (mayHaveMissed) this.#lastMs.rescan = -Infinity;
-      this.halt = await findHalt(this.parts);
+      this.halt = await findHalt(this.context);
       await (this.halt === undefined ? this.#work() : this.#rest());
       this.failure = undefined;
-      if (this.halt !== undefined || !this.puller.isBusy) this.parts.ledger.dropCaches();
+      if (this.halt !== undefined || !this.puller.isBusy) this.context.ledger.dropCaches();
       releaseMemoryAtRest();
     } catch (error) {
       this.failure = reasonOf(error);
-      this.#wake(this.parts.timing.markerMs);
+      this.#wake(this.context.timing.markerMs);
     }
     if (this.isStarting && !this.scanner.large.isBusy) {
       this.isStarting = false;
@@ -250,12 +250,12 @@ export class Folder {
   async #rest(): Promise<void> {
     this.scanner.watcher.close();
     await this.#save();
-    if (this.halt !== 'paused') this.#wake(this.parts.timing.markerMs);
+    if (this.halt !== 'paused') this.#wake(this.context.timing.markerMs);
   }
 
   async #work(): Promise<void> {
     const { scanner, puller } = this;
-    const { bin, stop, clock } = this.parts;
+    const { bin, stop, clock } = this.context;
     if (this.settings.historySinceMs === undefined) {
       await this.change({ historySinceMs: Math.floor(clock.nowMs()) });
     }
@@ -273,7 +273,7 @@ export class Folder {
       await this.change({ isEmptied });
     }
     if (!isEmptied) {
-      await followFreed(this.parts);
+      await followFreed(this.context);
       if ((await puller.pass()) || hasFound || losses === 'told') {
         puller.retry('blocked', 'changing');
         this.#wake();
@@ -281,13 +281,13 @@ export class Folder {
       await this.upkeep.run();
     }
     this.#readGitignores();
-    await this.parts.gitignores?.release();
+    await this.context.gitignores?.release();
     await this.#save();
   }
 
   async #scan(): Promise<boolean> {
     if (!this.settings.isRecovering) return this.scanner.scan();
-    await learnFormerVersions(this.parts);
+    await learnFormerVersions(this.context);
     this.#readGitignores();
     this.scanner.losses.clear();
     this.scanner.suspect('');
@@ -303,16 +303,16 @@ export class Folder {
       const plan = this.puller.plan(path);
       return 'target' in plan && plan.action !== 'adopt' && plan.target.kind === 'file';
     };
-    if (!this.parts.gitignores?.update(isComing, paths)) return;
+    if (!this.context.gitignores?.update(isComing, paths)) return;
     this.scanner.suspect('');
-    this.parts.ledger.touchAll();
+    this.context.ledger.touchAll();
   }
 
   async #readIgnoreRules(paths?: readonly string[]): Promise<void> {
-    const { tree, timing } = this.parts;
+    const { tree, timing } = this.context;
     if (tree.readIgnoreRules(timing.deletionQuietMs)) {
       this.scanner.suspect('');
-      this.parts.ledger.touchAll();
+      this.context.ledger.touchAll();
       await this.change({ ignoreRules: tree.ignoreRules });
     }
     if (tree.hasFormerRules) this.#wake(timing.deletionQuietMs);
@@ -328,13 +328,13 @@ export class Folder {
       scanner.suspect('');
     }
     const problems = scanner.problems.size + puller.problems.size;
-    const retryMs = this.parts.timing.retryMs * (1 + problems / RETRIED_PATHS);
+    const retryMs = this.context.timing.retryMs * (1 + problems / RETRIED_PATHS);
     if (nowMs - this.#lastMs.retry >= retryMs) {
       this.#lastMs.retry = nowMs;
       for (const path of scanner.problems.keys()) scanner.suspect(path);
       puller.retry();
     }
-    this.#wake(Math.min(this.#lastMs.retry + retryMs - nowMs, this.parts.timing.retryMs));
+    this.#wake(Math.min(this.#lastMs.retry + retryMs - nowMs, this.context.timing.retryMs));
   }
 
   async #record(findings: readonly Finding[]): Promise<void> {
@@ -344,7 +344,7 @@ export class Folder {
     // A first scan can take hours, and a person may add rules or pause the folder meanwhile.
     await this.#readIgnoreRules(findings.map(({ path }) => path));
     if (this.settings.isPaused) throw new Problem('changing');
-    await record(this.parts, findings);
+    await record(this.context, findings);
   }
 
   #requirePool(): FolderPool {
@@ -353,14 +353,14 @@ export class Folder {
   }
 
   #requireDirectory(): void {
-    const { tree, ledger } = this.parts;
+    const { tree, ledger } = this.context;
     if (!tree.hasMarker() || ledger.generation.continuity() !== 'unbroken') {
       throw new Problem('changing');
     }
   }
 
   async #save(): Promise<void> {
-    const { ledger, tree } = this.parts;
+    const { ledger, tree } = this.context;
     if (tree.hasMarker()) ledger.generation.advance();
     if (await ledger.save(() => tree.sync())) this.#pool?.onStored(this);
   }

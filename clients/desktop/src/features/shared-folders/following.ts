@@ -3,11 +3,11 @@
 import type { ProgramTopicDeps } from '@rockpool/client-core';
 import { acceptedChanges, BATCHES_AT_ONCE_MAX, isWriter } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
-import { FOLDER_BATCH_BYTES_MAX, FOLDER_PART, type FolderFrame } from '@rockpool/protocol/live';
+import { FOLDER_BATCH_BYTES_MAX, FOLDER_CHUNK, type FolderFrame } from '@rockpool/protocol/live';
 import type { Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
 import type { Folder } from './folder.ts';
-import type { Source } from './folder-parts.ts';
+import type { Source } from './folder-context.ts';
 import { isOnDemand } from './folder-settings.ts';
 import { HISTORY_BATCHES_MAX, MISSED_BATCHES_MAX, RESCAN_MS, VERSIONS_MAX } from './limits.ts';
 
@@ -53,8 +53,8 @@ export class Following implements Source {
     this.folder = folder;
     this.id = Buffer.from(folder.settings.id, 'hex');
     this.#deps = deps;
-    this.#retryMs = folder.parts.timing.markerMs;
-    folder.parts.sources.add(this);
+    this.#retryMs = folder.context.timing.markerMs;
+    folder.context.sources.add(this);
     folder.puller.retry('unavailable');
     deps.send({ type: 'list', folder: this.id, after: 0, hasMore: 1 });
   }
@@ -74,7 +74,7 @@ export class Following implements Source {
 
   /** Whether the refusal has lasted for several retries, so that the cause is not just an author who is not known yet. */
   get hasLongRefused(): boolean {
-    return this.hasRefused && this.#retryMs > this.folder.parts.timing.lastingMs;
+    return this.hasRefused && this.#retryMs > this.folder.context.timing.lastingMs;
   }
 
   /** [FOLD-13] The other device's progress, if both have the same index. */
@@ -82,7 +82,7 @@ export class Following implements Source {
     const progress = this.#deps.progress();
     if (progress === undefined || this.#listedUpTo < progress.newest) return undefined;
     const isCurrent =
-      progress.upTo > 0 && progress.upTo >= this.folder.parts.ledger.batches.newestSeq;
+      progress.upTo > 0 && progress.upTo >= this.folder.context.ledger.batches.newestSeq;
     return isCurrent && !this.#lacks('lost') && !this.hasRefused ? progress : undefined;
   }
 
@@ -100,7 +100,7 @@ export class Following implements Source {
   /** Asks the other device to scan its disk and report again. The question is sent with this device's next report. */
   ask(): void {
     this.#question++;
-    this.folder.parts.wake();
+    this.folder.context.wake();
   }
 
   async get(hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
@@ -118,16 +118,16 @@ export class Following implements Source {
     this.noteProgress();
     this.#isClosed = true;
     clearTimeout(this.#retry);
-    const { parts, devices } = this.folder;
-    parts.sources.delete(this);
+    const { context, devices } = this.folder;
+    context.sources.delete(this);
     devices.flush();
-    parts.wake();
+    context.wake();
   }
 
   noteProgress(): void {
     const { progress, folder } = this;
     if (progress === undefined || folder.halt !== undefined) return;
-    folder.devices.note(this.device, progress, Math.floor(folder.parts.clock.nowMs()));
+    folder.devices.note(this.device, progress, Math.floor(folder.context.clock.nowMs()));
   }
 
   /**
@@ -142,7 +142,7 @@ export class Following implements Source {
       const question = asked();
       await this.folder.scanNow();
       this.#answer = question;
-      this.folder.parts.wake();
+      this.folder.context.wake();
     }
     this.#isAnswering = false;
   }
@@ -151,14 +151,14 @@ export class Following implements Source {
   reportAgain(): void {
     this.#lastSent = '';
     this.#answer = 0;
-    this.folder.parts.wake();
+    this.folder.context.wake();
   }
 
   /** [FOLD-13] To be called at the end of a turn, when all that the ledger says is durable. */
   report(): void {
     if (!this.#deps.hasAsked()) return;
-    const { parts, scanner, puller, halt, failure, settings, isStarting } = this.folder;
-    const { lacked, batches } = parts.ledger;
+    const { context, scanner, puller, halt, failure, settings, isStarting } = this.folder;
+    const { lacked, batches } = context.ledger;
     // A paused folder does not look at its disk either, which may have been gone for days.
     const knowsDisk = halt === undefined && !failure && !isStarting && !settings.isRecovering;
     const isWhole = !this.#lacks('lost') && !this.hasRefused;
@@ -190,7 +190,7 @@ export class Following implements Source {
     this.#isListed = hasMore === 0 && !isOvertaken;
     if (this.#isClosed) return;
     this.#deps.send({ type: 'list', folder: this.id, after: upTo, hasMore });
-    this.folder.parts.wake();
+    this.folder.context.wake();
   }
 
   async onRecalled({ batches, hasMore, sinceMs }: Frame<'recalled'>): Promise<void> {
@@ -200,7 +200,7 @@ export class Following implements Source {
     recall.listed.push(...batches.slice(0, space).map((it) => this.#listed(...it)));
     if (hasMore === 1) return;
     this.#recall = undefined;
-    const known = await this.folder.parts.ledger.batches.replaced();
+    const known = await this.folder.context.ledger.batches.replaced();
     const isNews = ({ id, madeMs = Infinity }: Listed) => {
       const batch = known.get(id);
       return batch === undefined || madeMs < batch.madeMs;
@@ -214,7 +214,7 @@ export class Following implements Source {
   }
 
   #lacks(is: 'lost' | 'refused'): boolean {
-    const { batches } = this.folder.parts.ledger;
+    const { batches } = this.folder.context.ledger;
     return this.#missed.values().some((it) => it.is === is && !batches.has(it.id));
   }
 
@@ -230,7 +230,7 @@ export class Following implements Source {
 
   /** Fetches the missing batches. Returns true if the other device has dropped one for newer batches, which it lists next. */
   async #fetchAll(listed: readonly Listed[]): Promise<boolean> {
-    const { ledger, wake } = this.folder.parts;
+    const { ledger, wake } = this.folder.context;
     let isOvertaken = false;
     for (let at = 0; at < listed.length; at += BATCHES_AT_ONCE_MAX) {
       const some = listed.slice(at, at + BATCHES_AT_ONCE_MAX);
@@ -250,29 +250,29 @@ export class Following implements Source {
 
   /** Returns what to do with the batch, or undefined if the other device has dropped it. */
   async #fetch(listed: Listed): Promise<(() => void) | undefined> {
-    const { settings, parts } = this.folder;
+    const { settings, context } = this.folder;
     const miss = (is: 'lost' | 'refused' | 'void') => () => {
       if (this.#missed.size < MISSED_BATCHES_MAX) this.#missed.set(listed.id, { ...listed, is });
     };
-    const bytes = await this.get(listed.id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX);
+    const bytes = await this.get(listed.id, FOLDER_CHUNK.batch, FOLDER_BATCH_BYTES_MAX);
     if (bytes?.length === 0) return undefined;
     if (bytes === undefined || sha256(bytes) !== listed.id) return miss('lost');
     const changes = await acceptedChanges(this.#deps.topic, settings, this.device, bytes);
     if (changes === 'newer') return this.#deps.onNewer;
     if (changes === undefined) return miss('void');
-    if (changes === 'unconfirmed' || parts.ledger.index.size >= VERSIONS_MAX)
+    if (changes === 'unconfirmed' || context.ledger.index.size >= VERSIONS_MAX)
       return miss('refused');
-    const nowMs = Math.floor(parts.clock.nowMs());
+    const nowMs = Math.floor(context.clock.nowMs());
     const madeMs = Math.min(nowMs, listed.madeMs ?? nowMs);
     const replacedMs = Math.min(nowMs, listed.replacedMs ?? nowMs);
-    return () => parts.ledger.addBatch(bytes, changes, { madeMs, replacedMs });
+    return () => context.ledger.addBatch(bytes, changes, { madeMs, replacedMs });
   }
 
   /** The pauses grow, because a batch that is refused may never be accepted. */
   #fetchMissed(): void {
     this.#retry = undefined;
     this.#retryMs = Math.min(2 * this.#retryMs, RESCAN_MS);
-    const { wake, fail } = this.folder.parts;
+    const { wake, fail } = this.folder.context;
     this.#fetchAll([...this.#missed.values()]).then(() => wake(), fail);
   }
 }

@@ -3,8 +3,8 @@
 import { unlinkSync } from 'node:fs';
 import { isLitter, isWithin, parentOf } from '@rockpool/client-core/folder-paths';
 import { isSameContent } from '@rockpool/client-core/folders';
+import type { FolderContext } from './folder-context.ts';
 import { isGitignore } from './folder-index/git-rules.ts';
-import type { FolderParts } from './folder-parts.ts';
 import { isWanted } from './folder-settings.ts';
 import { WANTED_PATHS_MAX } from './limits.ts';
 import { isInUse } from './locks.ts';
@@ -13,14 +13,14 @@ import { Problem, reasonOf } from './problem.ts';
 import { stampOf } from './tree.ts';
 
 /** The caller must have made sure, in the same turn, that another device has all files of the index. */
-export async function free(parts: FolderParts, top: string) {
-  const { ledger, tree, stop } = parts;
-  parts.requireDirectory();
+export async function free(context: FolderContext, top: string) {
+  const { ledger, tree, stop } = context;
+  context.requireDirectory();
   const freed = { files: 0, bytes: 0, keptFiles: 0 };
   // The files are chosen at once, because batches keep arriving and no device has confirmed that it has their files.
   const files = [top, ...ledger.below(top)].flatMap((path) => {
     const [held, target] = [ledger.held(path), ledger.index.target(path)];
-    if (held?.kind !== 'file' || (parts.gitignores && isGitignore(path))) return [];
+    if (held?.kind !== 'file' || (context.gitignores && isGitignore(path))) return [];
     const isElsewhere =
       target && isSameContent(held, target) && !held.isUnshared && !isLitter(path);
     if (!isElsewhere) freed.keptFiles++;
@@ -28,7 +28,7 @@ export async function free(parts: FolderParts, top: string) {
   });
   // Stored first: after a crash, a known file that is missing would count as deleted.
   for (const { path } of files) ledger.forget(path);
-  await parts.save();
+  await context.save();
   for (const { path, held } of files) {
     await pace(stop);
     try {
@@ -41,16 +41,16 @@ export async function free(parts: FolderParts, top: string) {
     } catch (error) {
       reasonOf(error);
       ledger.hold(path, held);
-      parts.suspect(path);
+      context.suspect(path);
       freed.keptFiles++;
     }
   }
-  await parts.save();
+  await context.save();
   return freed;
 }
 
 /** A directory that is left out here stays so if another device renames it. To be called before the disk follows the index. */
-export async function followFreed({ ledger, settings, change }: FolderParts): Promise<void> {
+export async function followFreed({ ledger, settings, change }: FolderContext): Promise<void> {
   const { freed = [] } = settings();
   const renamed = new Set<string>();
   for (const path of freed.length > 0 && ledger.goneUnfetched.size > 0 ? ledger.touched : []) {

@@ -9,7 +9,7 @@ import { HELD_RULE_SETS_MAX, IGNORE_FILE_BYTES_MAX, type Timing } from './limits
 import { Problem, type Reason, reasonOf } from './problem.ts';
 import { stampOf, type Tree } from './tree.ts';
 
-interface Parts {
+interface Deps {
   readonly tree: Tree;
   readonly ledger: Ledger;
   readonly timing: Timing;
@@ -20,7 +20,7 @@ interface Parts {
 }
 
 export class Gitignores {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   /** The rules on the disk. */
   #current = new GitRules();
   /** [FOLD-30] The rules from before other devices changed them. */
@@ -36,9 +36,9 @@ export class Gitignores {
   /** The files whose loosened rules the person has not confirmed. */
   loosened: readonly string[] = [];
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.#held = (parts.settings().heldRules ?? []).map((it) => new GitRules(new Map(it)));
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#held = (deps.settings().heldRules ?? []).map((it) => new GitRules(new Map(it)));
   }
 
   get isBusy(): boolean {
@@ -63,7 +63,7 @@ export class Gitignores {
   /** [FOLD-29] What is new on this disk waits while rules above it are not here or cannot be read. */
   #lacksRules(path: string, isFolder: boolean): boolean {
     if (this.#awaited.size + this.#unreadable.size === 0 || isGitignore(path)) return false;
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#deps;
     if (ledger.held(path) || (isFolder && ledger.index.target(path)?.kind === 'folder'))
       return false;
     const isLacking = (it: string) => this.#awaited.has(it) || this.#unreadable.has(it);
@@ -78,7 +78,7 @@ export class Gitignores {
 
   /** Reads the directory's file, if that has changed. */
   read(directory: string): void {
-    const { tree } = this.#parts;
+    const { tree } = this.#deps;
     const path = childOf(directory, GITIGNORE);
     const wasUnreadable = this.#unreadable.delete(directory);
     try {
@@ -117,7 +117,7 @@ export class Gitignores {
 
   /** Reads the known files and those above these paths. Returns true if other paths may be ignored than at the last call. */
   update(isComing: (path: string) => boolean, paths: readonly string[] = []): boolean {
-    const { ledger, timing, wake } = this.#parts;
+    const { ledger, timing, wake } = this.#deps;
     const known = [...this.#current.patterns.keys(), ...this.#unreadable.keys()];
     for (const directory of new Set(['', ...known, ...paths.flatMap(ancestorsOf)]))
       this.read(directory);
@@ -145,15 +145,15 @@ export class Gitignores {
 
   /** What confirming the loosened rules would share. */
   get withheld(): readonly string[] {
-    const { tree } = this.#parts;
+    const { tree } = this.#deps;
     return [...this.#withheld].filter((it) => existsSync(tree.at(it))).sort();
   }
 
   /** [FOLD-30] Makes a change that another device has caused. The rules are stored first, so that they outlast a crash. */
   async follow(paths: readonly string[], change: () => Promise<void> | void): Promise<void> {
     const directories = paths.filter(isGitignore).map(parentOf);
-    const { isReadOnly, definition } = this.#parts.settings();
-    const isReader = isReadOnly || (definition.writers !== undefined && !this.#parts.mayWrite());
+    const { isReadOnly, definition } = this.#deps.settings();
+    const isReader = isReadOnly || (definition.writers !== undefined && !this.#deps.mayWrite());
     for (const it of directories) this.read(it);
     if (!isReader) {
       const needed = this.#held.filter((it) => it.loosenedIn(this.#current).length > 0);
@@ -168,7 +168,7 @@ export class Gitignores {
 
   /** Drops the held rules that add nothing to the current ones. It must follow a scan, which finds all files. */
   async release(): Promise<void> {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#deps;
     // A directory that keeps ignored files stays, so one that is gone has nothing to protect.
     const exists = (it: string) => it === '' || !!ledger.held(it) || this.ignores(it, true);
     const loosened = this.#held.map((it) => it.loosenedIn(this.#current).filter(exists));
@@ -185,7 +185,7 @@ export class Gitignores {
   }
 
   async #hold(held: readonly GitRules[]): Promise<void> {
-    await this.#parts.change({ heldRules: held.map((it) => [...it.patterns]) });
+    await this.#deps.change({ heldRules: held.map((it) => [...it.patterns]) });
     this.#held = held;
     if (held.length === 0) this.#withheld.clear();
   }

@@ -32,7 +32,7 @@ export class KeptFolders {
   /** What they take on the disk. */
   get bytes(): number {
     return this.#all().reduce(
-      (sum, { parts }) => sum + parts.ledger.counts.bytes + parts.bin.bytes,
+      (sum, { context }) => sum + context.ledger.counts.bytes + context.bin.bytes,
       0,
     );
   }
@@ -111,7 +111,7 @@ export class KeptFolders {
 
   async #drop(folders: SharedFolders, folder: Folder): Promise<void> {
     await folders.leave(folder);
-    await folder.parts.ledger.rows.erase([]);
+    await folder.context.ledger.rows.erase([]);
     await rm(folder.settings.root, { recursive: true, force: true });
   }
 }

@@ -6,7 +6,7 @@
 import { closeSync, fstatSync, type Stats } from 'node:fs';
 import { blockCountOf } from '@rockpool/client-core/folders';
 import { type Hashed, hashBlock, hashedOf } from './blocks.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { FolderContext } from './folder-context.ts';
 import { pace } from './pace.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
 import { stampOf } from './tree.ts';
@@ -26,15 +26,15 @@ export interface LargeResult extends Omit<Job, 'hashes'> {
 }
 
 export class LargeFiles {
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   readonly #jobs = new Map<string, Job>();
   #results = new Map<string, LargeResult>();
   /** The job with the smallest file. Undefined if it must be chosen again. */
   #smallest: Job | undefined;
   #running: Promise<void> | undefined;
 
-  constructor(parts: FolderParts) {
-    this.#parts = parts;
+  constructor(context: FolderContext) {
+    this.#context = context;
   }
 
   /** Whether a file is still to be read, or a result is still to be taken by the scan. */
@@ -56,7 +56,7 @@ export class LargeFiles {
     if (this.#results.has(path) || job?.isGrowing || job?.stamp === stamp) return;
     this.#jobs.set(path, { path, size: stat.size, stamp, stat, isGrowing, hashes: [], spentMs: 0 });
     this.#smallest = undefined;
-    this.#running ??= this.#run().catch(this.#parts.fail);
+    this.#running ??= this.#run().catch(this.#context.fail);
   }
 
   takeResults(): ReadonlyMap<string, LargeResult> {
@@ -72,7 +72,7 @@ export class LargeFiles {
 
   async #run(): Promise<void> {
     do {
-      await pace(this.#parts.stop);
+      await pace(this.#context.stop);
       this.#smallest ??= this.#jobs.values().reduce((a, b) => (b.size < a.size ? b : a));
       const job = this.#smallest;
       const beganMs = performance.now();
@@ -82,7 +82,7 @@ export class LargeFiles {
       this.#jobs.delete(job.path);
       this.#smallest = undefined;
       this.#results.set(job.path, { ...job, outcome });
-      this.#parts.wake();
+      this.#context.wake();
     } while (this.#jobs.size > 0);
     this.#running = undefined;
   }
@@ -93,7 +93,7 @@ export class LargeFiles {
     try {
       using files = new DisposableStack();
       const file = files.adopt(
-        this.#parts.tree.open(path, isGrowing ? undefined : stamp),
+        this.#context.tree.open(path, isGrowing ? undefined : stamp),
         closeSync,
       );
       hashes.push(hashBlock(file, size, hashes.length % count));

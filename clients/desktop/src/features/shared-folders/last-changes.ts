@@ -15,8 +15,8 @@ export async function sendLastChanges(
 ): Promise<readonly Folder[]> {
   const endMs = performance.now() + maxMs;
   const running = () => writing(folders).filter((it) => !STOPPED.includes(stateOf(folders, it)));
-  for (const { scanner, parts } of running()) {
-    const isQuick = parts.ledger.counts.files <= LAST_CHANGES.scannedFilesMax;
+  for (const { scanner, context } of running()) {
+    const isQuick = context.ledger.counts.files <= LAST_CHANGES.scannedFilesMax;
     if (isQuick || !scanner.watcher.isComplete) scanner.suspect('');
   }
   for (const folder of running()) backupOf(folders, folder)?.hurry();
@@ -46,7 +46,7 @@ export function withStayingChanges(folders: SharedFolders): readonly Folder[] {
 }
 
 function writing(folders: SharedFolders): readonly Folder[] {
-  return [...folders.joined.values()].filter((it) => it.hasPool && it.parts.mayWrite());
+  return [...folders.joined.values()].filter((it) => it.hasPool && it.context.mayWrite());
 }
 
 /** A turn may be reading files. While it only fetches, the person need not wait. */

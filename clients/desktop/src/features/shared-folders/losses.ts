@@ -2,7 +2,7 @@
 
 import { parentOf } from '@rockpool/client-core/folder-paths';
 import { isSameContent } from '@rockpool/client-core/folders';
-import type { Finding, FolderParts } from './folder-parts.ts';
+import type { Finding, FolderContext } from './folder-context.ts';
 import { BURST, DELETION_WAIT_MAX_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
 
@@ -20,12 +20,12 @@ export class Losses {
   readonly vanished = new Set<string>();
   /** By path: what has taken the place of a known file, or of a folder with files. */
   readonly overwritten = new Map<string, Finding>();
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   #burst: Burst | undefined;
   #waitingSinceMs = 0;
 
-  constructor(parts: FolderParts) {
-    this.#parts = parts;
+  constructor(context: FolderContext) {
+    this.#context = context;
   }
 
   get size(): number {
@@ -40,7 +40,7 @@ export class Losses {
   /** When the present burst began, by the folder's clock. */
   get beganAtMs(): number {
     const nowMs = performance.now();
-    return Math.floor(this.#parts.clock.nowMs() - (nowMs - (this.#burst?.beganMs ?? nowMs)));
+    return Math.floor(this.#context.clock.nowMs() - (nowMs - (this.#burst?.beganMs ?? nowMs)));
   }
 
   addVanished(path: string): void {
@@ -51,13 +51,13 @@ export class Losses {
 
   /** Holds the finding back if it overwrites known content. Returns false if it destroys nothing. */
   addIfOverwriting(finding: Finding): boolean {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     const { path, found } = finding;
     const isKnown = ledger.index.versions(path).some((it) => isSameContent(it, found));
     const held = ledger.held(path);
     // A folder that replaces a file must be known before the files in it.
     if (held === undefined || found.kind === 'folder' || isSameContent(held, found)) return false;
-    if (isKnown || ledger.former.has(path, found) || !this.#parts.mayWrite()) return false;
+    if (isKnown || ledger.former.has(path, found) || !this.#context.mayWrite()) return false;
     this.#endBurstIfOver();
     if (!this.#filesAt(path).some((it) => this.#counts(it))) return false;
     this.#extendBurst();
@@ -70,13 +70,13 @@ export class Losses {
     for (const finding of this.overwritten.values()) {
       if (this.#isStillThere(finding)) continue;
       this.overwritten.delete(finding.path);
-      this.#parts.suspect(finding.path);
+      this.#context.suspect(finding.path);
     }
   }
 
   /** The known files that are gone or overwritten. */
   files(): readonly string[] {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     const vanished = [...this.vanished].filter((it) => ledger.held(it)?.kind === 'file');
     const overwritten = [...this.overwritten.keys()].flatMap((it) => this.#filesAt(it));
     return [...new Set([...vanished, ...overwritten])];
@@ -92,12 +92,12 @@ export class Losses {
   areMany(unread = 0): boolean {
     const lost = this.#lostFiles() + this.toldFiles + unread;
     const least = Math.max(BURST.manyFiles, BURST.share * (this.#burst?.files ?? 0));
-    return this.#parts.mayWrite() && lost >= least;
+    return this.#context.mayWrite() && lost >= least;
   }
 
   /** How much longer to wait for further losses. */
   waitMs(): number {
-    const quietMs = (this.#burst?.lastMs ?? 0) + this.#parts.timing.deletionQuietMs;
+    const quietMs = (this.#burst?.lastMs ?? 0) + this.#context.timing.deletionQuietMs;
     return Math.min(quietMs, this.#waitingSinceMs + DELETION_WAIT_MAX_MS) - performance.now();
   }
 
@@ -127,7 +127,7 @@ export class Losses {
   }
 
   #isStillThere({ path, found }: Finding): boolean {
-    const { tree } = this.#parts;
+    const { tree } = this.#context;
     try {
       const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
       return (found.kind === 'link' ? stat?.isSymbolicLink() : stat?.isFile()) ?? false;
@@ -139,7 +139,7 @@ export class Losses {
   }
 
   #lostFiles(): number {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     const files = new Set(this.files());
     const counted = [...files].filter((path) => this.#counts(path));
     const byData = Map.groupBy(counted, (path) => ledger.held(path)?.data ?? '');
@@ -149,23 +149,23 @@ export class Losses {
   }
 
   #filesAt(path: string): readonly string[] {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     return [path, ...ledger.below(path)].filter((it) => ledger.held(it)?.kind === 'file');
   }
 
   #counts(path: string): boolean {
-    return (this.#parts.ledger.held(path)?.since ?? 0) <= (this.#burst?.generation ?? Infinity);
+    return (this.#context.ledger.held(path)?.since ?? 0) <= (this.#burst?.generation ?? Infinity);
   }
 
   #endBurstIfOver(): void {
     if (this.#burst === undefined || this.size > 0) return;
     const [{ beganMs, lastMs }, nowMs] = [this.#burst, performance.now()];
-    const gapMs = this.#parts.timing.burstGapMs;
+    const gapMs = this.#context.timing.burstGapMs;
     if (nowMs - lastMs > gapMs || nowMs - beganMs > BURST.longestMs) this.#burst = undefined;
   }
 
   #extendBurst(): void {
-    const { generation, counts } = this.#parts.ledger;
+    const { generation, counts } = this.#context.ledger;
     const nowMs = performance.now();
     this.#endBurstIfOver();
     if (this.size === 0) this.#waitingSinceMs = nowMs;

@@ -24,41 +24,41 @@ import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
 import { birthOf } from '../../platform/birth.ts';
 import { type BinnedFile, binPathOf } from './bin.ts';
 import { withExecuteBits } from './download.ts';
-import type { Finding, FolderParts } from './folder-parts.ts';
+import type { Finding, FolderContext } from './folder-context.ts';
 import { FREE_BYTES_MIN } from './limits.ts';
 import { isInUse } from './locks.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
 /** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
-function checked(parts: FolderParts, path: string): Stats | undefined {
-  const { tree, ledger } = parts;
+function checked(context: FolderContext, path: string): Stats | undefined {
+  const { tree, ledger } = context;
   const parent = parentOf(path);
   // A known folder has exactly this name. Another spelling could lead into a different one, or into `.rockpool`.
   if (parent !== '' && ledger.held(parent)?.kind !== 'folder') throw new Problem('blocked');
   const isSound = tree.isFolder(parent);
   const [stat, held] = [isSound ? tree.stat(path) : undefined, ledger.held(path)];
   if (isSound && (stat && stampOf(stat)) === held?.stamp) return stat;
-  parts.suspect(path);
+  context.suspect(path);
   throw new Problem(held === undefined ? 'blocked' : 'changing');
 }
 
 /** Like `checked`, for a path that is about to be replaced or moved. */
-export function unused(parts: FolderParts, path: string): Stats | undefined {
-  const stat = checked(parts, path);
-  if (isInUse(parts.tree, path)) throw new Problem('inUse');
+export function unused(context: FolderContext, path: string): Stats | undefined {
+  const stat = checked(context, path);
+  if (isInUse(context.tree, path)) throw new Problem('inUse');
   return stat;
 }
 
 /** Files go to the bin. A folder must be empty but for litter. */
-export function remove(parts: FolderParts, path: string): void {
-  const { tree, ledger, bin } = parts;
-  const [stat, held] = [unused(parts, path), ledger.held(path)];
+export function remove(context: FolderContext, path: string): void {
+  const { tree, ledger, bin } = context;
+  const [stat, held] = [unused(context, path), ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind === 'folder') {
     // The deletion of its children must be recorded first, or they would stay in the ledger without a parent folder.
     if (ledger.childrenOf(path).length > 0) throw new Problem('blocked');
-    binLitter(parts, path);
+    binLitter(context, path);
     rmdirSync(tree.at(path));
   } else if (held.kind === 'link') unlinkSync(tree.at(path));
   else {
@@ -67,7 +67,7 @@ export function remove(parts: FolderParts, path: string): void {
     const moved = tree.stat(binPathOf(file));
     // A program saved the file between the check and the move.
     if (moved !== undefined && identityOf(moved) !== identityOf(stat)) {
-      takeBack(parts, file, tree.stat(path) === undefined);
+      takeBack(context, file, tree.stat(path) === undefined);
       throw new Problem('changing');
     }
   }
@@ -76,10 +76,10 @@ export function remove(parts: FolderParts, path: string): void {
 }
 
 /** Whether a deleted folder stays, because it has files that this device ignores. */
-export function keepsIgnored(parts: FolderParts, path: string): boolean {
-  const { tree, ledger } = parts;
+export function keepsIgnored(context: FolderContext, path: string): boolean {
+  const { tree, ledger } = context;
   const isKept = (child: string): boolean => {
-    if (ledger.held(child)?.kind === 'folder') return keepsIgnored(parts, child);
+    if (ledger.held(child)?.kind === 'folder') return keepsIgnored(context, child);
     const stat = tree.stat(child);
     const isFileOfLitter = stat?.isFile() && isLitter(child);
     return !isFileOfLitter && tree.isIgnored(child, stat?.isDirectory() === true);
@@ -87,7 +87,7 @@ export function keepsIgnored(parts: FolderParts, path: string): boolean {
   return tree.isFolder(path) && readdirSync(tree.at(path)).some((it) => isKept(childOf(path, it)));
 }
 
-function binLitter({ tree, bin }: FolderParts, folder: string): void {
+function binLitter({ tree, bin }: FolderContext, folder: string): void {
   const paths = readdirSync(tree.at(folder)).map((name) => childOf(folder, name));
   if (!paths.every((path) => isLitter(path) && tree.isIgnored(path, false))) return;
   for (const path of paths) {
@@ -97,48 +97,52 @@ function binLitter({ tree, bin }: FolderParts, folder: string): void {
 }
 
 /** Brings a file out of the bin that a program has written to, under its own name or as a conflict copy. */
-export function takeBack(parts: FolderParts, file: BinnedFile, isNameFree = false): void {
-  const { tree, bin } = parts;
+export function takeBack(context: FolderContext, file: BinnedFile, isNameFree = false): void {
+  const { tree, bin } = context;
   const path = tree.isFolder(parentOf(file.path)) ? file.path : nameOf(file.path);
   const content = {
     ...DELETED,
     kind: 'file',
     data: file.data ?? '0',
-    modifiedMs: parts.clock.nowMs(),
+    modifiedMs: context.clock.nowMs(),
   } as const;
-  const back = isNameFree ? file.path : freeConflictPath(parts, path, content);
+  const back = isNameFree ? file.path : freeConflictPath(context, path, content);
   tree.move(binPathOf(file), back);
   bin.forget(file);
-  parts.suspect(back);
+  context.suspect(back);
 }
 
 /** Renames the file to a conflict copy, which the next scan shares. The caller must record that the path is empty. */
-export function setAside(parts: FolderParts, path: string): void {
-  unused(parts, path);
-  const copy = freeConflictPath(parts, path, parts.ledger.held(path) ?? DELETED);
-  parts.tree.move(path, copy);
-  parts.suspect(copy);
+export function setAside(context: FolderContext, path: string): void {
+  unused(context, path);
+  const copy = freeConflictPath(context, path, context.ledger.held(path) ?? DELETED);
+  context.tree.move(path, copy);
+  context.suspect(copy);
 }
 
 /** Like `setAside`, for a file that a scan has just read and that is not in the ledger. */
-export function setAsideFound(parts: FolderParts, { path, found, disk }: Finding): void {
-  const { tree } = parts;
+export function setAsideFound(context: FolderContext, { path, found, disk }: Finding): void {
+  const { tree } = context;
   try {
     const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
     if (stat === undefined || stampOf(stat) !== disk?.stamp) throw new Problem('changing');
-    const copy = freeConflictPath(parts, path, found);
+    const copy = freeConflictPath(context, path, found);
     tree.move(path, copy);
-    parts.suspect(copy);
-    parts.ledger.touched.add(path);
+    context.suspect(copy);
+    context.ledger.touched.add(path);
   } catch (error) {
     // The puller reports the path as blocked, and has it scanned with each try.
-    if (reasonOf(error) === 'changing') parts.suspect(path);
+    if (reasonOf(error) === 'changing') context.suspect(path);
   }
 }
 
-export function freeConflictPath(parts: FolderParts, path: string, content: FolderContent): string {
-  const { tree, ledger } = parts;
-  const { deps } = parts.pool();
+export function freeConflictPath(
+  context: FolderContext,
+  path: string,
+  content: FolderContent,
+): string {
+  const { tree, ledger } = context;
+  const { deps } = context.pool();
   const version = ledger.index.versions(path).find((it) => isSameContent(it, content));
   const author = deps.describe(ledger.batches.authorOf(version?.batch) ?? deps.self);
   const origin = originOf(version ?? content, author);
@@ -152,7 +156,7 @@ export function freeConflictPath(parts: FolderParts, path: string, content: Fold
  * accents differently. `names` is the folder's listing, and follows.
  */
 export function respell(
-  { tree, ledger, suspect }: FolderParts,
+  { tree, ledger, suspect }: FolderContext,
   folder: string,
   names: Set<string>,
 ) {
@@ -176,46 +180,46 @@ export function respell(
 }
 
 /** Creates a folder or a symbolic link. */
-export function create(parts: FolderParts, target: FolderChange): void {
-  const { tree } = parts;
+export function create(context: FolderContext, target: FolderChange): void {
+  const { tree } = context;
   // The disk may have been unmounted during this turn. Files need no such check: they come from within `.rockpool`.
   if (!tree.hasMarker()) throw new Problem('changing');
   if (tree.freeBytes() < FREE_BYTES_MIN) throw new Problem('diskFull');
-  remove(parts, target.path);
+  remove(context, target.path);
   if (target.kind === 'folder') mkdirSync(tree.at(target.path));
   else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));
   tree.noteChange(target.path);
-  hold(parts, target);
+  hold(context, target);
   // The scan of this path starts a watcher if it is a folder.
-  parts.suspect(target.path);
+  context.suspect(target.path);
 }
 
 export function placeFile(
-  parts: FolderParts,
+  context: FolderContext,
   target: FolderChange,
   { from, hashes }: { readonly from: string; readonly hashes: string | undefined },
 ): void {
-  const stat = parts.tree.stat(from);
+  const stat = context.tree.stat(from);
   if (stat === undefined) throw new Problem('changing');
-  remove(parts, target.path);
-  parts.tree.place(from, target.path);
-  hold(parts, target, { hashes, expected: stat });
+  remove(context, target.path);
+  context.tree.place(from, target.path);
+  hold(context, target, { hashes, expected: stat });
 }
 
 /** Moves the file at `from` to the target's path. `from` has the target's content, and is deleted in the index. */
-export function rename(parts: FolderParts, from: string, target: FolderChange): void {
-  const { tree, ledger } = parts;
-  const [stat, held] = [unused(parts, from), ledger.held(from)];
+export function rename(context: FolderContext, from: string, target: FolderChange): void {
+  const { tree, ledger } = context;
+  const [stat, held] = [unused(context, from), ledger.held(from)];
   if (stat === undefined || held === undefined) throw new Problem('changing');
-  remove(parts, target.path);
+  remove(context, target.path);
   tree.move(from, target.path);
   ledger.hold(from, undefined);
   // Files with equal content may have changed places. The scan reads this one again, since a save could hide behind the new time.
-  if (held.modifiedMs !== target.modifiedMs) setTime(parts, target);
-  hold(parts, target, { hashes: held.hashes, expected: stat });
+  if (held.modifiedMs !== target.modifiedMs) setTime(context, target);
+  hold(context, target, { hashes: held.hashes, expected: stat });
 }
 
-function setTime({ tree }: FolderParts, { path, modifiedMs }: FolderChange): void {
+function setTime({ tree }: FolderContext, { path, modifiedMs }: FolderChange): void {
   try {
     utimesSync(tree.at(path), new Date(), modifiedMs / 1000);
   } catch (error) {
@@ -225,22 +229,22 @@ function setTime({ tree }: FolderParts, { path, modifiedMs }: FolderChange): voi
 }
 
 /** Records the target as held, for a path that has the target's content already. */
-export function adopt(parts: FolderParts, target: FolderChange): void {
-  const [stat, held] = [checked(parts, target.path), parts.ledger.held(target.path)];
+export function adopt(context: FolderContext, target: FolderChange): void {
+  const [stat, held] = [checked(context, target.path), context.ledger.held(target.path)];
   if (stat === undefined || held === undefined) return;
   if (held.isExecutable !== target.isExecutable) {
-    chmodSync(parts.tree.at(target.path), withExecuteBits(stat.mode, target.isExecutable));
+    chmodSync(context.tree.at(target.path), withExecuteBits(stat.mode, target.isExecutable));
   }
   const vector = merged([held.vector, target.vector]);
-  hold(parts, { ...target, vector }, { hashes: held.hashes, expected: stat });
+  hold(context, { ...target, vector }, { hashes: held.hashes, expected: stat });
 }
 
 function hold(
-  parts: FolderParts,
+  context: FolderContext,
   { path, kind, size, data, isExecutable, modifiedMs, vector }: FolderChange,
   { hashes, expected }: { readonly hashes?: string | undefined; readonly expected?: Stats } = {},
 ): void {
-  const stat = parts.tree.stat(path);
+  const stat = context.tree.stat(path);
   // If somebody has written to it already, no stamp matches, and the scan reads it.
   const isIntact =
     stat && (kind !== 'file' || (expected && identityOf(stat) === identityOf(expected)));
@@ -249,6 +253,15 @@ function hold(
     hasExecuteBit: !!stat && hasExecuteBit(stat),
     birth: kind === 'folder' ? birthOf(stat) : undefined,
   };
-  parts.ledger.hold(path, { kind, size, data, isExecutable, modifiedMs, vector, hashes, ...disk });
-  if (!isIntact) parts.suspect(path);
+  context.ledger.hold(path, {
+    kind,
+    size,
+    data,
+    isExecutable,
+    modifiedMs,
+    vector,
+    hashes,
+    ...disk,
+  });
+  if (!isIntact) context.suspect(path);
 }

@@ -7,8 +7,8 @@ import { DELETED, isSameState } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { countedBytes } from './bin.ts';
 import { type Downloaded, download, unfinishedPathOf } from './download.ts';
+import type { FolderContext } from './folder-context.ts';
 import { type Plan, planFor } from './folder-index/decide.ts';
-import type { FolderParts } from './folder-parts.ts';
 import { isWanted } from './folder-settings.ts';
 import { followOthers } from './gitignores.ts';
 import { DOWNLOADS_MAX } from './limits.ts';
@@ -33,7 +33,7 @@ export class Puller {
   readonly problems = new Map<string, Reason>();
   /** How much the running downloads have of their files. */
   arrivedBytes = 0;
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   readonly #queued = new Set<string>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #ready = new Map<string, Downloaded>();
@@ -48,8 +48,8 @@ export class Puller {
   /** Set by the first download. Until then the unfinished files of an earlier run are kept, since a download may reuse them. */
   #hasUnfinished = false;
 
-  constructor(parts: FolderParts) {
-    this.#parts = parts;
+  constructor(context: FolderContext) {
+    this.#context = context;
   }
 
   get isBusy(): boolean {
@@ -57,14 +57,14 @@ export class Puller {
   }
 
   isBusyWith(top: string): boolean {
-    if (this.#parts.ledger.isAllTouched) return true;
-    const all = [this.#parts.ledger.touched, this.#passing, this.#queued, this.#running.keys()];
+    if (this.#context.ledger.isAllTouched) return true;
+    const all = [this.#context.ledger.touched, this.#passing, this.#queued, this.#running.keys()];
     return all.some((paths) => Iterator.from(paths).some((path) => isWithin(path, top)));
   }
 
   /** Whether the path is being tried again. */
   isTrying(path: string): boolean {
-    const { isAllTouched, touched } = this.#parts.ledger;
+    const { isAllTouched, touched } = this.#context.ledger;
     return isAllTouched || touched.has(path) || this.#queued.has(path) || this.#running.has(path);
   }
 
@@ -84,14 +84,14 @@ export class Puller {
     if (reasons.includes('unavailable')) this.#retries++;
     for (const [path, reason] of this.problems) {
       if (reasons.length > 0 && !reasons.includes(reason)) continue;
-      this.#parts.ledger.touched.add(path);
-      this.#parts.wake();
+      this.#context.ledger.touched.add(path);
+      this.#context.wake();
     }
   }
 
   /** The plan is `nothing` for ignored paths, and for files that nobody has asked for. */
   plan(path: string): Plan {
-    const { ledger, tree, mayWrite, settings } = this.#parts;
+    const { ledger, tree, mayWrite, settings } = this.#context;
     const held = ledger.held(path);
     const plan = planFor(ledger.index, path, held, mayWrite());
     if (plan.action === 'nothing') return plan;
@@ -105,7 +105,7 @@ export class Puller {
 
   /** True if a path has changed. */
   async pass(): Promise<boolean> {
-    const { ledger, bin, tree, gitignores } = this.#parts;
+    const { ledger, bin, tree, gitignores } = this.#context;
     // Each folder comes before what it contains.
     const paths = ledger.takeTouched().toSorted();
     this.#passing = paths;
@@ -133,9 +133,9 @@ export class Puller {
 
   /** [FOLD-15] A file stays if the bin could not keep it, unless the person wants no bin. */
   async #removeAll(paths: readonly string[]): Promise<void> {
-    const parts = this.#parts;
-    const { ledger, bin } = parts;
-    const { binBytes } = parts.settings();
+    const context = this.#context;
+    const { ledger, bin } = context;
+    const { binBytes } = context.settings();
     let freeBytes = paths.length === 0 || binBytes === 0 ? Infinity : bin.spaceBytes(binBytes);
     for (const path of paths) {
       await this.#attempt(path, async ({ action }) => {
@@ -147,7 +147,7 @@ export class Puller {
         const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
         if (bytes > Math.max(0, freeBytes) && !this.#allowed.has(path))
           throw new Problem('binFull');
-        await followOthers(parts, [path], () => remove(parts, path));
+        await followOthers(context, [path], () => remove(context, path));
         this.#allowed.delete(path);
         freeBytes -= bytes;
       });
@@ -156,12 +156,12 @@ export class Puller {
 
   /** Whether a deleted folder waits for a child that has a problem of its own, or has ignored files. */
   #hasReasonToStay(folder: string): boolean {
-    const below = this.#parts.ledger.below(folder);
-    return below.some((path) => this.problems.has(path)) || keepsIgnored(this.#parts, folder);
+    const below = this.#context.ledger.below(folder);
+    return below.some((path) => this.problems.has(path)) || keepsIgnored(this.#context, folder);
   }
 
   async #attempt(path: string, act: (plan: Plan) => Promise<void> | void): Promise<void> {
-    await pace(this.#parts.stop);
+    await pace(this.#context.stop);
     this.problems.delete(path);
     try {
       await act(this.plan(path));
@@ -171,28 +171,28 @@ export class Puller {
   }
 
   async #put({ action, target }: Extract<Plan, { target: FolderChange }>): Promise<void> {
-    const parts = this.#parts;
+    const context = this.#context;
     const { path } = target;
-    if (action === 'adopt') return adopt(parts, target);
+    if (action === 'adopt') return adopt(context, target);
     if (this.#running.has(path)) return;
     const ready = this.#ready.get(path);
     const isReady = ready !== undefined && isSameState(ready.target, target);
     const oldPath = isReady ? undefined : this.#oldPathOf(target);
     if (target.kind === 'file' && !isReady && oldPath === undefined) {
-      unused(parts, path);
+      unused(context, path);
       this.#queued.add(path);
     } else if (action === 'setAside') {
-      await followOthers(parts, [path], () => setAside(parts, path));
+      await followOthers(context, [path], () => setAside(context, path));
       this.#replacing.add(path);
-      await parts.record([{ path, found: DELETED }]);
+      await context.record([{ path, found: DELETED }]);
     } else {
-      if (isReady) unused(parts, path);
+      if (isReady) unused(context, path);
       this.#ready.delete(path);
-      await followOthers(parts, [path, oldPath ?? path], () => {
+      await followOthers(context, [path, oldPath ?? path], () => {
         if (isReady)
-          placeFile(parts, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
-        else if (oldPath !== undefined) rename(parts, oldPath, target);
-        else create(parts, target);
+          placeFile(context, target, { from: unfinishedPathOf(path), hashes: ready.hashes });
+        else if (oldPath !== undefined) rename(context, oldPath, target);
+        else create(context, target);
       });
       this.#replacing.delete(path);
     }
@@ -200,7 +200,7 @@ export class Puller {
 
   /** A path that has the content of the target, and should be removed. */
   #oldPathOf(target: FolderChange): string | undefined {
-    const { ledger, mayWrite } = this.#parts;
+    const { ledger, mayWrite } = this.#context;
     if (target.kind !== 'file') return undefined;
     const twins = Iterator.from(ledger.pathsOf(target.data)).take(TWINS_MAX);
     const gone = [...twins].filter((path) => {
@@ -213,7 +213,7 @@ export class Puller {
 
   #startDownloads(): void {
     for (const path of this.#queued) {
-      if (this.#running.size >= DOWNLOADS_MAX || this.#parts.stop.aborted) return;
+      if (this.#running.size >= DOWNLOADS_MAX || this.#context.stop.aborted) return;
       this.#queued.delete(path);
       const plan = this.plan(path);
       const isNeeded = 'target' in plan && plan.action !== 'adopt' && plan.target.kind === 'file';
@@ -222,7 +222,7 @@ export class Puller {
   }
 
   async #download(target: FolderChange): Promise<void> {
-    const { ledger, tree, wake, stop, fail } = this.#parts;
+    const { ledger, tree, wake, stop, fail } = this.#context;
     const [{ path }, retries] = [target, this.#retries];
     this.#ready.delete(path);
     let filled = 0;
@@ -235,7 +235,7 @@ export class Puller {
       if (tree.stat(UNFINISHED_PATH) === undefined && tree.hasMarker())
         tree.makeFolders(UNFINISHED_PATH);
       this.#hasUnfinished = true;
-      this.#ready.set(path, await download(this.#parts, target, this.#promised, onFilled));
+      this.#ready.set(path, await download(this.#context, target, this.#promised, onFilled));
       ledger.touched.add(path);
     } catch (error) {
       try {

@@ -4,17 +4,17 @@ import { ancestorsOf } from '@rockpool/client-core/folder-paths';
 import { DELETED, inBatches, overruling } from '@rockpool/client-core/folders';
 import { encodeFolderChanges, type FolderChange, isFolderPath } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
+import type { Finding, FolderContext } from './folder-context.ts';
 import { versionFor } from './folder-index/decide.ts';
-import type { Finding, FolderParts } from './folder-parts.ts';
 import { drawWriter, isWanted } from './folder-settings.ts';
 import { followOthers } from './gitignores.ts';
 import type { Held } from './ledger-maps.ts';
 import { setAsideFound } from './placing.ts';
 
-export async function record(parts: FolderParts, findings: readonly Finding[]): Promise<void> {
-  const { ledger, tree, clock } = parts;
+export async function record(context: FolderContext, findings: readonly Finding[]): Promise<void> {
+  const { ledger, tree, clock } = context;
   const { writer } = ledger.generation;
-  const author = parts.mayWrite() ? { writer, nowMs: Math.floor(clock.nowMs()) } : undefined;
+  const author = context.mayWrite() ? { writer, nowMs: Math.floor(clock.nowMs()) } : undefined;
   const changes: FolderChange[] = [];
   const rows: [string, Held | undefined][] = [];
   for (const finding of findings) {
@@ -24,49 +24,50 @@ export async function record(parts: FolderParts, findings: readonly Finding[]): 
     const isFormer = ledger.former.has(path, found);
     const { vector, is } = versionFor(ledger.index, path, { known, found, isFormer }, author);
     if (is === 'new') changes.push({ ...found, path, vector });
-    if (is === 'outdated') await followOthers(parts, [path], () => setAsideFound(parts, finding));
+    if (is === 'outdated')
+      await followOthers(context, [path], () => setAsideFound(context, finding));
     else rows.push([path, disk && { ...found, ...disk, vector, isUnshared: is === 'unshared' }]);
   }
   const staying = new Set(findings.map(({ found }) => found.data));
-  await parts.spares.moveToBin(new Set(rows.map(([path]) => path)), staying);
-  await parts.publish(changes, () => {
+  await context.spares.moveToBin(new Set(rows.map(([path]) => path)), staying);
+  await context.publish(changes, () => {
     for (const [path, held] of rows) ledger.hold(path, held);
   });
-  for (const { path, kind } of changes) if (kind === 'file') await parts.spares.add(path);
+  for (const { path, kind } of changes) if (kind === 'file') await context.spares.add(path);
 }
 
 export async function publish(
-  parts: FolderParts,
+  context: FolderContext,
   changes: readonly FolderChange[],
   alongside?: () => void,
 ): Promise<void> {
   const signing = inBatches(changes).map(async (batch) => {
-    const folder = { settings: parts.settings() };
-    return [await parts.pool().sign(folder, encodeFolderChanges(batch)), batch] as const;
+    const folder = { settings: context.settings() };
+    return [await context.pool().sign(folder, encodeFolderChanges(batch)), batch] as const;
   });
   const signed = await Promise.all(signing);
   // The batches and what is known enter the ledger together, so that they are stored together.
-  const madeMs = Math.floor(parts.clock.nowMs());
+  const madeMs = Math.floor(context.clock.nowMs());
   for (const [bytes, batch] of signed) {
-    parts.ledger.owed.add(sha256(bytes));
-    parts.ledger.addBatch(bytes, batch, { madeMs });
+    context.ledger.owed.add(sha256(bytes));
+    context.ledger.addBatch(bytes, batch, { madeMs });
   }
   alongside?.();
-  await parts.save();
+  await context.save();
 }
 
 /** Files that this device does not fetch move with their directory. `renames` has the new path by the old one. */
-export async function followRenames(parts: FolderParts, renames: ReadonlyMap<string, string>) {
-  if (renames.size === 0 || !parts.mayWrite()) return;
-  const { ledger, tree } = parts;
+export async function followRenames(context: FolderContext, renames: ReadonlyMap<string, string>) {
+  if (renames.size === 0 || !context.mayWrite()) return;
+  const { ledger, tree } = context;
   const moved = (path: string) => {
     const top = [path, ...ancestorsOf(path)].find((it) => renames.has(it));
     return top === undefined ? path : renames.get(top) + path.slice(top.length);
   };
-  const settings = parts.settings();
+  const settings = context.settings();
   const { wanted, freed = [] } = settings;
   if ([...wanted, ...freed].some((it) => moved(it) !== it)) {
-    await parts.change({ wanted: wanted.map(moved), freed: freed.map(moved) });
+    await context.change({ wanted: wanted.map(moved), freed: freed.map(moved) });
   }
   const writer = drawWriter();
   const tops = ledger.lacked.files > 0 ? [...renames.keys()] : [];
@@ -85,5 +86,5 @@ export async function followRenames(parts: FolderParts, renames: ReadonlyMap<str
       ];
     },
   );
-  if (changes.length > 0) await parts.publish(changes);
+  if (changes.length > 0) await context.publish(changes);
 }

@@ -5,7 +5,7 @@ import { copyFile, utimes } from 'node:fs/promises';
 import { ancestorsOf, parentOf } from '@rockpool/client-core/folder-paths';
 import { syncFile } from '@rockpool/system/files';
 import { type BinnedFile, binPathOf } from './bin.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { FolderContext } from './folder-context.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { stampOf, UNFINISHED_PATH } from './tree.ts';
 
@@ -13,11 +13,11 @@ const COPY = `${UNFINISHED_PATH}/restored`;
 
 /** Restores the newest or the given version of a file, or of each missing file below a folder. Returns what it restored. */
 export async function restore(
-  parts: FolderParts,
+  context: FolderContext,
   top: string,
   version: number | undefined,
 ): Promise<readonly BinnedFile[]> {
-  const { tree, bin, stop } = parts;
+  const { tree, bin, stop } = context;
   if (!tree.hasMarker()) throw new Problem('unavailable');
   const all = await bin.list(top, stop);
   const chosen = all.filter((file) => version === undefined || file.version === version);
@@ -31,13 +31,13 @@ export async function restore(
       .some((it) => tree.stat(it)?.isDirectory() === false);
     if (path !== top && (isBlocked || tree.stat(path) !== undefined)) continue;
     if (isBlocked) throw new Problem('blocked');
-    await putBack(parts, file);
+    await putBack(context, file);
     restored.push(file);
   }
   return restored.sort((a, b) => a.version - b.version || (a.path < b.path ? -1 : 1));
 }
 
-async function putBack({ tree, bin, ledger, suspect }: FolderParts, file: BinnedFile) {
+async function putBack({ tree, bin, ledger, suspect }: FolderContext, file: BinnedFile) {
   const { path } = file;
   tree.makeFolders(parentOf(path));
   tree.makeFolders(UNFINISHED_PATH);

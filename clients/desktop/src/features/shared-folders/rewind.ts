@@ -10,9 +10,9 @@ import {
 } from '@rockpool/client-core/folders';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { isAvailable } from './download.ts';
+import type { FolderContext } from './folder-context.ts';
 import { GIVEN_UP, givingUp, isDeleted } from './folder-index/decide.ts';
 import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
-import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
 import { BIN_DAYS, BLOCKS_AT_ONCE_MAX, DAY_MS } from './limits.ts';
 
@@ -25,24 +25,24 @@ export interface Rewound {
 }
 
 /** The earliest time for which the history is complete. */
-export function historyStartMs({ settings, clock }: FolderParts): number {
+export function historyStartMs({ settings, clock }: FolderContext): number {
   return Math.max(settings().historySinceMs ?? Infinity, clock.nowMs() - BIN_DAYS * DAY_MS);
 }
 
 /** The changes that return everything below `top` to its state at `timeMs`. */
 export async function rewoundTo(
-  parts: FolderParts,
+  context: FolderContext,
   history: readonly DatedBatch[],
   { top, timeMs }: { readonly top: string; readonly timeMs: number },
 ): Promise<readonly Rewound[]> {
-  const { index } = parts.ledger;
+  const { index } = context.ledger;
   const past = indexAt(history, timeMs);
-  const changes = sharedPaths(parts, top).flatMap((path) => {
+  const changes = sharedPaths(context, top).flatMap((path) => {
     const then = past.target(path) ?? { ...DELETED, path, vector: [] };
     return isSameState(then, index.target(path) ?? DELETED) ? [] : then;
   });
   const all = await inGroups(changes, async (change) => {
-    return { change, isAvailable: await isAvailable(parts, change) };
+    return { change, isAvailable: await isAvailable(context, change) };
   });
   // Later files are kept unless all former ones can be restored, because one of them may be the only copy.
   const isWhole = all.every((it) => it.isAvailable);
@@ -51,38 +51,38 @@ export async function rewoundTo(
 
 /** The version before the present one of the file `top`, or the last one of each deleted file below it. */
 export async function previousVersions(
-  parts: FolderParts,
+  context: FolderContext,
   history: readonly DatedBatch[],
   top: string,
 ): Promise<readonly Rewound[]> {
   const files = filesOf(history);
-  const paths = sharedPaths(parts, top).filter((path) => {
-    const kind = parts.ledger.index.target(path)?.kind;
+  const paths = sharedPaths(context, top).filter((path) => {
+    const kind = context.ledger.index.target(path)?.kind;
     return kind === 'deleted' || (path === top && kind === 'file');
   });
-  const changes = await inGroups(paths, (path) => previousOf(parts, path, files.get(path)));
+  const changes = await inGroups(paths, (path) => previousOf(context, path, files.get(path)));
   return changes.flatMap((change) => (change ? { change, isAvailable: true } : []));
 }
 
 /** For each path whose content no connected device has, returns a version that is still available, or else a deletion. */
 export async function givenUp(
-  parts: FolderParts,
+  context: FolderContext,
   history: readonly DatedBatch[],
   paths: readonly string[],
 ): Promise<readonly Rewound[]> {
-  const { ledger, backup } = parts;
+  const { ledger, backup } = context;
   const files = filesOf(history);
   const inBackup = paths.length > 0 ? await backup?.stored.past() : undefined;
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
-    if (target === undefined || (await isAvailable(parts, target))) return [];
+    if (target === undefined || (await isAvailable(context, target))) return [];
     // The backup has it, and only does not answer now.
     const isAway = backup?.isOn && backup.reading === 'coming';
     if (isAway && backup.stored.items().has(target.data)) return [];
     const former =
       ledger.held(path) ??
-      (await previousOf(parts, path, files.get(path))) ??
-      (await previousOf(parts, path, inBackup?.(target)));
+      (await previousOf(context, path, files.get(path))) ??
+      (await previousOf(context, path, inBackup?.(target)));
     if (former && isDeleted(ledger.index, path, former))
       return [
         { change: { ...GIVEN_UP, path, vector: [] }, isAvailable: true, rival: target.vector },
@@ -95,30 +95,33 @@ export async function givenUp(
   return changes.flat();
 }
 
-export async function applyRewound(parts: FolderParts, rewound: readonly Rewound[]): Promise<void> {
+export async function applyRewound(
+  context: FolderContext,
+  rewound: readonly Rewound[],
+): Promise<void> {
   const writer = drawWriter();
   const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
     if (rival && change.kind === 'deleted') return givingUp(change.path, rival, writer);
     if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
-    return isAvailable ? overruling(parts.ledger.index, change.path, change, writer) : [];
+    return isAvailable ? overruling(context.ledger.index, change.path, change, writer) : [];
   });
-  await parts.publish(changes);
-  parts.wake();
+  await context.publish(changes);
+  context.wake();
 }
 
 async function previousOf(
-  parts: FolderParts,
+  context: FolderContext,
   path: string,
   oldestFirst: readonly FolderChange[] = [],
 ): Promise<FolderChange | undefined> {
-  const target = parts.ledger.index.target(path) ?? DELETED;
+  const target = context.ledger.index.target(path) ?? DELETED;
   for (const version of oldestFirst.toReversed()) {
-    if (!isSameContent(version, target) && (await isAvailable(parts, version))) return version;
+    if (!isSameContent(version, target) && (await isAvailable(context, version))) return version;
   }
   return undefined;
 }
 
-function sharedPaths({ ledger, tree }: FolderParts, top: string): readonly string[] {
+function sharedPaths({ ledger, tree }: FolderContext, top: string): readonly string[] {
   const isShared = (path: string) =>
     !tree.isIgnored(path, ledger.index.target(path)?.kind === 'folder');
   return [...ledger.index.paths(top)].filter(isShared).sort();

@@ -5,7 +5,7 @@ import { parentOf } from '@rockpool/client-core/folder-paths';
 import { DELETED, isSameContent } from '@rockpool/client-core/folders';
 import { FOLDER_BATCH_CHANGES_MAX, FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { FileReader } from './file-reader.ts';
-import type { Finding, FolderParts } from './folder-parts.ts';
+import type { Finding, FolderContext } from './folder-context.ts';
 import type { LargeFiles } from './large-files.ts';
 import { EMPTIED_FILES_MIN, UNTOLD_BYTES_MAX } from './limits.ts';
 import { Losses } from './losses.ts';
@@ -19,17 +19,17 @@ export class Scanner {
   readonly large: LargeFiles;
   readonly losses: Losses;
   readonly problems = new Map<string, Reason>();
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   readonly #reader: FileReader;
   readonly #suspects = new Set<string>(['']);
   #walkedMs = 0;
 
-  constructor(parts: FolderParts) {
-    this.#parts = parts;
-    this.#reader = new FileReader(parts);
+  constructor(context: FolderContext) {
+    this.#context = context;
+    this.#reader = new FileReader(context);
     this.large = this.#reader.large;
-    this.losses = new Losses(parts);
-    this.watcher = new Watcher(parts.tree, (path) => this.suspect(path));
+    this.losses = new Losses(context);
+    this.watcher = new Watcher(context.tree, (path) => this.suspect(path));
   }
 
   get isBusy(): boolean {
@@ -40,12 +40,12 @@ export class Scanner {
   suspect(path: string): void {
     // Changes inside `.rockpool` are not scanned, because each save renames the mark there.
     if (parentOf(path) !== FOLDER_OWN_NAME) this.#suspects.add(path);
-    this.#parts.wake(this.#parts.timing.gatherMs);
+    this.#context.wake(this.#context.timing.gatherMs);
   }
 
   /** Records and sends all changes except losses. Returns true if something has changed. */
   async scan(): Promise<boolean> {
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#context;
     for (const path of this.#reader.takeDue()) this.#suspects.add(path);
     const isWhole = this.#suspects.has('');
     const walk = await this.#walk();
@@ -63,18 +63,18 @@ export class Scanner {
   /** Makes one attempt to read the known files that a scan has put off, because the person's decision covers them too. */
   async readUnread(): Promise<void> {
     if (this.#unreadKnownFiles() === 0) return;
-    const { timing, stop } = this.#parts;
+    const { timing, stop } = this.#context;
     await sleep(timing.settleMs, undefined, { signal: stop });
     this.#reader.endRests();
     await this.scan();
-    const isKnown = ([path]: readonly [string, unknown]) => this.#parts.ledger.held(path);
+    const isKnown = ([path]: readonly [string, unknown]) => this.#context.ledger.held(path);
     if (this.large.pending().some(isKnown)) await this.large.settled();
     await this.scan();
   }
 
   /** Counts the files that the ledger lists as held, but that are gone, overwritten, changed and unread, or not readable. */
   doubtfulFiles(): number {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
     const paths = new Set([...hidden, ...this.losses.files(), ...this.#reader.unread()]);
     return [...paths].filter((path) => {
@@ -108,17 +108,19 @@ export class Scanner {
 
   async tellAllLosses(): Promise<void> {
     await this.#tell(this.losses.takeOverwritten());
-    await this.#parts.record(this.losses.takeVanished().map((path) => ({ path, found: DELETED })));
+    await this.#context.record(
+      this.losses.takeVanished().map((path) => ({ path, found: DELETED })),
+    );
   }
 
   #unreadKnownFiles(): number {
-    return this.#reader.unread().filter((it) => this.#parts.ledger.held(it)?.kind === 'file')
+    return this.#reader.unread().filter((it) => this.#context.ledger.held(it)?.kind === 'file')
       .length;
   }
 
   /** Whether the folder looks as it would after `rm -r *`. */
   #looksEmptied(): boolean {
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#context;
     const { vanished } = this.losses;
     if (vanished.size < EMPTIED_FILES_MIN || this.losses.files().length < EMPTIED_FILES_MIN)
       return false;
@@ -132,12 +134,12 @@ export class Scanner {
   /** Whether the losses can be sent now. If it is too early, this asks for a later turn. */
   #areLossesDue(): boolean {
     if (this.#mayBeRenaming()) return false;
-    const { deletionQuietMs } = this.#parts.timing;
+    const { deletionQuietMs } = this.#context.timing;
     // While many files were read, the folder may have been emptied, or a file may have come back. The next turn checks that.
     if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
       return false;
     const waitMs = this.losses.waitMs();
-    if (waitMs > 0) this.#parts.wake(waitMs);
+    if (waitMs > 0) this.#context.wake(waitMs);
     return waitMs <= 0;
   }
 
@@ -145,12 +147,12 @@ export class Scanner {
   #mayBeRenaming(): boolean {
     const sizes = new Set(this.large.pending().map(([, { size }]) => size));
     const { vanished } = this.losses;
-    return vanished.values().some((it) => sizes.has(this.#parts.ledger.held(it)?.size ?? -1));
+    return vanished.values().some((it) => sizes.has(this.#context.ledger.held(it)?.size ?? -1));
   }
 
   async #walk(): Promise<Walk | undefined> {
     if (this.#suspects.size === 0) return undefined;
-    const { ledger, settings } = this.#parts;
+    const { ledger, settings } = this.#context;
     const { vanished, overwritten } = this.losses;
     const paths = [...this.#suspects];
     if (this.#suspects.has('')) {
@@ -160,7 +162,7 @@ export class Scanner {
     }
     this.#suspects.clear();
     for (const path of paths) this.problems.delete(path);
-    const walk = new Walk(this.#parts, this.watcher, vanished);
+    const walk = new Walk(this.#context, this.watcher, vanished);
     await walk.run(paths);
     this.#walkedMs = performance.now();
     for (const path of vanished) {
@@ -181,7 +183,7 @@ export class Scanner {
   }
 
   async *#readAll(paths: Iterable<string>): AsyncGenerator<Finding> {
-    const { ledger, settings } = this.#parts;
+    const { ledger, settings } = this.#context;
     for (const path of paths) {
       if (this.losses.overwritten.has(path)) continue;
       const finding = await this.#reader.read(path).catch((error: unknown) => {
@@ -196,7 +198,7 @@ export class Scanner {
   }
 
   async #tell(found: AsyncIterable<Finding> | Iterable<Finding>): Promise<void> {
-    const { ledger, record } = this.#parts;
+    const { ledger, record } = this.#context;
     const { vanished } = this.losses;
     const identityOf = (it: Finding['disk'], data?: string) => it?.birth ?? data;
     const moved = Map.groupBy(vanished, (it) => identityOf(ledger.held(it), ledger.held(it)?.data));
@@ -222,12 +224,12 @@ export class Scanner {
       [findings, bytes] = [[], 0];
     }
     await record(findings);
-    await followRenames(this.#parts, renamedFolders);
+    await followRenames(this.#context, renamedFolders);
   }
 
   #onProblem(path: string, reason: Reason): undefined {
     const isPassing = ['changing', 'ENOENT', 'ENOTDIR', 'ELOOP'].includes(reason);
-    if (isPassing) this.#reader.defer(path, this.#parts.timing.gatherMs);
+    if (isPassing) this.#reader.defer(path, this.#context.timing.gatherMs);
     else this.problems.set(path, reason);
     return undefined;
   }

@@ -4,7 +4,7 @@ import { numberedFileName } from '@rockpool/client-core';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
 import { isConflictCopy, namesOfConflict } from '@rockpool/client-core/folders';
 import { AgentError } from '../../platform/agent-errors.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { FolderContext } from './folder-context.ts';
 import { type FolderTask, requireRunning } from './folder-waits.ts';
 import { unused } from './placing.ts';
 import { Problem, reasonOf } from './problem.ts';
@@ -14,29 +14,29 @@ type Kept = 'original' | 'copy' | 'both';
 /** The version that is not kept goes to the bin. With `both`, the copy gets an ordinary name. */
 export async function settleConflict(task: FolderTask, copy: string, keep: Kept): Promise<void> {
   const { folder } = task;
-  const { parts } = folder;
+  const { context } = folder;
   requireRunning(task);
-  if (!parts.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
+  if (!context.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
   await folder.inTurn(async () => {
-    if (!isConflictCopy(copy) || parts.ledger.held(copy) === undefined)
+    if (!isConflictCopy(copy) || context.ledger.held(copy) === undefined)
       throw new AgentError('SHARED_PATH_UNKNOWN', copy);
     try {
-      settle(parts, copy, keep);
+      settle(context, copy, keep);
     } catch (error) {
       throw new AgentError('SHARED_PATH_FAILED', `${copy}: ${reasonOf(error)}`);
     }
   });
 }
 
-function settle(parts: FolderParts, copy: string, keep: Kept): void {
-  const { tree, bin, suspect } = parts;
+function settle(context: FolderContext, copy: string, keep: Kept): void {
+  const { tree, bin, suspect } = context;
   const { original, labelled } = namesOfConflict(copy);
-  parts.requireDirectory();
-  if (unused(parts, copy) === undefined) throw new Problem('changing');
+  context.requireDirectory();
+  if (unused(context, copy) === undefined) throw new Problem('changing');
   bin.nextVersion();
-  if (keep !== 'both') putIntoBin(parts, keep === 'copy' ? original : copy);
+  if (keep !== 'both') putIntoBin(context, keep === 'copy' ? original : copy);
   if (keep !== 'original') {
-    const to = keep === 'copy' ? original : freePath(parts, labelled);
+    const to = keep === 'copy' ? original : freePath(context, labelled);
     tree.move(copy, to);
     suspect(to);
   }
@@ -44,15 +44,15 @@ function settle(parts: FolderParts, copy: string, keep: Kept): void {
 }
 
 /** Throws if the file has changed since the last scan, because the person has then not seen what they give up. */
-function putIntoBin(parts: FolderParts, path: string): void {
-  const [stat, held] = [unused(parts, path), parts.ledger.held(path)];
+function putIntoBin(context: FolderContext, path: string): void {
+  const [stat, held] = [unused(context, path), context.ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind !== 'file') throw new Problem('blocked');
   const { size, data, hashes } = held;
-  parts.bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
+  context.bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
 }
 
-function freePath({ tree }: FolderParts, wanted: string): string {
+function freePath({ tree }: FolderContext, wanted: string): string {
   for (let number = 1; ; number++) {
     const path = childOf(parentOf(wanted), numberedFileName(nameOf(wanted), number));
     if (tree.stat(path) === undefined) return path;

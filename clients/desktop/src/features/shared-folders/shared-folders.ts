@@ -227,8 +227,8 @@ export class SharedFolders {
       const { id } = folder.settings;
       if (this.joined.get(id) !== folder) return;
       await this.#close(folder);
-      await folder.parts.ledger.rows.erase([...BATCH_ROWS, BIN_ROWS], settingsKey(id));
-      folder.parts.tree.removeMarker();
+      await folder.context.ledger.rows.erase([...BATCH_ROWS, BIN_ROWS], settingsKey(id));
+      folder.context.tree.removeMarker();
       this.#onPoolChanged(folder.settings.pool);
     });
   }
@@ -241,7 +241,7 @@ export class SharedFolders {
       let { settings } = folder;
       try {
         if (!this.#treeOf({ ...settings, root }).hasMarker())
-          moveDirectory(folder.parts.tree, root);
+          moveDirectory(folder.context.tree, root);
         await saveSettings(this.#options.store, { ...settings, root });
         settings = { ...settings, root };
       } finally {
@@ -259,8 +259,8 @@ export class SharedFolders {
     this.#topics.get(folder.settings.pool)?.update();
     await closed;
     // The next start finds again whatever this fails to store.
-    if (folder.failure === undefined) await folder.parts.save().catch(reasonOf);
-    await folder.parts.ledger.close();
+    if (folder.failure === undefined) await folder.context.save().catch(reasonOf);
+    await folder.context.ledger.close();
   }
 
   async close(): Promise<void> {
@@ -301,8 +301,8 @@ export class SharedFolders {
   }
 }
 
-function copyOf({ settings, parts }: Folder) {
-  const ms = Math.floor(Math.max(0, Math.min(parts.tree.markedMs, parts.clock.nowMs())));
+function copyOf({ settings, context }: Folder) {
+  const ms = Math.floor(Math.max(0, Math.min(context.tree.markedMs, context.clock.nowMs())));
   return { number: settings.writer, ms, writes: settings.isReadOnly ? 0 : 1 } as const;
 }
 

@@ -23,7 +23,7 @@ import { stampOf, type Tree } from './tree.ts';
 
 const SPARE_PATH = `${FOLDER_OWN_NAME}/spare`;
 
-interface Parts {
+interface Deps {
   readonly tree: Tree;
   readonly ledger: Ledger;
   readonly bin: Bin;
@@ -32,7 +32,7 @@ interface Parts {
 }
 
 export class Spares {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   /** The counted bytes of each copy by its hash, the oldest first. */
   readonly #copies = new Map<string, number>();
   /** The copies whose file may be gone. */
@@ -40,9 +40,9 @@ export class Spares {
   #bytes = 0;
   #isRead = false;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    parts.ledger.onReleased = (data) => {
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    deps.ledger.onReleased = (data) => {
       if (this.#copies.has(data)) this.#doubtful.add(data);
     };
   }
@@ -53,7 +53,7 @@ export class Spares {
 
   /** Copies the held file, if there is room. The file is shared in any case, and a window marks a version that nobody has. */
   async add(path: string): Promise<void> {
-    const { tree, ledger, binBytes, stop } = this.#parts;
+    const { tree, ledger, binBytes, stop } = this.#deps;
     await this.#load();
     await pace(stop);
     const held = ledger.held(path);
@@ -76,7 +76,7 @@ export class Spares {
 
   /** To be called before the ledger forgets what it holds at these paths. Content that `stays` is only moving. */
   async moveToBin(paths: ReadonlySet<string>, stays?: ReadonlySet<string>): Promise<void> {
-    const { ledger, bin, binBytes } = this.#parts;
+    const { ledger, bin, binBytes } = this.#deps;
     await this.#load();
     const copied = [...paths].filter((path) => this.#copies.has(ledger.held(path)?.data ?? ''));
     if (copied.length === 0) return;
@@ -100,15 +100,15 @@ export class Spares {
   async prune(limitBytes: number): Promise<void> {
     await this.#load();
     for (const data of this.#doubtful) {
-      await pace(this.#parts.stop);
+      await pace(this.#deps.stop);
       this.#doubtful.delete(data);
-      if (!this.#parts.ledger.has(data)) this.#drop(data);
+      if (!this.#deps.ledger.has(data)) this.#drop(data);
     }
     this.#dropOldest(limitBytes, SPARES.filesMax);
   }
 
   #copy(path: string, held: Held): void {
-    const { tree } = this.#parts;
+    const { tree } = this.#deps;
     using files = new DisposableStack();
     const file = files.adopt(tree.open(path, held.stamp), closeSync);
     const [content, stat] = [readFileSync(file), fstatSync(file)];
@@ -121,7 +121,7 @@ export class Spares {
 
   /** Copies are not synced when they are made, which would slow down a scan. So a power failure may have damaged this one. */
   async #bin(path: string, { size, data, hashes, modifiedMs }: Held): Promise<void> {
-    const { tree, bin, stop } = this.#parts;
+    const { tree, bin, stop } = this.#deps;
     const copy = `${SPARE_PATH}/${data}`;
     try {
       using files = new DisposableStack();
@@ -137,7 +137,7 @@ export class Spares {
 
   async #load(): Promise<void> {
     if (this.#isRead) return;
-    const { tree, stop } = this.#parts;
+    const { tree, stop } = this.#deps;
     const found = [];
     for (const data of tree.isFolder(SPARE_PATH) ? readdirSync(tree.at(SPARE_PATH)) : []) {
       await pace(stop);
@@ -162,7 +162,7 @@ export class Spares {
   }
 
   #drop(data: string): void {
-    const { tree } = this.#parts;
+    const { tree } = this.#deps;
     try {
       if (tree.isFolder(SPARE_PATH)) rmSync(tree.at(`${SPARE_PATH}/${data}`), { force: true });
     } catch (error) {

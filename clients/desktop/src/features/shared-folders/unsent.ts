@@ -36,7 +36,7 @@ function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChange
   if (deliveries.size + followings.length === 0) return undefined;
   const [all, here] = [[...deliveries.values()], onlyHere(folders, folder, deliveries)];
   const countOf = (ids: Iterable<string>) =>
-    Iterator.from(ids).reduce((sum, id) => sum + folder.parts.ledger.index.usesOf(id), 0);
+    Iterator.from(ids).reduce((sum, id) => sum + folder.context.ledger.index.usesOf(id), 0);
   const sending = new Set([
     ...(followings.some(isFetching) ? here : []),
     ...all.flatMap((each) => [...each.keys().filter((id) => each.get(id) === 'sending')]),
@@ -61,7 +61,7 @@ export function onlyHere(
   folder: Folder,
   deliveries = deliveriesOf(folders, folder),
 ): readonly string[] {
-  const [deps, { batches }] = [folders.depsOf(folder), folder.parts.ledger];
+  const [deps, { batches }] = [folders.depsOf(folder), folder.context.ledger];
   if (deps === undefined || folders.followings(folder).some((it) => it.progress?.files === 0))
     return [];
   const backup = backupOf(folders, folder);

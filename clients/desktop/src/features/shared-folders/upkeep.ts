@@ -1,8 +1,8 @@
 // What a folder looks after from time to time: its bin, its history, and problems that do not pass.
 
 import { outranking } from '@rockpool/client-core/folders';
+import type { FolderContext } from './folder-context.ts';
 import { givingUp, isDeleted } from './folder-index/decide.ts';
-import type { FolderParts } from './folder-parts.ts';
 import { drawWriter } from './folder-settings.ts';
 import { BIN_LOSS_SHOWN_MS, BIN_WATCH_MS, FREE_BYTES_MIN, RESCAN_MS, SPARES } from './limits.ts';
 import { pace } from './pace.ts';
@@ -16,14 +16,14 @@ export class Upkeep {
   lasting: ReadonlySet<Reason> = new Set();
   /** Another program syncs the directory with that of another device. */
   hasOtherTool = false;
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   readonly #scanner: Scanner;
   readonly #puller: Puller;
   #problems = new Map<string, { readonly reason: Reason; readonly sinceMs: number }>();
   readonly #lastMs = { problems: -Infinity, bin: -Infinity, whole: -Infinity };
 
-  constructor(parts: FolderParts, scanner: Scanner, puller: Puller) {
-    this.#parts = parts;
+  constructor(context: FolderContext, scanner: Scanner, puller: Puller) {
+    this.#context = context;
     this.#scanner = scanner;
     this.#puller = puller;
   }
@@ -34,7 +34,7 @@ export class Upkeep {
   }
 
   async run(): Promise<void> {
-    const { timing, clock, ledger, wake } = this.#parts;
+    const { timing, clock, ledger, wake } = this.#context;
     const problems = this.#scanner.problems.size + this.#puller.problems.size;
     if (problems + this.#problems.size > 0) {
       const isDue = this.#isDue('problems', timing.markerMs);
@@ -43,7 +43,7 @@ export class Upkeep {
     if (!this.#isDue('bin', timing.retryMs)) return;
     const isWhole = this.#isDue('whole', RESCAN_MS);
     await this.#takeBackChanged(isWhole ? Infinity : BIN_WATCH_MS);
-    const { bin, spares, settings } = this.#parts;
+    const { bin, spares, settings } = this.#context;
     const { binBytes } = settings();
     await spares.prune(SPARES.shareOfBin * binBytes);
     // A spare copy is a future previous version, so only older versions give way to it.
@@ -73,7 +73,7 @@ export class Upkeep {
     for (const [path, { reason, sinceMs }] of this.#problems) {
       // No event tells that a program has given up its lock.
       if (reason === 'inUse') this.#scanner.suspect(path);
-      if (reason === 'changing' || nowMs - sinceMs < this.#parts.timing.lastingMs) continue;
+      if (reason === 'changing' || nowMs - sinceMs < this.#context.timing.lastingMs) continue;
       // A device that is only away will bring the content.
       if (reason === 'unavailable' && !isRemoved(path)) continue;
       if (reason === 'unavailable' && !this.#puller.isTrying(path)) orphans.push(path);
@@ -84,12 +84,12 @@ export class Upkeep {
     await this.#fallBack(orphans);
     await this.#makeSpace();
     return this.#problems.values().some(({ reason, sinceMs }) => {
-      return reason === 'inUse' || nowMs - sinceMs < this.#parts.timing.lastingMs;
+      return reason === 'inUse' || nowMs - sinceMs < this.#context.timing.lastingMs;
     });
   }
 
   #removedAuthors(): (path: string) => boolean {
-    const { ledger, pool } = this.#parts;
+    const { ledger, pool } = this.#context;
     const byBatch = new Map<string, boolean>();
     return (path) => {
       const batch = ledger.index.versions(path)[0]?.batch ?? '';
@@ -106,7 +106,7 @@ export class Upkeep {
    * becomes a conflict copy.
    */
   async #fallBack(paths: readonly string[]): Promise<void> {
-    const { ledger, mayWrite, publish } = this.#parts;
+    const { ledger, mayWrite, publish } = this.#context;
     const changes = paths.flatMap((path) => {
       const [held, target] = [ledger.held(path), ledger.index.target(path)];
       if (!mayWrite() || held?.kind !== 'file' || target === undefined) return [];
@@ -115,12 +115,12 @@ export class Upkeep {
     });
     if (changes.length === 0) return;
     await publish(changes);
-    this.#parts.wake();
+    this.#context.wake();
   }
 
   /** On a full disk, deletes spare copies and then files from the bin, if that frees enough room for the smallest waiting file. */
   async #makeSpace(): Promise<void> {
-    const { ledger, tree, bin, spares } = this.#parts;
+    const { ledger, tree, bin, spares } = this.#context;
     let smallest = Infinity;
     for (const [path, reason] of this.#puller.problems) {
       if (reason === 'diskFull')
@@ -136,11 +136,11 @@ export class Upkeep {
   }
 
   async #takeBackChanged(ageMs: number): Promise<void> {
-    const { bin, stop } = this.#parts;
+    const { bin, stop } = this.#context;
     for (const file of bin.youngerThan(ageMs)) {
       await pace(stop);
       try {
-        if (bin.hasChanged(file)) takeBack(this.#parts, file);
+        if (bin.hasChanged(file)) takeBack(this.#context, file);
       } catch (error) {
         this.#scanner.problems.set(file.path, reasonOf(error));
       }
@@ -148,7 +148,7 @@ export class Upkeep {
   }
 
   async #prune(limitBytes: number, keptMs: number): Promise<void> {
-    const { bin, stop, clock, settings, change } = this.#parts;
+    const { bin, stop, clock, settings, change } = this.#context;
     const early = await bin.prune(limitBytes, keptMs, stop);
     const [{ binLoss, binBytes }, atMs] = [settings(), Math.floor(clock.nowMs())];
     const before = binLoss && atMs - binLoss.atMs < BIN_LOSS_SHOWN_MS ? binLoss : undefined;

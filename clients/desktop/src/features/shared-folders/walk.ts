@@ -4,8 +4,8 @@ import { readdirSync } from 'node:fs';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER_FILE_BYTES_MAX, FOLDER_OWN_NAME, isFolderPath } from '@rockpool/protocol/live';
 import { birthOf } from '../../platform/birth.ts';
+import type { FolderContext } from './folder-context.ts';
 import { GITIGNORE } from './folder-index/git-rules.ts';
-import type { FolderParts } from './folder-parts.ts';
 import { pace } from './pace.ts';
 import { respell } from './placing.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
@@ -19,20 +19,20 @@ export class Walk {
   readonly absent = new Set<string>();
   readonly visited = new Set<string>();
   readonly problems = new Map<string, Reason>();
-  readonly #parts: FolderParts;
+  readonly #context: FolderContext;
   readonly #watcher: Watcher;
   readonly #vanished: ReadonlySet<string>;
   readonly #listings = new Map<string, ReadonlySet<string>>();
 
-  constructor(parts: FolderParts, watcher: Watcher, vanished: ReadonlySet<string>) {
+  constructor(context: FolderContext, watcher: Watcher, vanished: ReadonlySet<string>) {
     this.#vanished = vanished;
-    this.#parts = parts;
+    this.#context = context;
     this.#watcher = watcher;
   }
 
   /** Visits these paths and all below them. */
   async run(paths: readonly string[]): Promise<void> {
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#context;
     const isSound = (folder: string) =>
       folder === '' ||
       this.#listings.has(folder) ||
@@ -52,10 +52,10 @@ export class Walk {
   }
 
   #isUnchangedFile(path: string): boolean {
-    const held = this.#parts.ledger.held(path);
+    const held = this.#context.ledger.held(path);
     try {
       const stat =
-        held?.kind === 'file' && !this.#vanished.has(path) && this.#parts.tree.stat(path);
+        held?.kind === 'file' && !this.#vanished.has(path) && this.#context.tree.stat(path);
       return !!stat && stampOf(stat) === held?.stamp;
     } catch {
       return false;
@@ -64,7 +64,7 @@ export class Walk {
 
   async #visit(path: string): Promise<void> {
     if (this.visited.has(path) || this.absent.has(path) || nameOf(path) === FOLDER_OWN_NAME) return;
-    await pace(this.#parts.stop);
+    await pace(this.#context.stop);
     this.visited.add(path);
     try {
       if (path !== '' && !this.#compare(path)) return;
@@ -72,7 +72,7 @@ export class Walk {
       this.#watcher.add(path);
       this.#listings.delete(path);
       const listed = [...this.#list(path)].map((name) => childOf(path, name));
-      for (const child of [...listed, ...this.#parts.ledger.childrenOf(path)]) {
+      for (const child of [...listed, ...this.#context.ledger.childrenOf(path)]) {
         await this.#visit(child);
       }
     } catch (error) {
@@ -82,13 +82,13 @@ export class Walk {
 
   /** True for a folder whose content is shared. */
   #compare(path: string): boolean {
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#context;
     const held = ledger.held(path);
     // Only the listing has the exact name: where case is ignored, `a` can still be opened after a rename to `A`.
     const isListed = this.#list(parentOf(path)).has(nameOf(path));
     const stat = isListed ? tree.stat(path) : undefined;
     const isIgnored = tree.isIgnored(path, stat?.isDirectory() ?? held?.kind === 'folder');
-    if (stat !== undefined) this.#parts.gitignores?.onCompared(path, stat.isDirectory());
+    if (stat !== undefined) this.#context.gitignores?.onCompared(path, stat.isDirectory());
     if (isIgnored || !isListed) {
       for (const gone of [...ledger.below(path), ...(held ? [path] : [])]) {
         this.#watcher.remove(gone);
@@ -111,7 +111,7 @@ export class Walk {
   }
 
   #leaveOut(path: string): void {
-    const { ledger } = this.#parts;
+    const { ledger } = this.#context;
     const held = ledger.held(path);
     if (held !== undefined && !held.isUnshared) ledger.former.store(path, held);
     ledger.hold(path, undefined);
@@ -120,7 +120,7 @@ export class Walk {
   #list(folder: string): ReadonlySet<string> {
     const listed = this.#listings.get(folder);
     if (listed !== undefined) return listed;
-    const { ledger, tree } = this.#parts;
+    const { ledger, tree } = this.#context;
     const names = new Set(readdirSync(tree.at(folder)));
     // Some file systems list a name in another Unicode form than it was given in.
     for (const name of [...names]) {
@@ -129,8 +129,8 @@ export class Walk {
       if (given === name || names.has(given) || !ledger.held(path) || !tree.stat(path)) continue;
       names.add(given).delete(name);
     }
-    respell(this.#parts, folder, names);
-    if (names.has(GITIGNORE)) this.#parts.gitignores?.read(folder);
+    respell(this.#context, folder, names);
+    if (names.has(GITIGNORE)) this.#context.gitignores?.read(folder);
     this.#listings.set(folder, names);
     return names;
   }

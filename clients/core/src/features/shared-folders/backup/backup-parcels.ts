@@ -11,7 +11,7 @@ import { deviceOf, type HeldRecord } from '../../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../../records/logs/second-body.ts';
 import type { RecordReader } from '../../../records/readers.ts';
-import { bytesOf } from '../file-parts.ts';
+import { bytesOf } from '../file-chunks.ts';
 import type { FolderRecords } from '../folder-records.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { packParcel } from '../parcel-file.ts';
@@ -63,7 +63,7 @@ export class BackupParcels implements RecordReader {
 
   /** The pool's backup. */
   get isOn(): boolean {
-    return this.#backup.parts.setting.isOn;
+    return this.#backup.components.setting.isOn;
   }
 
   get isReachable(): boolean {
@@ -86,12 +86,12 @@ export class BackupParcels implements RecordReader {
 
   /** Whether `isNamed` has an answer. */
   get hasListedRecords(): boolean {
-    return this.#backup.parts.box.cursor !== undefined;
+    return this.#backup.components.box.cursor !== undefined;
   }
 
   /** The size of the largest parcel. The last item of its head is not full. */
   get bytesMax(): number {
-    const { offer } = this.#backup.parts.service;
+    const { offer } = this.#backup.components.service;
     return typeof offer === 'object' ? offer.fileBytesMax - BLOCK_BYTES : 0;
   }
 
@@ -139,12 +139,12 @@ export class BackupParcels implements RecordReader {
    * stream without a record proves nothing by itself, because its upload may have been interrupted.
    */
   awaitedAccounts(): readonly Bytes[] {
-    const [{ logs, members, deps }, { parts, visit }] = [this.#openPool, this.#backup];
-    const short = new Set(parts.fetcher.shortLogs().map(deviceOf));
-    if (short.size === 0 && !parts.index.hasLocked) return [];
+    const [{ logs, members, deps }, { components, visit }] = [this.#openPool, this.#backup];
+    const short = new Set(components.fetcher.shortLogs().map(deviceOf));
+    if (short.size === 0 && !components.index.hasLocked) return [];
     // A log that is here may still lack its end, as one that came in a welcome does.
     const open = new Set(
-      parts.index
+      components.index
         .logKeys()
         .filter((it) => logs.isSecond(it))
         .map(deviceOf),
@@ -153,9 +153,9 @@ export class BackupParcels implements RecordReader {
     // The log of a removed device may never come, so the wait for it has an end.
     const mayCome = (device: string) =>
       members.deviceInUse(device, nowMs) !== undefined ||
-      nowMs < parts.keys.rules.lastLateJoinMs + KEY_WAIT_MS;
+      nowMs < components.keys.rules.lastLateJoinMs + KEY_WAIT_MS;
     const isAwaited = (device: string) =>
-      (short.has(device) || (parts.index.hasLocked && !open.has(device))) && mayCome(device);
+      (short.has(device) || (components.index.hasLocked && !open.has(device))) && mayCome(device);
     const named = new Set([...this.#known.values()].map(({ key }) => key));
     const unnamed = [...visit.files.box.streams.values()].filter(({ id }) => !named.has(id));
     return unnamed.flatMap(({ account, name }) => {
@@ -179,7 +179,7 @@ export class BackupParcels implements RecordReader {
    */
   isNamed({ id }: BackupParcel): boolean {
     const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
-    const ranges = this.#backup.parts.index
+    const ranges = this.#backup.components.index
       .ofLog(log)
       .filter(({ layer }) => layer === 'headers' || rules.current.keptDays === 0)
       .flatMap(({ stream }) => stream.ranges);
@@ -259,7 +259,7 @@ export class BackupParcels implements RecordReader {
 
   /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
   async dropUnfinished(): Promise<void> {
-    if (!this.isRead || this.#backup.parts.fetcher.hasGap) return;
+    if (!this.isRead || this.#backup.components.fetcher.hasGap) return;
     const [{ box }, { self }] = [this.#backup.visit.files, this.#openPool];
     const named = new Set([...this.#known.values()].map(({ key }) => key));
     const unfinished = [...box.streams.values()].filter(

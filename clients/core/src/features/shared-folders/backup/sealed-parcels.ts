@@ -2,10 +2,10 @@
 // from whom the history is hidden reads it too.
 
 import { BLOCK_BYTES, type Bytes, concatBytes } from '@rockpool/protocol';
-import { MAILBOX_PARTS_MAX } from '@rockpool/protocol/limits';
+import { MAILBOX_SLICES_MAX } from '@rockpool/protocol/limits';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
-import { type Box, idOf, type Part, type Stream } from '../../../mailbox/box.ts';
+import { type Box, idOf, type Slice, type Stream } from '../../../mailbox/box.ts';
 import { Cipher } from '../../../mailbox/cipher.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../../../mailbox/limits.ts';
 import { Pace } from '../../../mailbox/offers.ts';
@@ -21,7 +21,7 @@ export interface SealedParcel {
   readonly size: number;
 }
 
-interface Wanted extends Part {
+interface Wanted extends Slice {
   readonly parcel: SealedParcel;
   readonly bytes: number;
   readonly key: string;
@@ -116,7 +116,7 @@ export class SealedParcels {
       let bytes = 0;
       const full = this.#queue.findIndex((it, at) => {
         bytes += it.bytes;
-        return at === MAILBOX_PARTS_MAX || bytes > READ_BLOCKS_MAX * BLOCK_BYTES;
+        return at === MAILBOX_SLICES_MAX || bytes > READ_BLOCKS_MAX * BLOCK_BYTES;
       });
       const wanted = this.#queue.splice(0, full < 0 ? Infinity : full);
       await this.#fetch(wanted).catch((cause: unknown) => {
@@ -136,7 +136,7 @@ export class SealedParcels {
       wanted.reduce((sum, { bytes }) => sum + bytes, 0),
     );
     const answers = await this.#ask(wanted);
-    for (const { part, items } of answers) {
+    for (const { slice: part, items } of answers) {
       const [item] = items;
       const opened = item && (await this.#cipher(part.parcel).open(item, item.data));
       const isValid = opened?.length === part.bytes && item?.from === part.range[0];

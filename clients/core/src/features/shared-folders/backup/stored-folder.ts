@@ -10,7 +10,7 @@ import { type Items, isOutranked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { covers } from '../folder-index/version-vector.ts';
-import { rangeOfPart, type UnpackedParcel, unpackParcel } from '../parcel-file.ts';
+import { rangeOfChunk, type UnpackedParcel, unpackParcel } from '../parcel-file.ts';
 import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
 import type { Copy } from './copy.ts';
 import { ParcelItems } from './parcel-items.ts';
@@ -103,7 +103,7 @@ export class StoredFolder {
     for (const { parcel: key, size, offset } of this.#places.placesOf(hash)) {
       const parcel = this.#read.get(key);
       if (parcel === undefined || offset === undefined) continue;
-      const content = await this.#parcels.streams.read(parcel, ...rangeOfPart(offset, size, part));
+      const content = await this.#parcels.streams.read(parcel, ...rangeOfChunk(offset, size, part));
       if (content?.length) return content;
     }
     return undefined;

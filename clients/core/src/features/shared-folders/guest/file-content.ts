@@ -1,41 +1,41 @@
 // [FOLD-7] [FOLD-10] The content of files on a guest: it reads theirs from computers, and hashes its own.
 
 import { type Bytes, concatBytes, toHex } from '@rockpool/protocol';
-import { FOLDER_PART, type FolderContent } from '@rockpool/protocol/live';
+import { FOLDER_CHUNK, type FolderContent } from '@rockpool/protocol/live';
 import type { CryptoPort } from '../../../base/ports.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
-import { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from '../file-parts.ts';
+import { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from '../file-chunks.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 
 type Hasher = Pick<CryptoPort, 'sha256'>;
 /** Asks one holder for a part that has this length. */
-export type GetPart = (part: number, length: number) => Promise<Bytes | undefined>;
+export type GetChunk = (chunk: number, length: number) => Promise<Bytes | undefined>;
 
-export class PartMissing extends Error {}
+export class ChunkMissing extends Error {}
 
-/** Returns a `read` that checks each block, and rejects with PartMissing if no holder sends it. */
+/** Returns a `read` that checks each block, and rejects with ChunkMissing if no holder sends it. */
 export async function readerOf(
   crypto: Hasher,
   { size, data }: FolderContent,
-  holders: () => Promise<readonly GetPart[]>,
+  holders: () => Promise<readonly GetChunk[]>,
 ): Promise<FileSource['read']> {
-  const fetch = async (part: number, hash: string, length: number) => {
+  const fetch = async (chunk: number, hash: string, length: number) => {
     for (const get of await holders()) {
-      const content = await get(part, length);
+      const content = await get(chunk, length);
       if (content?.length === length && toHex(await crypto.sha256(content)) === hash)
         return content;
     }
-    throw new PartMissing('no connected computer sends this part of the file');
+    throw new ChunkMissing('no connected computer sends this part of the file');
   };
   const [count, blockBytes] = [blockCountOf(size), blockBytesOf(size)];
   const hashes =
-    count > 1 ? toHex(await fetch(FOLDER_PART.hashes, data, count * HASH_BYTES)) : data;
+    count > 1 ? toHex(await fetch(FOLDER_CHUNK.hashes, data, count * HASH_BYTES)) : data;
   // Players and viewers read a block in several steps.
   let last: readonly [block: number, content: Bytes] | undefined;
   const blockAt = async (block: number) => {
     if (last?.[0] === block) return last[1];
-    const part = FOLDER_PART.firstBlock + block;
-    const content = await fetch(part, hashAt(hashes, block), lengthOf(size, block));
+    const chunk = FOLDER_CHUNK.firstBlock + block;
+    const content = await fetch(chunk, hashAt(hashes, block), lengthOf(size, block));
     last = [block, content];
     return content;
   };
@@ -62,9 +62,9 @@ export async function hashed(
   const inHex = toHex(hashes);
   return {
     data: blockCountOf(size) === 1 ? inHex : toHex(await crypto.sha256(hashes)),
-    async get(_hash, part) {
-      if (part === FOLDER_PART.hashes) return hashes;
-      const block = part - FOLDER_PART.firstBlock;
+    async get(_hash, chunk) {
+      if (chunk === FOLDER_CHUNK.hashes) return hashes;
+      const block = chunk - FOLDER_CHUNK.firstBlock;
       const content = await blockAt(block);
       return toHex(await crypto.sha256(content)) === hashAt(inHex, block) ? content : undefined;
     },

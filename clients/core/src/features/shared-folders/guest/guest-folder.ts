@@ -24,7 +24,7 @@ import {
 } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { originOf } from '../conflict-origin.ts';
-import { bytesOf } from '../file-parts.ts';
+import { bytesOf } from '../file-chunks.ts';
 import {
   freeConflictPaths,
   isConflictCopy,
@@ -59,7 +59,7 @@ import {
 } from '../limits.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel } from '../parcels.ts';
-import { type GetPart, hashed, PartMissing, readerOf } from './file-content.ts';
+import { ChunkMissing, type GetChunk, hashed, readerOf } from './file-content.ts';
 import { GuestBackup, type GuestDeps } from './guest-backup.ts';
 import { GuestIndex } from './guest-index.ts';
 import { LeftParcels } from './left-parcels.ts';
@@ -225,7 +225,7 @@ export class GuestFolder {
       const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
       return succeeded({ name: nameOf(path), size: file.size, mediaType: '', read });
     } catch (cause) {
-      if (cause instanceof PartMissing) return failed('FOLDER_FILE_AWAY');
+      if (cause instanceof ChunkMissing) return failed('FOLDER_FILE_AWAY');
       throw cause;
     }
   }
@@ -406,7 +406,7 @@ export class GuestFolder {
       await readerOf(crypto, version, () => this.#holders(version.data, []));
       this.#binned.add(version);
     } catch (cause) {
-      if (!(cause instanceof PartMissing)) throw cause;
+      if (!(cause instanceof ChunkMissing)) throw cause;
       this.#binned.delete(version);
     }
     return this.#binned.has(version);
@@ -453,7 +453,7 @@ export class GuestFolder {
     return new Set(this.waiting().flatMap(({ batches }) => batches));
   }
 
-  async #parcelHolders(hash: string): Promise<readonly GetPart[]> {
+  async #parcelHolders(hash: string): Promise<readonly GetChunk[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
     const find = () => [...own, ...this.left.contents()].find((it) => it?.files.has(hash));
     const isComing = () => this.left.isFetching || this.#isReadingBackup;
@@ -464,12 +464,12 @@ export class GuestFolder {
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 
-  async #holders(hash: string, own: readonly GetPart[]): Promise<readonly GetPart[]> {
+  async #holders(hash: string, own: readonly GetChunk[]): Promise<readonly GetChunk[]> {
     const [{ topic }, { id }] = [this.#deps, this.guest];
     const isComing = () => topic.linksOf(id).length === 0 && topic.computersOf(id).length > 0;
     const isSaved = this.backup.stored.items().has(hash);
     if (own.length === 0 && !isSaved) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
-    const computers = topic.linksOf(id).map(({ requests }): GetPart => {
+    const computers = topic.linksOf(id).map(({ requests }): GetChunk => {
       return (part, length) => requests.get(bytesOf(id), hash, part, length);
     });
     return [...own, ...computers, (part) => this.backup.get(hash, part)];

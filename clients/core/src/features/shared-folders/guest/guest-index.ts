@@ -3,23 +3,23 @@
 import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import {
   FOLDER_BATCH_BYTES_MAX,
-  FOLDER_PART,
+  FOLDER_CHUNK,
   type FolderChange,
   type FolderDefinition,
   type FolderFrame,
 } from '@rockpool/protocol/live';
 import type { Clock } from '../../../base/ports.ts';
 import { acceptedChanges } from '../batch-rules.ts';
-import { bytesOf } from '../file-parts.ts';
+import type { ChunkRequests } from '../chunk-requests.ts';
+import { bytesOf } from '../file-chunks.ts';
 import { DeletedFiles } from '../folder-index/deleted-files.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
 import { GUEST_VERSIONS_MAX, LIST_AGAIN_MS } from '../limits.ts';
-import type { PartRequests } from '../part-requests.ts';
 
 export interface ComputerLink {
   /** Hex. */
   readonly device: string;
-  readonly requests: Pick<PartRequests, 'get'>;
+  readonly requests: Pick<ChunkRequests, 'get'>;
   send(frame: FolderFrame): void;
 }
 
@@ -132,7 +132,7 @@ export class GuestIndex {
 
   async #fetch({ requests, device }: ComputerLink, id: string): Promise<void> {
     const bytes = this.hasSpace
-      ? await requests.get(bytesOf(this.id), id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX)
+      ? await requests.get(bytesOf(this.id), id, FOLDER_CHUNK.batch, FOLDER_BATCH_BYTES_MAX)
       : undefined;
     // The computer has dropped it for newer batches, which it lists next.
     if (bytes?.length === 0) return;

@@ -10,12 +10,12 @@ import {
 } from '@rockpool/protocol/live';
 import type { LivePeer, Topic } from '../../../pool/live/topic.ts';
 import type { ProgramTopicDeps } from '../../program-topics/api.ts';
+import { ChunkRequests } from '../chunk-requests.ts';
 import { GUEST_COMPUTERS_MAX } from '../limits.ts';
-import { PartRequests } from '../part-requests.ts';
 import type { ComputerLink, GuestIndex } from './guest-index.ts';
 
 interface Link extends ComputerLink {
-  readonly requests: PartRequests;
+  readonly requests: ChunkRequests;
 }
 
 export class GuestTopic implements Topic {
@@ -66,7 +66,7 @@ export class GuestTopic implements Topic {
     const { clock } = this.deps;
     const send: Link['send'] = (frame) => this.deps.send(peer, frame);
     const after = clock.after.bind(clock);
-    const requests = new PartRequests({ after, send, openDirect() {}, limits: undefined });
+    const requests = new ChunkRequests({ after, send, openDirect() {}, limits: undefined });
     this.#links.set(peer.device, { device: peer.device, send, requests });
     this.#update();
   }

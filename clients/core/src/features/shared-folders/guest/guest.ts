@@ -8,10 +8,10 @@ import { Soon } from '../../../base/soon.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import { Turns } from '../../../base/turns.ts';
-import type { Acted, PoolPartOf } from '../../../engine/feature.ts';
+import type { Acted, PoolPluginOf } from '../../../engine/feature.ts';
 import type { Peer } from '../../../net/mesh/peer.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
-import type { PartHandlers } from '../../../pool/pool-part.ts';
+import type { PluginPeerHandlers } from '../../../pool/pool-plugin.ts';
 import type { RecordReader } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
@@ -19,7 +19,7 @@ import { depsOf } from '../../program-topics/program-topics.ts';
 import { failed, type GuestFolderView, type sharedFolders } from '../api.ts';
 import { BackupParcels } from '../backup/backup-parcels.ts';
 import { isWriter } from '../batch-rules.ts';
-import { bytesOf } from '../file-parts.ts';
+import { bytesOf } from '../file-chunks.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
@@ -28,10 +28,10 @@ import { GuestTopic } from './guest-topic.ts';
 
 const NONCE_BYTES = 16;
 
-type Part = PoolPartOf<typeof sharedFolders>;
+type Plugin = PoolPluginOf<typeof sharedFolders>;
 
-export class Guest implements Part {
-  readonly actions: Part['actions'] = {
+export class Guest implements Plugin {
+  readonly actions: Plugin['actions'] = {
     foldersOnlyOn: async (device) => succeeded(await this.#records.onlyOn(device)),
     startFolder: (name, isReadOnly) => this.#starts.run(() => this.#start(name, isReadOnly)),
     setFolderBackup: (id, isOn) => this.#records.changeBackup(id, isOn),
@@ -91,7 +91,7 @@ export class Guest implements Part {
     this.readers = [this.#parcels, this.#backup];
   }
 
-  onPeer(peer: Peer): PartHandlers {
+  onPeer(peer: Peer): PluginPeerHandlers {
     return {
       onBulk: (frame) => this.#topic.onBulk(peer, frame),
       onExtraClosed: () => this.#topic.onExtraClosed(peer),

@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { FileConnection, Peer } from '../peer.ts';
-import type { ExtraDeps, ExtraParts } from './extra-deps.ts';
+import type { ExtraComponents, ExtraDeps } from './extra-deps.ts';
 import {
   EXTRA_RETRY_MS,
   EXTRA_SIGNALS_MAX,
@@ -17,17 +17,17 @@ import type { TlsSockets } from './tls-sockets.ts';
 
 export async function loadExtraConnections(
   peer: Peer,
-  parts: ExtraParts,
+  components: ExtraComponents,
 ): Promise<ExtraConnections> {
-  const { clock } = parts.platform;
+  const { clock } = components.platform;
   const deps: ExtraDeps = {
-    ...parts,
+    ...components,
     sendSignal: signalSender(clock, peer),
     onBulkMoved() {
       peer.bulkMovedMs = clock.nowMs();
     },
   };
-  const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
+  const port = components.isBetweenPrograms ? components.platform.direct : undefined;
   const tls = port && new (await import('./tls-sockets.ts')).TlsSockets(deps, port);
   return new ExtraConnections(peer, deps, tls);
 }

@@ -8,7 +8,7 @@ import type { ConnectionParties } from '../hello.ts';
 import type { MovableChannel } from '../movable-channel.ts';
 import type { PeerHandlers } from '../peer.ts';
 
-export interface ExtraParts {
+export interface ExtraComponents {
   readonly platform: Platform;
   readonly parties: ConnectionParties;
   readonly first: Pick<PeerConnection, 'remoteAddress' | 'stats' | 'close'>;
@@ -28,7 +28,7 @@ export interface ExtraParts {
   close(): void;
 }
 
-export interface ExtraDeps extends ExtraParts {
+export interface ExtraDeps extends ExtraComponents {
   /** A part of a block has come, so the other device is not silent. */
   onBulkMoved(): void;
   sendSignal(signal: ExtraSignal): void;

@@ -4,17 +4,17 @@ import type { Bytes } from '@rockpool/protocol';
 import { logOf } from '../../../base/log.ts';
 import type { Peer } from '../peer.ts';
 import type { ExtraConnections } from './extra-connections.ts';
-import type { ExtraParts } from './extra-deps.ts';
+import type { ExtraComponents } from './extra-deps.ts';
 
 export class LazyExtra {
   readonly #peer: Peer;
-  readonly #parts: ExtraParts;
+  readonly #components: ExtraComponents;
   #loading: Promise<ExtraConnections> | undefined;
   #loaded: ExtraConnections | undefined;
 
-  constructor(peer: Peer, parts: ExtraParts) {
+  constructor(peer: Peer, components: ExtraComponents) {
     this.#peer = peer;
-    this.#parts = parts;
+    this.#components = components;
   }
 
   get preferred() {
@@ -40,12 +40,12 @@ export class LazyExtra {
   /** If the code cannot be loaded, the first connection carries all files until a later try succeeds. */
   #use(run: (extra: ExtraConnections) => void): void {
     this.#loading ??= import('./extra-connections.ts').then(async ({ loadExtraConnections }) => {
-      this.#loaded = await loadExtraConnections(this.#peer, this.#parts);
+      this.#loaded = await loadExtraConnections(this.#peer, this.#components);
       return this.#loaded;
     });
     this.#loading.then(run, (cause: unknown) => {
       this.#loading = undefined;
-      logOf(this.#parts.platform, 'mesh').warn(
+      logOf(this.#components.platform, 'mesh').warn(
         'The code of extra connections could not be loaded.',
         cause,
       );

@@ -2,7 +2,7 @@
 
 import { FolderBackup, IN_BACKUP } from '@rockpool/client-core/folders';
 import { PARCELS, VERSIONS_MAX } from '../limits.ts';
-import { readPart } from '../read-part.ts';
+import { readChunk } from '../read-chunk.ts';
 import { keepOutranked } from './outranked.ts';
 import { ParcelPace } from './parcel-pace.ts';
 import type { ParcelsDeps } from './sender.ts';
@@ -20,7 +20,7 @@ export class ComputerBackup extends FolderBackup {
   /** `isRunning`: the folder works, and knows its disk. */
   constructor(deps: ParcelsDeps, isRunning: () => boolean) {
     const { folder, mail, topic, onNewer } = deps;
-    const { ledger, bin, stop, wake } = folder.parts;
+    const { ledger, bin, stop, wake } = folder.context;
     const { batches, rows } = ledger;
     const turn = new UploadTurn(deps, () => this.stored.all().at(-1)?.key);
     let earliestMs = Infinity;
@@ -47,9 +47,9 @@ export class ComputerBackup extends FolderBackup {
         Iterator.from(ledger.pathsOf(item)).some(isShared) ||
         bin.find(item) !== undefined,
       batch: (id) => batches.get(id),
-      get: async (hash, part) => {
+      get: async (hash, chunk) => {
         stop.throwIfAborted();
-        const content = readPart(folder.parts, hash, part);
+        const content = readChunk(folder.context, hash, chunk);
         return content && new Uint8Array(content);
       },
       due: (ids) => turn.due(ids),
@@ -57,12 +57,12 @@ export class ComputerBackup extends FolderBackup {
       mayWork: (work) =>
         work === 'read'
           ? !folder.settings.isPaused && !stop.aborted
-          : isRunning() && folder.parts.mayWrite() && !folder.puller.isBusy,
+          : isRunning() && folder.context.mayWrite() && !folder.puller.isBusy,
       onChanged: (hasRead) => {
         if (hasRead) folder.puller.retry('unavailable');
         // [FOLD-14] The backup has all batches of the last 30 days.
         if (earliestMs < (folder.settings.historySinceMs ?? Infinity) && this.reading === 'done')
-          folder.change({ historySinceMs: earliestMs }).catch(folder.parts.fail);
+          folder.change({ historySinceMs: earliestMs }).catch(folder.context.fail);
         // The end of that turn tells whoever shows the state.
         wake();
       },
@@ -102,7 +102,7 @@ export class ComputerBackup extends FolderBackup {
   /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */
   async keepOutranked(): Promise<void> {
     const { folder, mail, topic, computers } = this.#deps;
-    const { batches } = folder.parts.ledger;
+    const { batches } = folder.context.ledger;
     if (!this.isOn || this.reading !== 'done' || folder.puller.isBusy) return;
     const there = this.stored.items();
     const on = computers().filter(
@@ -135,7 +135,7 @@ class UploadTurn {
   }
 
   due(owed: ReadonlySet<string>): readonly string[] {
-    const { batches } = this.#deps.folder.parts.ledger;
+    const { batches } = this.#deps.folder.context.ledger;
     const ids =
       owed.size === 0 ? [] : batches.ids().filter((it) => owed.has(it) && batches.isStored(it));
     this.isHurried &&= owed.size > 0;
@@ -158,14 +158,14 @@ class UploadTurn {
     const ofGuests = mail.parcels.all(folder.settings.id).filter(({ to }) => to === undefined);
     const offered = new Set(ofGuests.flatMap(({ batches }) => batches));
     return ids.filter((id) => {
-      const author = topic.describe(folder.parts.ledger.batches.authorOf(id) ?? '').id;
+      const author = topic.describe(folder.context.ledger.batches.authorOf(id) ?? '').id;
       const isKept = offered.has(id) || on.some(({ device }) => device === author);
       return (isKept && uploads(author) ? author : first?.device) === topic.self;
     });
   }
 
   #hasWaitedFor(othersCount: number): boolean {
-    const { clock, wake } = this.#deps.folder.parts;
+    const { clock, wake } = this.#deps.folder.context;
     const [nowMs, newest] = [clock.nowMs(), this.#newest()];
     if (othersCount === 0 || this.#waiting?.newest !== newest) this.#waiting = undefined;
     if (othersCount === 0) return false;

@@ -76,7 +76,7 @@ export class GuestParcelSender {
 
   /** The stored batches, the oldest first. None if they are too many. */
   #listed(bytesMax: number): readonly string[] {
-    const { batches } = this.#deps.folder.parts.ledger;
+    const { batches } = this.#deps.folder.context.ledger;
     const { ids } = batches.list(0, Infinity);
     const bytes = ids.reduce((sum, id) => sum + (batches.summaryOf(id)?.size ?? 0), 0);
     return bytes <= Math.min(bytesMax, FOR_GUESTS.listBytes) ? ids : [];
@@ -97,20 +97,20 @@ export class GuestParcelSender {
     );
     const [first] = on.toSorted((a, b) => b.writes - a.writes || a.number - b.number);
     return ids.filter((id) => {
-      const author = topic.describe(folder.parts.ledger.batches.authorOf(id) ?? '').id;
+      const author = topic.describe(folder.context.ledger.batches.authorOf(id) ?? '').id;
       return (on.find(({ device }) => device === author) ?? first)?.device === topic.self;
     });
   }
 
   async #leave(ids: readonly string[], bytesMax: number): Promise<void> {
     const { folder, mail } = this.#deps;
-    const { ledger, stop, wake } = folder.parts;
+    const { ledger, stop, wake } = folder.context;
     const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));
     const had = { has: (hash: string) => !chosen.has(hash) };
     const packed = await pack(ledger, { ids, stop, had, bytesMax, freeBytesFor: () => bytesMax });
     this.pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
     if (packed.batches.length === 0) return;
-    await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), { to: [] });
+    await mail.parcels.send(folder.settings.id, contentOf(folder.context, packed), { to: [] });
     wake();
   }
 }

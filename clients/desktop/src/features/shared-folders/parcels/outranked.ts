@@ -7,22 +7,22 @@ import { drawWriter } from '../folder-settings.ts';
 import { freeConflictPath } from '../placing.ts';
 
 export function keepOutranked(folder: Folder, files: readonly FolderChange[]): Promise<void> {
-  const { parts } = folder;
-  const { ledger } = parts;
+  const { context } = folder;
+  const { ledger } = context;
   const isOutranked = (file: FolderChange) => {
     const [target, held] = [ledger.index.target(file.path), ledger.held(file.path)];
     const isShown = [target, held].some((it) => it && isSameContent(it, file));
     return !isShown && ledger.index.versions(file.path).some((it) => isSameContent(it, file));
   };
-  if (!parts.mayWrite() || !files.some(isOutranked)) return Promise.resolve();
+  if (!context.mayWrite() || !files.some(isOutranked)) return Promise.resolve();
   return folder.inTurn(async () => {
     const writer = drawWriter();
     const changes = files
       .filter(isOutranked)
       .flatMap((file) =>
-        settingAside(ledger.index, file, freeConflictPath(parts, file.path, file), writer),
+        settingAside(ledger.index, file, freeConflictPath(context, file.path, file), writer),
       );
-    await parts.publish(changes);
-    parts.wake();
+    await context.publish(changes);
+    context.wake();
   });
 }

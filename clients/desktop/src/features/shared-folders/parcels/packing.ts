@@ -10,11 +10,11 @@ import {
 import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
 import type { Summary } from '../batches.ts';
-import type { FolderParts } from '../folder-parts.ts';
+import type { FolderContext } from '../folder-context.ts';
 import type { Ledger } from '../ledger.ts';
 import { PARCELS } from '../limits.ts';
 import { pace } from '../pace.ts';
-import { readPart } from '../read-part.ts';
+import { readChunk } from '../read-chunk.ts';
 
 export interface Packed {
   readonly batches: Bytes[];
@@ -54,10 +54,10 @@ export async function pack(ledger: Ledger, packing: Packing): Promise<Packed> {
   return packed;
 }
 
-export function contentOf(parts: FolderParts, packed: Packed): ParcelContent {
-  const get = async (hash: string, part: number) => {
-    parts.stop.throwIfAborted();
-    const content = readPart(parts, hash, part);
+export function contentOf(context: FolderContext, packed: Packed): ParcelContent {
+  const get = async (hash: string, chunk: number) => {
+    context.stop.throwIfAborted();
+    const content = readChunk(context, hash, chunk);
     return content && new Uint8Array(content);
   };
   return { ...packed, get };

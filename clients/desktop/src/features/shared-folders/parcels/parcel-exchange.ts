@@ -21,7 +21,7 @@ export class ParcelExchange {
     this.#deps = deps;
     this.#log = log;
     this.backup = new ComputerBackup(deps, () => this.#mayWork);
-    deps.folder.parts.backup = this.backup;
+    deps.folder.context.backup = this.backup;
     this.sender = new ParcelSender(deps, this.backup);
     this.receiver = new ParcelReceiver(deps);
     this.#forGuests = new GuestParcelSender(deps, this.backup);
@@ -52,13 +52,13 @@ export class ParcelExchange {
   close(): void {
     this.#restsUntilMs = Infinity;
     this.backup.close();
-    this.#deps.folder.parts.parcels.clear();
+    this.#deps.folder.context.parcels.clear();
   }
 
   get #mayWork(): boolean {
     const { folder, mail, topic, computers } = this.#deps;
-    const { settings, halt, failure, isStarting, hasPool, parts } = folder;
-    const isStopped = halt !== undefined || failure !== undefined || parts.stop.aborted;
+    const { settings, halt, failure, isStarting, hasPool, context } = folder;
+    const isStopped = halt !== undefined || failure !== undefined || context.stop.aborted;
     const isPaused = settings.isPaused || settings.isEmptied || settings.isRecovering;
     const isTold = computers().some(
       (it) => it.device === topic.self && it.number === settings.writer,
@@ -68,7 +68,7 @@ export class ParcelExchange {
   }
 
   async #run(): Promise<void> {
-    const { parts } = this.#deps.folder;
+    const { context } = this.#deps.folder;
     this.#isRunning = true;
     try {
       while (this.#isDue && this.#mayWork && this.#restsUntilMs !== Infinity) {
@@ -81,9 +81,12 @@ export class ParcelExchange {
       }
     } catch (cause) {
       // Most often a file has changed while it was packed, and its next batch is on the way.
-      if (!parts.stop.aborted) this.#log.warn('A parcel was not sent or taken, for now.', cause);
-      this.#restsUntilMs = Math.max(this.#restsUntilMs, performance.now() + parts.timing.markerMs);
-      parts.wake(parts.timing.markerMs + 1);
+      if (!context.stop.aborted) this.#log.warn('A parcel was not sent or taken, for now.', cause);
+      this.#restsUntilMs = Math.max(
+        this.#restsUntilMs,
+        performance.now() + context.timing.markerMs,
+      );
+      context.wake(context.timing.markerMs + 1);
     }
     this.#isRunning = false;
   }

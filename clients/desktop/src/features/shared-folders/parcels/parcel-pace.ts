@@ -21,12 +21,12 @@ export class ParcelPace {
 
   /** If it is too early, the folder is woken at the right time. */
   isTime(): boolean {
-    const { parts, puller } = this.#folder;
+    const { context, puller } = this.#folder;
     const [nowMs, [oldestMs = 0]] = [performance.now(), this.#sentMs];
     const isFrequent =
       this.#sentMs.length === PARCELS.burst && nowMs - oldestMs < PARCELS.burst * this.#pauseMs;
-    this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : parts.timing.parcelMs);
-    if (nowMs < this.#dueMs) parts.wake(this.#dueMs - nowMs);
+    this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : context.timing.parcelMs);
+    if (nowMs < this.#dueMs) context.wake(this.#dueMs - nowMs);
     // The content of other devices' batches may still be on its way.
     return nowMs >= this.#dueMs && !puller.isBusy;
   }
@@ -35,7 +35,7 @@ export class ParcelPace {
   hurry(): void {
     if (this.#dueMs === undefined || this.#dueMs <= performance.now()) return;
     this.#dueMs = 0;
-    this.#folder.parts.wake();
+    this.#folder.context.wake();
   }
 
   onNothingDue(): void {

@@ -30,7 +30,7 @@ export class ParcelReceiver {
   /** The parcels with changes that the index lacks. One that the mailbox has dropped counts while its sender may still return. */
   awaited(): readonly Parcel[] {
     const { folder, mail, topic } = this.#deps;
-    const { batches } = folder.parts.ledger;
+    const { batches } = folder.context.ledger;
     const mayCome = (it: Parcel) =>
       !mail.parcels.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
     const isHere = (it: Parcel) =>
@@ -44,11 +44,11 @@ export class ParcelReceiver {
     for (const [parcel, { content }] of this.#taking) {
       if (parcels.includes(parcel)) continue;
       this.#taking.delete(parcel);
-      if (content) folder.parts.parcels.delete(content);
+      if (content) folder.context.parcels.delete(content);
       await mail.parcels.discard(parcel);
     }
     const fresh = parcels.filter((it) => !this.#taking.has(it));
-    const replaced = fresh.length > 0 ? await folder.parts.ledger.batches.replaced() : new Map();
+    const replaced = fresh.length > 0 ? await folder.context.ledger.batches.replaced() : new Map();
     for (const it of fresh) this.#taking.set(it, { files: this.#storedFiles(it, replaced) });
     for (const [parcel, taking] of this.#taking) await this.#take(parcel, taking);
   }
@@ -69,7 +69,7 @@ export class ParcelReceiver {
 
   async #take(parcel: Parcel, taking: Taking): Promise<void> {
     const { folder, mail } = this.#deps;
-    const { parts, puller } = folder;
+    const { context, puller } = folder;
     // A connected computer may be sending the same files.
     if (taking.files && puller.isBusy) return;
     if (taking.files && parcel.to === undefined) await keepOutranked(folder, taking.files);
@@ -77,16 +77,16 @@ export class ParcelReceiver {
     if (taking.content === undefined) {
       taking.content = await mail.parcels.open(parcel);
       if (taking.content === undefined) return;
-      parts.parcels.add(taking.content);
+      context.parcels.add(taking.content);
       puller.retry('unavailable');
-      parts.wake();
+      context.wake();
     }
     taking.files ??= await this.#store(parcel, taking.content);
   }
 
   /** Undefined unless this device has had all batches of the parcel. */
   #storedFiles(parcel: Parcel, replaced: ReadonlyMap<string, ReplacedBatch>): Taking['files'] {
-    const { batches } = this.#deps.folder.parts.ledger;
+    const { batches } = this.#deps.folder.context.ledger;
     const found = parcel.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
     if (found.length < parcel.batches.length) return undefined;
     return found.flatMap((bytes) => decoded(bytes).changes).filter(({ kind }) => kind === 'file');
@@ -96,7 +96,7 @@ export class ParcelReceiver {
   async #store(parcel: Parcel, content: ParcelContent): Promise<Taking['files']> {
     const { folder, topic, mail, onNewer } = this.#deps;
     const { device, timeMs } = parcel;
-    const { ledger, clock, wake } = folder.parts;
+    const { ledger, clock, wake } = folder.context;
     const { settings } = folder;
     // [FOLD-21] The file was fixed while its sender was a member, so this device can vouch for it.
     const isVouchedFor = parcel.to === undefined && mail.parcels.isBeforeEnd(parcel);
@@ -121,8 +121,8 @@ export class ParcelReceiver {
 
   /** Whether the parcel may have content that this device still needs. Of a guest's files it may have the only copy. */
   #needs({ to }: Parcel, { files = [], content }: Taking): boolean {
-    const { parts, puller } = this.#deps.folder;
-    const { ledger } = parts;
+    const { context, puller } = this.#deps.folder;
+    const { ledger } = context;
     const hashes = new Set(content?.files.keys() ?? files.map(({ data }) => data));
     const isWaiting = ([path, reason]: readonly [string, string]) =>
       reason !== 'unsupported' && hashes.has(ledger.index.target(path)?.data ?? '');
@@ -136,7 +136,7 @@ export class ParcelReceiver {
 
   async #confirm(parcel: Parcel, files: readonly FolderChange[]): Promise<void> {
     const { folder, mail } = this.#deps;
-    const { ledger, save, mayWrite } = folder.parts;
+    const { ledger, save, mayWrite } = folder.context;
     // A computer that only reads makes no conflict copy if another file takes the name.
     if (parcel.to === undefined && !mayWrite()) return;
     const misses = files.some(({ path }) => folder.puller.problems.get(path) === 'unavailable');

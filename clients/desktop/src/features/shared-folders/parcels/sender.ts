@@ -52,7 +52,7 @@ export class ParcelSender {
 
   /** For each other computer (hex): the batches that are owed to it, by id. */
   deliveries(): ReadonlyMap<string, ReadonlyMap<string, Delivery>> {
-    const copies = this.#deps.folder.parts.ledger.owed.copies();
+    const copies = this.#deps.folder.context.ledger.owed.copies();
     const known = this.#others().filter(({ number }) => copies.includes(number));
     return new Map(known.map((it) => [it.device, this.#deliveriesTo(it)]));
   }
@@ -61,13 +61,13 @@ export class ParcelSender {
   tooLargeFiles(id: string): number {
     const { folder, mail } = this.#deps;
     const bytesMax = largestParcel(mail.mailbox().limitBytes ?? Infinity);
-    const count = tooLargeFiles(folder.parts.ledger, id, bytesMax);
+    const count = tooLargeFiles(folder.context.ledger, id, bytesMax);
     return count > 0 && mail.fileBytesMax() !== undefined ? count : 0;
   }
 
   #deliveriesTo({ device, number }: Computer): ReadonlyMap<string, Delivery> {
     const { folder, mail } = this.#deps;
-    const { owed } = folder.parts.ledger;
+    const { owed } = folder.context.ledger;
     if (owed.to(number).size === 0) return new Map();
     const { obstacle, files } = mail.mailbox();
     const isByMail = mail.fileBytesMax() !== undefined && mail.parcels.isAway(device);
@@ -95,7 +95,7 @@ export class ParcelSender {
 
   /** Learns what is owed to whom. It does not wait, because a connection may close at any moment. */
   takeStock(): void {
-    const { ledger, wake } = this.#deps.folder.parts;
+    const { ledger, wake } = this.#deps.folder.context;
     const [{ owed }, others] = [ledger, this.#others()];
     const [known, { revision }] = [owed.copies(), owed];
     for (const copy of known) if (!others.some(({ number }) => number === copy)) owed.end(copy);
@@ -119,7 +119,7 @@ export class ParcelSender {
     if (!fileBytesMax || due.size === 0 || !this.pace.isTime()) return;
     const budget = 2 * largestParcel(fileBytesMax);
     const freeBytes = this.#current().reduce((left, { size }) => left - size, budget);
-    const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.parts];
+    const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.context];
     const to = computers.map(({ number }) => number);
     const { revision } = ledger.owed;
     const basis = [revision, freeBytes, fileBytesMax, ...to].join();
@@ -138,7 +138,7 @@ export class ParcelSender {
     this.#withoutSpace = packed.batches.length === 0 ? { basis, revision } : undefined;
     if (packed.batches.length === 0) return;
     this.pace.onSending(packed.batches.length < ids.length);
-    await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), {
+    await mail.parcels.send(folder.settings.id, contentOf(folder.context, packed), {
       to,
       ...(had.size > 0 && { thin: 1 }),
     });
@@ -158,7 +158,7 @@ export class ParcelSender {
   /** A computer that has joined later gets all batches, because their authors may be gone. */
   #firstDebt(computer: Computer): readonly string[] {
     const { folder, topic, computers } = this.#deps;
-    const { batches } = folder.parts.ledger;
+    const { batches } = folder.context.ledger;
     const isLater = computers().some((it) => it.device === topic.self && it.ms <= computer.ms);
     const isOwn = (id: string) => topic.describe(batches.authorOf(id) ?? '').id === topic.self;
     const inStepMs = this.#inStepMs(computer);
@@ -180,7 +180,7 @@ export class ParcelSender {
 
   #readReceipts({ device, number }: Computer): void {
     const { folder, mail } = this.#deps;
-    const { ledger, clock } = folder.parts;
+    const { ledger, clock } = folder.context;
     const all = mail.parcels.all(folder.settings.id);
     const receiptOf = (parcel: Parcel) => mail.parcels.receiptsOf(parcel).get(number);
     for (const parcel of ledger.owed.to(number).size > 0 ? all : []) {
@@ -207,7 +207,7 @@ export class ParcelSender {
 
   /** The own parcels that bring an owed batch, and need no successor. */
   #current(): readonly Parcel[] {
-    const [{ owed }, { parcels }] = [this.#deps.folder.parts.ledger, this.#deps.mail];
+    const [{ owed }, { parcels }] = [this.#deps.folder.context.ledger, this.#deps.mail];
     const isOwed = ({ to, batches }: Parcel) =>
       to?.some((copy) => batches.some((id) => owed.to(copy).has(id)));
     return this.#own().filter((it) => !this.#merged.has(it) && !parcels.isOld(it) && isOwed(it));
@@ -233,7 +233,7 @@ export class ParcelSender {
     const waits = ({ number }: Computer) => {
       const brought = new Set(this.#addressedTo(number, left).flatMap((it) => it.batches));
       const lacked = this.#backup.lacked();
-      const owed = folder.parts.ledger.owed.to(number);
+      const owed = folder.context.ledger.owed.to(number);
       return !(lacked ? owed.intersection(lacked) : owed).isSubsetOf(brought);
     };
     const waiting = this.#others()
@@ -257,7 +257,7 @@ export class ParcelSender {
   /** The computers that are off, each with the batches that it lacks and that no parcel brings it, from the mailbox or the backup. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
     const { folder, mail } = this.#deps;
-    const { owed, batches } = folder.parts.ledger;
+    const { owed, batches } = folder.context.ledger;
     const current = this.#current();
     const due = this.#others().flatMap((computer) => {
       const { device, number } = computer;

@@ -18,18 +18,18 @@ import { isWanted } from '../folder-settings.ts';
 import { type Lister, matcher, pageOf } from './page.ts';
 import { authorsIn } from './past-lists.ts';
 
-function fileAt({ parts }: Folder, path: string): FolderFile {
-  const { size = 0, modifiedMs = 0 } = parts.ledger.held(path) ?? {};
+function fileAt({ context }: Folder, path: string): FolderFile {
+  const { size = 0, modifiedMs = 0 } = context.ledger.held(path) ?? {};
   return { path, size, modifiedMs };
 }
 
-function kindOf({ parts }: Folder, path: string) {
-  const kind = parts.ledger.held(path)?.kind;
+function kindOf({ context }: Folder, path: string) {
+  const kind = context.ledger.held(path)?.kind;
   return kind === 'folder' || kind === 'link' ? kind : ('file' as const);
 }
 
 export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing) => {
-  const { ledger } = folder.parts;
+  const { ledger } = folder.context;
   const { path: directory = '', words, link } = listing;
   if (link !== undefined)
     return pageOf([linkedIn(ledger.index, link) ?? []].flat(), listing, ({ path }) => ({
@@ -58,7 +58,7 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
 };
 
 /** What is on this disk at and below a path, and what this device does not fetch. */
-export function spaceOf({ parts: { ledger, tree, gitignores }, settings }: Folder, top: string) {
+export function spaceOf({ context: { ledger, tree, gitignores }, settings }: Folder, top: string) {
   const sizeOf = (files: readonly { readonly size: number }[]) => ({
     files: files.length,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
@@ -83,10 +83,10 @@ export const conflictsIn: Lister<FolderLists['folderConflicts']> = async (task, 
     const { original } = namesOfConflict(path);
     // Both versions were written under the original's name.
     const versionAt = (at: string) => {
-      const by = authorOf(original, folder.parts.ledger.held(at)?.data);
+      const by = authorOf(original, folder.context.ledger.held(at)?.data);
       return { ...fileAt(folder, at), ...(by && { by }) };
     };
-    const hasOriginal = folder.parts.ledger.held(original)?.kind === 'file';
+    const hasOriginal = folder.context.ledger.held(original)?.kind === 'file';
     return {
       copy: versionAt(path),
       ...(hasOriginal && { original: versionAt(original) }),

@@ -26,7 +26,7 @@ const pasts = new WeakMap<Folder, Past>();
 
 function pastOf(task: FolderTask): Past['newestFirst'] {
   const { folders, folder } = task;
-  const { ledger, sources, stop } = folder.parts;
+  const { ledger, sources, stop } = folder.context;
   // A folder that is at work would keep the request waiting, so it shows only what this device remembers.
   const isAtRest = isRunning(task) && stateOf(folders, folder) !== 'working';
   const key = [ledger.batches.newestSeq, sources.size].join();
@@ -71,7 +71,7 @@ function goneMarker({ folders, folder }: FolderTask) {
     if (isUnsure || versions.length > PROBED_FILES_MAX) return {};
     for (const version of versions) {
       if (deadline.aborted) return {};
-      if (await Promise.race([isAvailable(folder.parts, { ...version, kind: 'file' }), late]))
+      if (await Promise.race([isAvailable(folder.context, { ...version, kind: 'file' }), late]))
         return {};
     }
     return { isGone: true } as const;
@@ -88,7 +88,7 @@ export const changeList: Lister<FolderLists['folderChanges']> = async (task, lis
 };
 
 export const deletedList: Lister<FolderLists['folderDeleted']> = async (task, listing) => {
-  const { ledger, clock } = task.folder.parts;
+  const { ledger, clock } = task.folder.context;
   const isGone = (path: string) => ledger.index.target(path)?.kind === 'deleted';
   const [matches, sinceMs] = [matcher(listing), clock.nowMs() - BIN_DAYS * DAY_MS];
   const rows = new Map<string, [newest: PastChange, ...PastChange[]]>();
@@ -117,7 +117,7 @@ export const deletedList: Lister<FolderLists['folderDeleted']> = async (task, li
 
 export const versionList: Lister<FolderLists['folderVersions']> = async (task, listing) => {
   const past = await pastOf(task);
-  const present = task.folder.parts.ledger.index.target(listing.path ?? '')?.data;
+  const present = task.folder.context.ledger.index.target(listing.path ?? '')?.data;
   const all = past.filter(({ path, action }) => path === listing.path && action !== 'deleted');
   // Content that has been brought back is listed once, with its newest time.
   const versions = [...Map.groupBy(all, ({ data }) => data).values()].flatMap(([it]) => it ?? []);
@@ -130,7 +130,7 @@ export const versionList: Lister<FolderLists['folderVersions']> = async (task, l
 };
 
 export const momentList: Lister<FolderLists['folderMoments']> = async (task, listing) => {
-  const { burstGapMs } = task.folder.parts.timing;
+  const { burstGapMs } = task.folder.context.timing;
   const runs: { first: PastChange; readonly paths: Set<string> }[] = [];
   for (const change of await pastOf(task)) {
     const run = runs.at(-1);
@@ -140,7 +140,7 @@ export const momentList: Lister<FolderLists['folderMoments']> = async (task, lis
     } else runs.push({ first: change, paths: new Set([change.path]) });
   }
   // Before the oldest run, the folder was empty or its state is unknown.
-  const startMs = historyStartMs(task.folder.parts);
+  const startMs = historyStartMs(task.folder.context);
   const reachable = runs.slice(0, -1).filter(({ first }) => first.timeMs > startMs);
   return pageOf(reachable, listing, ({ first, paths }) => {
     return { ...authorship(task, first), path: first.path, files: paths.size };

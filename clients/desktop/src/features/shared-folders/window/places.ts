@@ -27,7 +27,7 @@ export function directoryFor(
 }
 
 /** The path itself, or the nearest directory above it. Links are passed over, because they may lead out of the folder. */
-export function nearestOnDisk({ parts: { tree } }: Folder, path?: string): string {
+export function nearestOnDisk({ context: { tree } }: Folder, path?: string): string {
   const isThere = (it: string) => {
     try {
       return tree.isFolder(parentOf(it)) && tree.stat(it)?.isSymbolicLink() === false;

@@ -54,8 +54,8 @@ export function summariesOf(view: ClientView, folders: SharedFolders): readonly 
 }
 
 function hereOf({ folders, folder }: Subject): FolderHere {
-  const { settings, parts, puller, scanner, failure } = folder;
-  const { counts, lacked, batches } = parts.ledger;
+  const { settings, context, puller, scanner, failure } = folder;
+  const { counts, lacked, batches } = context.ledger;
   const needed = isOnDemand(settings) ? { files: 0, bytes: 0 } : lacked;
   const [question, backupChoice] = [
     questionOf({ folders, folder }),
@@ -63,7 +63,7 @@ function hereOf({ folders, folder }: Subject): FolderHere {
   ];
   return {
     directory: settings.root,
-    isReadOnly: folder.hasPool && !parts.mayWrite(),
+    isReadOnly: folder.hasPool && !context.mayWrite(),
     files: counts.files,
     bytes: counts.bytes,
     neededFiles: needed.files,
@@ -86,13 +86,13 @@ function hereOf({ folders, folder }: Subject): FolderHere {
 }
 
 export function detailsOf({ folders, folder }: Subject): FolderDetails {
-  const { settings, scanner, parts } = folder;
+  const { settings, scanner, context } = folder;
   const [lost, toldBefore] = [scanner.losses.files(), toldBeforeOf(folder)];
   const lostFiles = settings.binLoss?.files ?? 0;
   return {
     devices: devicesOf(folders, folder),
     heldBack: { files: lost.length, names: lost.slice(0, NAMED_FILES_MAX) },
     ...(toldBefore && { toldBefore }),
-    bin: { bytesMax: settings.binBytes, bytes: parts.bin.bytes, lostFiles },
+    bin: { bytesMax: settings.binBytes, bytes: context.bin.bytes, lostFiles },
   };
 }

@@ -122,14 +122,14 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
     map({ folder }, { text: typedText(IGNORE_RULES_CHARACTERS_MAX) }),
     async ({ text, ...input }, context) => {
       const { folder } = taskOf(context, input);
-      const { tree } = folder.parts;
+      const { tree } = folder.context;
       try {
         if (text === undefined) return { text: tree.savedIgnoreRules() };
         await folder.inTurn(() => tree.saveIgnoreRules(text));
       } catch (error) {
         throw new AgentError('SHARED_FOLDER_UNUSABLE', `${tree.root}: ${reasonOf(error)}`);
       }
-      folder.parts.wake();
+      folder.context.wake();
       return { text };
     },
   ),
@@ -147,7 +147,7 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
     async (input, context) => {
       const { poolId, folder, choice, obeysGitignore } = input;
       const ledger =
-        folder === undefined ? undefined : taskOf(context, { folder }).folder.parts.ledger;
+        folder === undefined ? undefined : taskOf(context, { folder }).folder.context.ledger;
       const bytes = ledger ? ledger.counts.bytes + ledger.lacked.bytes : 0;
       const { caller, gone, sharedFolders } = context;
       const chosen =

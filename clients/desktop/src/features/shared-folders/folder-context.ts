@@ -47,7 +47,7 @@ export interface FolderPool {
   onTurnEnded(folder: Named): void;
 }
 
-export interface FolderParts {
+export interface FolderContext {
   readonly tree: Tree;
   readonly ledger: Ledger;
   readonly bin: Bin;

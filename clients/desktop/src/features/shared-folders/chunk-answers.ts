@@ -4,7 +4,7 @@
 import { type ProgramTopicDeps, Sender, type TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
 import {
-  FOLDER_PART,
+  FOLDER_CHUNK,
   FOLDER_PIECE_HEADER_BYTES,
   FOLDER_PIECES_MARK,
   type FolderFrame,
@@ -19,7 +19,7 @@ export interface AnswersDeps {
   readonly files: ReturnType<ProgramTopicDeps['files']>;
   readonly limits: TransferLimitPort | undefined;
   /** The result need only be valid until the next call. */
-  read(folder: Bytes, hash: Bytes, part: number): Bytes | undefined;
+  read(folder: Bytes, hash: Bytes, chunk: number): Bytes | undefined;
 }
 
 interface Answer {
@@ -33,7 +33,7 @@ const NOTHING = new Uint8Array(0);
 const frame = new Uint8Array(BLOCK_FRAME_PAYLOAD_BYTES);
 frame.set(FOLDER_PIECES_MARK);
 
-export class PartAnswers {
+export class ChunkAnswers {
   readonly #deps: AnswersDeps;
   readonly #batches: Asked[] = [];
   readonly #beginnings: Asked[] = [];
@@ -47,11 +47,11 @@ export class PartAnswers {
     this.#deps = deps;
   }
 
-  add(parts: readonly Asked[]): void {
+  add(chunks: readonly Asked[]): void {
     const waiting = this.#batches.length + this.#beginnings.length + this.#further.length;
-    for (const asked of parts.slice(0, WAITING_REQUESTS_MAX - waiting)) {
-      if (asked[3] === FOLDER_PART.batch) this.#batches.push(asked);
-      else (asked[3] > FOLDER_PART.firstBlock ? this.#further : this.#beginnings).push(asked);
+    for (const asked of chunks.slice(0, WAITING_REQUESTS_MAX - waiting)) {
+      if (asked[3] === FOLDER_CHUNK.batch) this.#batches.push(asked);
+      else (asked[3] > FOLDER_CHUNK.firstBlock ? this.#further : this.#beginnings).push(asked);
     }
     this.send();
   }

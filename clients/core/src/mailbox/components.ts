@@ -9,16 +9,16 @@ import type { MailboxService } from './service.ts';
 import { StreamIndex } from './stream-index.ts';
 import { Switch } from './switch.ts';
 
-export interface PartEvents {
+export interface ComponentEvents {
   maySeal(): boolean;
   onSwitched(): void;
 }
 
-export function partsOfBox(
+export function componentsOfBox(
   service: MailboxService,
   openPool: OpenPool,
   box: Box,
-  events: PartEvents,
+  events: ComponentEvents,
 ) {
   const isFollowed = () => service.engine.connectedPool(openPool.ref) !== undefined;
   const keys = new Keys({ openPool, box, isFollowed, maySeal: events.maySeal });

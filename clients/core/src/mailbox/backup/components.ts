@@ -3,17 +3,25 @@
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { Box } from '../box.ts';
+import { type ComponentEvents, componentsOfBox } from '../components.ts';
 import { DueDrops } from '../drops.ts';
-import { type PartEvents, partsOfBox } from '../parts.ts';
 import type { MailboxService } from '../service.ts';
 import { Switch } from '../switch.ts';
 import { RecordUploader } from '../upload-records.ts';
 
-export type Parts = ReturnType<typeof createParts>;
+export type Components = ReturnType<typeof createComponents>;
 
-export function createParts(service: MailboxService, openPool: OpenPool, events: PartEvents) {
+export function createComponents(
+  service: MailboxService,
+  openPool: OpenPool,
+  events: ComponentEvents,
+) {
   const box = new Box(service, openPool, () => {}, ['key', 'records']);
-  const { recordFetcher, switch: setting, ...shared } = partsOfBox(service, openPool, box, events);
+  const {
+    recordFetcher,
+    switch: setting,
+    ...shared
+  } = componentsOfBox(service, openPool, box, events);
   // A backup is for a device that has nothing.
   const needs = {
     of: async () => [{ user: openPool.userId, from: 0 }],

@@ -3,10 +3,10 @@
 import { closeSync } from 'node:fs';
 import { blockCountOf, hashAt } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
-import { FOLDER_PART } from '@rockpool/protocol/live';
+import { FOLDER_CHUNK } from '@rockpool/protocol/live';
 import { binPathOf } from './bin.ts';
 import { readBlock, sha256 } from './blocks.ts';
-import type { FolderParts } from './folder-parts.ts';
+import type { FolderContext } from './folder-context.ts';
 import { reasonOf } from './problem.ts';
 import type { Tree } from './tree.ts';
 
@@ -19,13 +19,13 @@ interface Copy {
 }
 
 /** [FOLD-10] Content is named by its hash. The result is valid until the next block is read. */
-export function readPart(parts: FolderParts, hash: string, part: number): Bytes | undefined {
-  if (part === FOLDER_PART.batch) return parts.ledger.batches.get(hash);
-  const block = part - FOLDER_PART.firstBlock;
-  for (const copy of copiesOf(parts, hash)) {
+export function readChunk(context: FolderContext, hash: string, chunk: number): Bytes | undefined {
+  if (chunk === FOLDER_CHUNK.batch) return context.ledger.batches.get(hash);
+  const block = chunk - FOLDER_CHUNK.firstBlock;
+  for (const copy of copiesOf(context, hash)) {
     if (block >= blockCountOf(copy.size)) continue;
-    if (part === FOLDER_PART.hashes) return Buffer.from(copy.hashes ?? '', 'hex');
-    const content = read(parts.tree, copy, block);
+    if (chunk === FOLDER_CHUNK.hashes) return Buffer.from(copy.hashes ?? '', 'hex');
+    const content = read(context.tree, copy, block);
     if (content === undefined) continue;
     if (copy.stamp !== undefined || sha256(content) === hashAt(copy.hashes ?? hash, block)) {
       return content;
@@ -35,7 +35,7 @@ export function readPart(parts: FolderParts, hash: string, part: number): Bytes 
 }
 
 /** Yields the local copies of the content. The caller takes the next copy only if reading the previous one has failed. */
-function* copiesOf({ ledger, bin, suspect }: FolderParts, hash: string): Generator<Copy> {
+function* copiesOf({ ledger, bin, suspect }: FolderContext, hash: string): Generator<Copy> {
   for (const path of ledger.pathsOf(hash)) {
     const held = ledger.held(path);
     if (held === undefined || held.isUnshared) continue;

@@ -8,10 +8,10 @@ import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
 import type { Marker, Message } from './notes/marked-entry.ts';
-import type { PartSummary } from './sleep/summary.ts';
+import type { PluginSummary } from './sleep/summary.ts';
 import type { Lengths } from './unread/read-marks.ts';
 
-export interface PoolPart {
+export interface PoolPlugin {
   /** They get each record after the rules, and before it becomes an entry. */
   readonly readers?: readonly RecordReader[];
   readonly marker?: Marker;
@@ -28,9 +28,9 @@ export interface PoolPart {
   /** Whether this part waits for something that any other device may have, so that each should be met once. */
   isLacking?(): boolean;
   /** What the feature needs while the pool sleeps. */
-  summary?(pool: PoolView): PartSummary;
+  summary?(pool: PoolView): PluginSummary;
   /** A device has connected. The handlers get its events before the pool does. */
-  onPeer?(peer: Peer): PartHandlers | undefined;
+  onPeer?(peer: Peer): PluginPeerHandlers | undefined;
   /** The pool's mail has been fetched. `mayHaveLost`: the server may have lost some before. */
   onCaughtUp?(mayHaveLost?: boolean): void;
   /** Whether a server has yet to take something that the person has sent here. Undefined if this part cannot tell yet. */
@@ -77,7 +77,7 @@ export interface PoolPart {
   stop?(): void;
 }
 
-export interface PartHandlers extends Partial<Omit<PeerHandlers, 'onBulk'>> {
+export interface PluginPeerHandlers extends Partial<Omit<PeerHandlers, 'onBulk'>> {
   /** True if the frame was for this part. The frame's bytes are valid only during the call. */
   onBulk?(frame: Bytes): boolean;
 }

@@ -1,9 +1,9 @@
 // Asks one device for batches and content. Every request of shared folders leaves through `#sendWaiting`.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
-import { FOLDER_PART, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
+import { FOLDER_CHUNK, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
 import type { Clock, TransferLimitPort } from '../../base/ports.ts';
-import { bytesOf } from './file-parts.ts';
+import { bytesOf } from './file-chunks.ts';
 import { DIRECT_FROM_BYTES, OPEN_BYTES_MAX, OPEN_REQUESTS_MAX, SILENCE_MS } from './limits.ts';
 
 interface Request {
@@ -30,7 +30,7 @@ export interface RequestsDeps {
   readonly limits: TransferLimitPort | undefined;
 }
 
-export class PartRequests {
+export class ChunkRequests {
   readonly #deps: RequestsDeps;
   /** Batches and the beginnings of files. They do not wait for the further blocks of large files. */
   readonly #first: Lane = { waiting: [], openBytes: 0 };
@@ -46,12 +46,12 @@ export class PartRequests {
   }
 
   /** Empty if the device lacks the part. Undefined if it sends more than `bytesMax`, or nothing. */
-  get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined> {
+  get(folder: Bytes, hash: string, chunk: number, bytesMax: number): Promise<Bytes | undefined> {
     if (this.#isClosed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      const request: Request = { names: [folder, bytesOf(hash), part], bytesMax, resolve };
+      const request: Request = { names: [folder, bytesOf(hash), chunk], bytesMax, resolve };
       // Batches go first, because they carry the names of the files.
-      if (part === FOLDER_PART.batch) this.#first.waiting.unshift(request);
+      if (chunk === FOLDER_CHUNK.batch) this.#first.waiting.unshift(request);
       else this.#laneOf(request).waiting.push(request);
       this.sendSoon();
     });
@@ -95,8 +95,8 @@ export class PartRequests {
     this.failAll();
   }
 
-  #laneOf({ names: [, , part] }: Request): Lane {
-    return part > FOLDER_PART.firstBlock ? this.#further : this.#first;
+  #laneOf({ names: [, , chunk] }: Request): Lane {
+    return chunk > FOLDER_CHUNK.firstBlock ? this.#further : this.#first;
   }
 
   #end(number: number, open: Open, content: Bytes | undefined): void {
@@ -129,29 +129,29 @@ export class PartRequests {
   }
 
   #sendWaiting(): void {
-    const parts = [...this.#openNext(this.#first), ...this.#openNext(this.#further)];
-    if (parts.length === 0) return;
+    const chunks = [...this.#openNext(this.#first), ...this.#openNext(this.#further)];
+    if (chunks.length === 0) return;
     const openBytes = this.#first.openBytes + this.#further.openBytes;
     if (openBytes >= DIRECT_FROM_BYTES) this.#deps.openDirect();
-    this.#deps.send({ type: 'get', parts });
+    this.#deps.send({ type: 'get', parts: chunks });
   }
 
   #openNext(lane: Lane) {
     // Requests are gathered until half the limit is free, because a frame for each block would cost more than the block.
     if (lane.openBytes > OPEN_BYTES_MAX / 2) return [];
-    const parts: (readonly [number, Bytes, Bytes, number])[] = [];
+    const chunks: (readonly [number, Bytes, Bytes, number])[] = [];
     while (this.#open.size < OPEN_REQUESTS_MAX && lane.openBytes < OPEN_BYTES_MAX) {
       const [request] = lane.waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
-      if (names[2] !== FOLDER_PART.batch && this.#deps.limits?.take('down', bytesMax) === false)
+      if (names[2] !== FOLDER_CHUNK.batch && this.#deps.limits?.take('down', bytesMax) === false)
         break;
       lane.waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;
       this.#open.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
       lane.openBytes += bytesMax;
-      parts.push([this.#next, ...names]);
+      chunks.push([this.#next, ...names]);
     }
-    return parts;
+    return chunks;
   }
 }

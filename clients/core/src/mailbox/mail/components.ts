@@ -2,19 +2,19 @@
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { Box } from '../box.ts';
+import { type ComponentEvents, componentsOfBox } from '../components.ts';
 import { Drops } from '../drops.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import type { BackupRoute } from '../file-routes.ts';
 import { Needs } from '../needs.ts';
 import { Offers } from '../offers.ts';
 import { OwnItems } from '../own-items.ts';
-import { type PartEvents, partsOfBox } from '../parts.ts';
 import type { MailboxService } from '../service.ts';
 import { Statuses } from '../statuses.ts';
 import { FileUploader } from '../upload-files.ts';
 import { RecordUploader } from '../upload-records.ts';
 
-export type Parts = ReturnType<typeof createParts>;
+export type Components = ReturnType<typeof createComponents>;
 
 /** A feature that has streams of its own in the box. */
 export interface BoxUser {
@@ -26,13 +26,18 @@ export interface BoxUser {
   fetch(): Promise<void>;
 }
 
-export function createParts(
+export function createComponents(
   service: MailboxService,
   openPool: OpenPool,
-  events: PartEvents & { onLooked(): void },
+  events: ComponentEvents & { onLooked(): void },
   backup: () => BackupRoute,
 ) {
-  const shared = partsOfBox(service, openPool, new Box(service, openPool, events.onLooked), events);
+  const shared = componentsOfBox(
+    service,
+    openPool,
+    new Box(service, openPool, events.onLooked),
+    events,
+  );
   const { box, keys, index } = shared;
   const statuses = new Statuses(openPool, box, keys);
   const [needs, offers, left] = [
