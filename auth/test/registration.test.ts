@@ -147,7 +147,7 @@ function selfAttested(fmt: 'none' | 'packed', more: object = {}): RegistrationRe
   const salt = new Uint8Array(16);
   const credential = { id, key: cose, rpId: PARTY.rpId, origins: [ORIGIN] };
   const expiry = NOW + 86_400_000;
-  const link = encodeCbor({
+  const chainEntry = encodeCbor({
     v: 1,
     kind: 'user.genesis',
     salt,
@@ -165,7 +165,11 @@ function selfAttested(fmt: 'none' | 'packed', more: object = {}): RegistrationRe
   const sig = new Uint8Array(sign('sha256', signed, key.privateKey));
   const attStmt = fmt === 'none' ? {} : { alg: -7, sig, ...more };
   return {
-    genesis: encodeEnvelope({ v: 1, link, sigs: [deviceSignature(device, link)] }),
+    genesis: encodeEnvelope({
+      v: 1,
+      link: chainEntry,
+      sigs: [deviceSignature(device, chainEntry)],
+    }),
     attestation: encodeCbor({ fmt, attStmt, authData }),
     clientData,
     nonce: NONCE,
@@ -198,10 +202,10 @@ t.test('a genesis that the chain refuses never reaches the passkey checks', asyn
   const request = requestOf(person);
   const opened = peekUserStatement(person.genesis);
   if (!opened.ok) throw new Error(opened.code);
-  const { link } = opened.value.envelope;
-  const sig = createTestDevice().sign(signInput('stmt', link));
+  const { link: chainEntry } = opened.value.envelope;
+  const sig = createTestDevice().sign(signInput('stmt', chainEntry));
   const sigs = [{ by: 'device', device: person.device.id, sig } as const];
-  const forged = encodeEnvelope({ v: 1, link, sigs });
+  const forged = encodeEnvelope({ v: 1, link: chainEntry, sigs });
   t.equal(await codeOf({ ...request, genesis: forged }), 'CHAIN_SIGNATURE');
   t.equal(await codeOf({ ...request, genesis: new Uint8Array(3) }), 'CHAIN_MALFORMED');
   t.equal(await codeOf({ ...request, nowMs: NOW + 365 * 86_400_000 }), 'CHAIN_EXPIRED');

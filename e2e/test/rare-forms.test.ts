@@ -35,7 +35,10 @@ import { chosenLanguage } from '../../clients/web/src/platform/language/choice.t
 import { KeptFiles } from '../../clients/web/src/shell/composer/kept-files.ts';
 import { branchEvidenceRow } from '../../server/src/directory/branch-rows.ts';
 import { endedPassesRow } from '../../server/src/directory/ended-passes.ts';
-import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
+import {
+  collectedChains,
+  overruledChainEntries,
+} from '../../server/src/directory/grace-queries.ts';
 import { prefixOf } from '../../server/src/directory/keys.ts';
 import { restoredPushKeysRow } from '../../server/src/directory/push-key-row.ts';
 import { pairingTries, pendingAccount, userState } from '../../server/src/directory/queries.ts';
@@ -501,7 +504,7 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
       const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });
       cluster.load(directory.rows);
-      t.same(await overruledLinks(cluster, 0), { links: 1, chains: 1 });
+      t.same(await overruledChainEntries(cluster, 0), { links: 1, chains: 1 });
       const outbox = await cluster.scanGroup(0, { prefix: prefixOf('outbox'), limit: 9 });
       t.equal(outbox.map(({ value }) => outboxRow.decode(value)).length, 1);
       const pieces = await cluster.scanGroup(0, { prefix: prefixOf('branchEvidence'), limit: 9 });

@@ -3,12 +3,12 @@
 
 export { coseKeyFromAttestation, coseKeyFromAuthData } from './chain/attested-credential.ts';
 export {
+  type BranchChainEntry,
   type BranchChoice,
-  type BranchLink,
   chooseBranch,
-  poolLinkSigners,
+  poolChainEntrySigners,
   revokedBy,
-  userLinkSigners,
+  userChainEntrySigners,
 } from './chain/branches.ts';
 export { type CoseKey, parseCoseKey } from './chain/cose.ts';
 export { isPasskeyOrigin, isRelatedOrigin } from './chain/credential.ts';
@@ -22,8 +22,8 @@ export {
 } from './chain/envelope.ts';
 export {
   accountId,
+  chainEntryHash,
   deviceId,
-  linkHash,
   poolRef,
   slotOf,
   userHandle,
@@ -68,8 +68,8 @@ export {
 } from './chain/passkey-assertion.ts';
 export {
   findUsableInvite,
-  type ValidatedPoolLink,
-  validatePoolLink,
+  type ValidatedPoolChainEntry,
+  validatePoolChainEntry,
 } from './chain/pool-chain.ts';
 export { findFormerMember, findMember, mayOverrule } from './chain/pool-members.ts';
 export { equalHeads, equalRefs, findDevice, isDeviceActive } from './chain/position.ts';
@@ -123,13 +123,13 @@ export type {
 export { deviceAddShape, enrolmentShape } from './chain/statements.ts';
 export {
   isOriginListed,
-  type ValidatedUserLink,
-  validateUserLink,
+  type ValidatedUserChainEntry,
+  validateUserChainEntry,
 } from './chain/user-chain.ts';
 export type {
   SignatureCheck,
-  ValidatedLink,
-} from './chain/validated-link.ts';
+  ValidatedChainEntry,
+} from './chain/validated-chain-entry.ts';
 export { fromBase64url, toBase64url } from './encoding/base64url.ts';
 export {
   type Bytes,
@@ -203,14 +203,14 @@ export {
   BLOCK_BYTES,
   BLOCK_FRAME_PAYLOAD_BYTES,
   BRANCH_BYTES_MAX,
-  BRANCH_LINKS_MAX,
-  BRANCH_SIGNER_LINKS_MAX,
+  BRANCH_ENTRIES_MAX,
+  BRANCH_SIGNER_ENTRIES_MAX,
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_PAGE_BYTES_MAX,
-  CHAIN_PAGE_LINKS_MAX,
+  CHAIN_PAGE_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
   CHANNEL_FRAME_BYTES_MAX,
   CIRCUIT_PIECE_BYTES_MAX,
   CLOCK_SKEW_MAX_MS,
@@ -247,8 +247,8 @@ export {
   MEDIA_TYPE_BYTES_MAX,
   MESSAGE_TEXT_BYTES_MAX,
   MOVED_RECORDS_MAX,
-  OFFER_EVIDENCE_LINKS_MAX,
-  OFFER_LINKS_MAX,
+  OFFER_ENTRIES_MAX,
+  OFFER_EVIDENCE_ENTRIES_MAX,
   ONLINE_DEVICES_PER_FRAME_MAX,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
@@ -341,7 +341,7 @@ export {
   type RecordHeader,
   type RecordKind,
   recordContent,
-  recordLink,
+  recordHash,
   recordSignInput,
   SALT_BYTES,
   type SecondHeader,
@@ -387,7 +387,7 @@ export {
   type ServerFrame,
   type ServerFrameType,
   type ServerHello,
-  type StoredLink,
+  type StoredChainEntry,
   serverFrameShape,
-  storedLinkShape,
+  storedChainEntryShape,
 } from './wire/server-frames.ts';

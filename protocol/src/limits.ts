@@ -10,12 +10,12 @@ export const ENROLMENT_BYTES_MAX = 1024;
 export const ENVELOPE_BYTES_MAX = 8 * 1024;
 export const CHAIN_BYTES_MAX = 4 * 1024 * 1024;
 /** Highest sequence number in a chain. */
-export const CHAIN_LINKS_MAX = 4096;
+export const CHAIN_ENTRIES_MAX = 4096;
 /**
  * The last links and bytes of a chain are reserved for links that take rights away, so that a full chain cannot keep
  * a thief's device in.
  */
-export const CHAIN_RESERVED_LINKS = 256;
+export const CHAIN_RESERVED_ENTRIES = 256;
 export const CHAIN_RESERVED_BYTES = 512 * 1024;
 /** The stored state of one user or pool, which has at most one device entry per link. */
 export const STATE_ROW_BYTES_MAX = 2 * 1024 * 1024;
@@ -89,13 +89,13 @@ export const ACCOUNT_LABEL_BYTES_MAX = 100;
 /** How long, after a restore, clients may return lost links while chains accept no new ones. */
 export const GRACE_MAX_MS = 7 * 24 * 3600 * 1000;
 /** Lost links that a client returns in one frame. */
-export const OFFER_LINKS_MAX = 8;
+export const OFFER_ENTRIES_MAX = 8;
 /** Links of the authors' own chains that are sent with lost links. EVIDENCE_BYTES_MAX limits their size. */
-export const OFFER_EVIDENCE_LINKS_MAX = 64;
+export const OFFER_EVIDENCE_ENTRIES_MAX = 64;
 /** Returned links of one chain that are kept until one of its branches is chosen. */
-export const BRANCH_LINKS_MAX = 512;
+export const BRANCH_ENTRIES_MAX = 512;
 /** Returned links of one chain with the same signer. */
-export const BRANCH_SIGNER_LINKS_MAX = 256;
+export const BRANCH_SIGNER_ENTRIES_MAX = 256;
 /** Total size of the returned links of one chain, with the state at the end of each branch. */
 export const BRANCH_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -107,7 +107,7 @@ export const SIGNAL_BODY_BYTES_MAX = 32 * 1024;
 export const VISIT_BODY_BYTES_MAX = 8 * 1024;
 /** What the visitor of a link to a file asks for at once. */
 export const VISIT_READ_BYTES_MAX = 1024 * 1024;
-export const CHAIN_PAGE_LINKS_MAX = 256;
+export const CHAIN_PAGE_ENTRIES_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
 /** Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX. */
 export const CHAINS_PER_REQUEST_MAX = 1500;

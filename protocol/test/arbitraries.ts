@@ -128,7 +128,7 @@ export const poolStatement = fc.oneof(
 
 const sig = bytesOf(64);
 const expiry = uints;
-const storedLink = fc.record({ envelope: upTo(800), time: uints });
+const storedChainEntry = fc.record({ envelope: upTo(800), time: uints });
 export const clientFrame = fc.oneof(
   frame('auth', { re, user: ref, device: id, expiry, sig }),
   frame('enrol', {
@@ -154,8 +154,8 @@ export const clientFrame = fc.oneof(
       re,
       chain,
       ref,
-      links: fc.array(storedLink, { minLength: 1, maxLength: 8 }),
-      evidence: fc.array(storedLink, { maxLength: 8 }),
+      chainEntries: fc.array(storedChainEntry, { minLength: 1, maxLength: 8 }),
+      evidence: fc.array(storedChainEntry, { maxLength: 8 }),
     },
     { parent: id, pool: ref },
   ),
@@ -221,7 +221,7 @@ export const serverFrame = fc.oneof(
       chain,
       ref,
       from: uints,
-      links: fc.array(storedLink, { maxLength: 8 }),
+      chainEntries: fc.array(storedChainEntry, { maxLength: 8 }),
       more: flag,
     },
     { head },
@@ -229,7 +229,7 @@ export const serverFrame = fc.oneof(
   frame('chains', {
     re,
     count: fc.nat(1500),
-    differing: fc.array(fc.tuple(uints, fc.array(storedLink, { maxLength: 2 }), flag)),
+    differing: fc.array(fc.tuple(uints, fc.array(storedChainEntry, { maxLength: 2 }), flag)),
   }),
   frame('pools', { re, pools: fc.array(ref, { maxLength: 64 }) }),
   frame(

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import t from 'tap';
 import {
-  BRANCH_LINKS_MAX,
-  type BranchLink,
+  BRANCH_ENTRIES_MAX,
+  type BranchChainEntry,
   type Bytes,
   chooseBranch,
   peekPoolStatement,
   peekUserStatement,
-  poolLinkSigners,
+  poolChainEntrySigners,
   revokedBy,
   toHex,
-  userLinkSigners,
+  userChainEntrySigners,
 } from '../src/index.ts';
 import {
   createTestKey,
@@ -26,12 +26,17 @@ const ROOT = name(0);
 const CPU_MAX_MICROSECONDS = 3_000_000;
 
 /** Link `n` after `prev`. It may revoke signers. */
-function link(n: number, prev: number, signer = 900, revokes: readonly number[] = []): BranchLink {
+function chainEntry(
+  n: number,
+  prev: number,
+  signer = 900,
+  revokes: readonly number[] = [],
+): BranchChainEntry {
   return { hash: name(n), prev: name(prev), signers: [name(signer)], revokes: revokes.map(name) };
 }
 
-const tipOf = (links: readonly BranchLink[]): string => {
-  const choice = chooseBranch(ROOT, links);
+const tipOf = (chainEntries: readonly BranchChainEntry[]): string => {
+  const choice = chooseBranch(ROOT, chainEntries);
   if (choice === undefined) return 'none';
   return choice.kind === 'taken'
     ? toHex(choice.tip)
@@ -41,13 +46,20 @@ const taken = (n: number): string => toHex(name(n));
 
 t.test('[DIR-16] the longer branch wins, and branches of equal length wait for a choice', (t) => {
   t.equal(tipOf([]), 'none');
-  t.equal(tipOf([link(1, 0), link(2, 1)]), taken(2), 'a single branch wins');
-  t.equal(tipOf([link(1, 0), link(2, 0), link(3, 2)]), taken(3));
-  t.equal(tipOf([link(1, 0), link(2, 0)]), `open ${taken(1)} ${taken(2)}`);
-  t.equal(tipOf([link(9, 8)]), 'none', 'a link that does not continue the chain is ignored');
-  const deep = [link(1, 0), link(2, 1), link(3, 1), link(4, 3), link(5, 0), link(6, 5)];
+  t.equal(tipOf([chainEntry(1, 0), chainEntry(2, 1)]), taken(2), 'a single branch wins');
+  t.equal(tipOf([chainEntry(1, 0), chainEntry(2, 0), chainEntry(3, 2)]), taken(3));
+  t.equal(tipOf([chainEntry(1, 0), chainEntry(2, 0)]), `open ${taken(1)} ${taken(2)}`);
+  t.equal(tipOf([chainEntry(9, 8)]), 'none', 'a link that does not continue the chain is ignored');
+  const deep = [
+    chainEntry(1, 0),
+    chainEntry(2, 1),
+    chainEntry(3, 1),
+    chainEntry(4, 3),
+    chainEntry(5, 0),
+    chainEntry(6, 5),
+  ];
   t.equal(tipOf(deep), taken(4), 'a fork within the longer branch is decided in the same way');
-  const tied = [link(1, 0), link(2, 1), link(3, 1), link(4, 0)];
+  const tied = [chainEntry(1, 0), chainEntry(2, 1), chainEntry(3, 1), chainEntry(4, 0)];
   t.equal(tipOf(tied), `open ${taken(2)} ${taken(3)}`, 'the shorter branch is not offered');
   t.end();
 });
@@ -55,35 +67,45 @@ t.test('[DIR-16] the longer branch wins, and branches of equal length wait for a
 t.test(
   '[DIR-17] a branch that revokes a signer of the other is taken, however long that one is',
   (t) => {
-    const removal = link(1, 0, 900, [666]);
-    const fork = Array.from({ length: 40 }, (_, at) => link(100 + at, at === 0 ? 0 : 99 + at, 666));
+    const removal = chainEntry(1, 0, 900, [666]);
+    const fork = Array.from({ length: 40 }, (_, at) =>
+      chainEntry(100 + at, at === 0 ? 0 : 99 + at, 666),
+    );
     t.equal(
       tipOf([removal, ...fork]),
       taken(1),
       'a removed signer cannot win with a longer branch',
     );
     t.equal(tipOf([...fork, removal]), taken(1));
-    const before = [link(1, 0, 666), link(2, 1, 900, [666])];
+    const before = [chainEntry(1, 0, 666), chainEntry(2, 1, 900, [666])];
     t.equal(
-      tipOf([...before, link(3, 1, 666), link(4, 3, 666)]),
+      tipOf([...before, chainEntry(3, 1, 666), chainEntry(4, 3, 666)]),
       taken(2),
       'links that both branches share do not count',
     );
-    const mutual = [link(1, 0, 900, [666]), link(2, 0, 666, [900]), link(3, 2, 666)];
+    const mutual = [
+      chainEntry(1, 0, 900, [666]),
+      chainEntry(2, 0, 666, [900]),
+      chainEntry(3, 2, 666),
+    ];
     t.equal(
       tipOf(mutual),
       `open ${taken(1)} ${taken(3)}`,
       'if both branches revoke each other, a person chooses',
     );
-    const circle = [link(1, 0, 901, [902]), link(2, 0, 902, [903]), link(3, 0, 903, [901])];
+    const circle = [
+      chainEntry(1, 0, 901, [902]),
+      chainEntry(2, 0, 902, [903]),
+      chainEntry(3, 0, 903, [901]),
+    ];
     t.equal(tipOf(circle), `open ${taken(1)} ${taken(2)} ${taken(3)}`);
     const within = [
-      link(10, 0),
-      link(11, 10, 901, [902]),
-      link(12, 10, 902, [903]),
-      link(13, 10, 903, [901]),
+      chainEntry(10, 0),
+      chainEntry(11, 10, 901, [902]),
+      chainEntry(12, 10, 902, [903]),
+      chainEntry(13, 10, 903, [901]),
     ];
-    const beside = [link(20, 0), link(21, 20)];
+    const beside = [chainEntry(20, 0), chainEntry(21, 20)];
     const all = [11, 12, 13, 21].map(taken).join(' ');
     t.equal(
       tipOf([...within, ...beside]),
@@ -96,17 +118,17 @@ t.test(
 
 t.test('the choice is fast even with the maximum number of links and many forks', (t) => {
   // At every step there is a fork with two sides of equal length, and the last link has many successors.
-  const [steps, links]: [number, BranchLink[]] = [12, []];
-  const add = (prev: number) => links.push(link(links.length + 1, prev));
+  const [steps, chainEntries]: [number, BranchChainEntry[]] = [12, []];
+  const add = (prev: number) => chainEntries.push(chainEntry(chainEntries.length + 1, prev));
   let at = 0;
   for (let left = steps; left > 0; left -= 1) {
     const next = add(at);
     for (let [side, more] = [at, left + 1]; more > 0; more -= 1) side = add(side);
     at = next;
   }
-  while (links.length < BRANCH_LINKS_MAX) add(at);
+  while (chainEntries.length < BRANCH_ENTRIES_MAX) add(at);
   const before = process.threadCpuUsage();
-  t.equal(chooseBranch(ROOT, links)?.kind, 'open');
+  t.equal(chooseBranch(ROOT, chainEntries)?.kind, 'open');
   const { user } = process.threadCpuUsage(before);
   t.ok(user < CPU_MAX_MICROSECONDS, `${user} microseconds`);
   t.end();
@@ -119,17 +141,20 @@ const trees = fc
   )
   .map((shapes) =>
     shapes.map(({ after, signer, revokes }, at) =>
-      link(at + 1, after % (at + 1), 900 + signer, revokes === null ? [] : [900 + revokes]),
+      chainEntry(at + 1, after % (at + 1), 900 + signer, revokes === null ? [] : [900 + revokes]),
     ),
   );
 
 t.test('[DIR-16] the choice does not depend on the order in which links arrive', (t) => {
-  const orders = trees.chain((links) => {
-    return fc.tuple(fc.constant(links), fc.shuffledSubarray(links, { minLength: links.length }));
+  const orders = trees.chain((chainEntries) => {
+    return fc.tuple(
+      fc.constant(chainEntries),
+      fc.shuffledSubarray(chainEntries, { minLength: chainEntries.length }),
+    );
   });
   holdsForAll(
     t,
-    fc.property(orders, ([links, other]) => tipOf(other) === tipOf(links)),
+    fc.property(orders, ([chainEntries, other]) => tipOf(other) === tipOf(chainEntries)),
   );
   t.end();
 });
@@ -137,11 +162,11 @@ t.test('[DIR-16] the choice does not depend on the order in which links arrive',
 t.test('every returned tip is the last link of a branch', (t) => {
   holdsForAll(
     t,
-    fc.property(trees, (links) => {
-      const followed = new Set(links.map(({ prev }) => toHex(prev)));
-      const choice = chooseBranch(ROOT, links);
+    fc.property(trees, (chainEntries) => {
+      const followed = new Set(chainEntries.map(({ prev }) => toHex(prev)));
+      const choice = chooseBranch(ROOT, chainEntries);
       const tips = choice?.kind === 'taken' ? [choice.tip] : (choice?.tips ?? []);
-      const known = new Set(links.map(({ hash }) => toHex(hash)));
+      const known = new Set(chainEntries.map(({ hash }) => toHex(hash)));
       return (
         tips.length > 0 && tips.every((tip) => known.has(toHex(tip)) && !followed.has(toHex(tip)))
       );
@@ -160,15 +185,15 @@ t.test('links that add something have signers and revoke nobody', (t) => {
     if (!peeked.ok) throw new Error(peeked.detail);
     return peeked.value;
   };
-  t.same(userLinkSigners(opened(added.envelope)), [anna.passkey.credential.id]);
-  t.same(userLinkSigners(opened(byDevice.envelope)), [anna.device.id]);
+  t.same(userChainEntrySigners(opened(added.envelope)), [anna.passkey.credential.id]);
+  t.same(userChainEntrySigners(opened(byDevice.envelope)), [anna.device.id]);
   t.same(revokedBy(opened(added.envelope).statement), []);
   const invite = pool.invite(anna);
   pool.append(invite.envelope, anna);
   const ben = createTestPerson();
   const join = peekPoolStatement(pool.join(ben, invite));
   if (!join.ok) throw new Error(join.detail);
-  t.same(poolLinkSigners(join.value), [ben.device.id, ben.ref[1], invite.hash]);
+  t.same(poolChainEntrySigners(join.value), [ben.device.id, ben.ref[1], invite.hash]);
   t.same(revokedBy(join.value.statement), []);
   t.end();
 });
@@ -181,7 +206,7 @@ t.test('links that take something back name everybody whose authority they end',
   const change = { passkeys, devices: [anna.device.id], recovery: new Uint8Array(32) };
   const byPaper = peekUserStatement(anna.change(change, paper));
   if (!byPaper.ok) throw new Error(byPaper.detail);
-  t.same(userLinkSigners(byPaper.value), [anna.ref[1]], 'the user stands for the paper key');
+  t.same(userChainEntrySigners(byPaper.value), [anna.ref[1]], 'the user stands for the paper key');
   t.same(revokedBy(byPaper.value.statement), [anna.device.id, ...passkeys, anna.ref[1]]);
   const [invite, device, user] = [new Uint8Array(32), anna.device.id, ben.ref];
   const revoked = (by: MemberChange) => {
@@ -197,6 +222,10 @@ t.test('links that take something back name everybody whose authority they end',
   t.same(revoked({ kind: 'pool.withdraw', invite }), [invite]);
   const join = peekPoolStatement(pool.join(ben, pool.invite(anna)));
   if (!join.ok) throw new Error(join.detail);
-  t.same(poolLinkSigners(join.value, 2).slice(3), [all], 'the pool stands for all its invites');
+  t.same(
+    poolChainEntrySigners(join.value, 2).slice(3),
+    [all],
+    'the pool stands for all its invites',
+  );
   t.end();
 });

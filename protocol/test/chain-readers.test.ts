@@ -17,14 +17,14 @@ import {
   isFriendlyName,
   type PoolState,
   replayUser,
-  type StoredLink,
+  type StoredChainEntry,
   signInput,
   socketProofBytes,
   taggedHash,
   type UserState,
   utf8,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import {
   authorsAmong,
@@ -97,20 +97,26 @@ t.test(
 );
 
 t.test('[USR-15] [POOL-2] no bit of a valid chain can be flipped', async (t) => {
-  const users: [UserState | undefined, StoredLink][] = [nina, ben].flatMap((person) =>
-    person.links.map((link, i): [UserState | undefined, StoredLink] => [
+  const users: [UserState | undefined, StoredChainEntry][] = [nina, ben].flatMap((person) =>
+    person.links.map((chainEntry, i): [UserState | undefined, StoredChainEntry] => [
       i === 0 ? undefined : replayedUser(person.links.slice(0, i)),
-      link,
+      chainEntry,
     ]),
   );
-  const pools = pool.links.map((link, i): [PoolState | undefined, StoredLink, UserState] => {
-    const state = i === 0 ? undefined : replayedPool(pool.links.slice(0, i));
-    return [state, link, i === 2 ? ben.state : nina.state];
-  });
+  const pools = pool.links.map(
+    (chainEntry, i): [PoolState | undefined, StoredChainEntry, UserState] => {
+      const state = i === 0 ? undefined : replayedPool(pool.links.slice(0, i));
+      return [state, chainEntry, i === 2 ? ben.state : nina.state];
+    },
+  );
   holdsForAll(
     t,
     fc.property(fc.constantFrom(...users), fc.nat(), ([state, { envelope }], bit) => {
-      const checked = validateUserLink(state, flipBit(envelope, bit % (envelope.length * 8)), NOW);
+      const checked = validateUserChainEntry(
+        state,
+        flipBit(envelope, bit % (envelope.length * 8)),
+        NOW,
+      );
       return !checked.ok || !verifyChecks(checked.value.checks);
     }),
     { numRuns: 1500 },
@@ -118,7 +124,7 @@ t.test('[USR-15] [POOL-2] no bit of a valid chain can be flipped', async (t) => 
   holdsForAll(
     t,
     fc.property(fc.constantFrom(...pools), fc.nat(), ([state, { envelope }, author], bit) => {
-      const checked = validatePoolLink(
+      const checked = validatePoolChainEntry(
         state,
         flipBit(envelope, bit % (envelope.length * 8)),
         NOW,
@@ -137,8 +143,8 @@ t.test('[ENC-7] a state can be stored and loaded, and its chain continued', asyn
   if (!user.ok || !poolRow.ok) throw new Error('rows do not decode');
   t.strictSame(user.value, nina.state);
   t.strictSame(poolRow.value, pool.state);
-  t.ok(validateUserLink(user.value, nina.deviceAdd().envelope, NOW).ok);
-  t.ok(validatePoolLink(poolRow.value, pool.invite(nina).envelope, NOW, user.value).ok);
+  t.ok(validateUserChainEntry(user.value, nina.deviceAdd().envelope, NOW).ok);
+  t.ok(validatePoolChainEntry(poolRow.value, pool.invite(nina).envelope, NOW, user.value).ok);
 });
 
 t.test('[WS-2] [WS-3] [WS-4] short-lived proofs cover realm, node, origin and nonce', async (t) => {
@@ -162,16 +168,16 @@ t.test('[WS-2] [WS-3] [WS-4] short-lived proofs cover realm, node, origin and no
 });
 
 t.test('[WS-6] an invite link has all data for joining in a short fragment', async (t) => {
-  const link = {
+  const chainEntry = {
     v: 1,
     realm: pool.ref[1],
     pool: pool.ref,
     priv: nina.handle,
     pub: nina.device.keys.sign,
   } as const;
-  const fragment = encodeInviteLink(link);
+  const fragment = encodeInviteLink(chainEntry);
   t.match(fragment, /^[A-Za-z0-9_-]{250,300}$/);
-  t.strictSame(decodeInviteLink(fragment), { ok: true, value: link });
+  t.strictSame(decodeInviteLink(fragment), { ok: true, value: chainEntry });
 });
 
 t.test('friendly names depend only on the id', async (t) => {
@@ -195,14 +201,14 @@ t.test('friendly names depend only on the id', async (t) => {
   }
 });
 
-function replayedUser(links: readonly StoredLink[]): UserState {
-  const replayed = replayUser(links);
+function replayedUser(chainEntries: readonly StoredChainEntry[]): UserState {
+  const replayed = replayUser(chainEntries);
   if (!replayed.ok) throw new Error(replayed.detail);
   return replayed.value.state;
 }
 
-function replayedPool(links: readonly StoredLink[]): PoolState {
-  const replayed = replayPool(links, authorsAmong(nina, ben));
+function replayedPool(chainEntries: readonly StoredChainEntry[]): PoolState {
+  const replayed = replayPool(chainEntries, authorsAmong(nina, ben));
   if (!replayed.ok) throw new Error(replayed.detail);
   return replayed.value.state;
 }

@@ -5,7 +5,7 @@ import {
   DEVICE_LIFE_MAX_MS,
   decodeUserState,
   encodeUserState,
-  validateUserLink,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import {
   createTestDevice,
@@ -20,7 +20,7 @@ const NOW = 1_800_000_000_000;
 const LATEST = NOW + DEVICE_EXTENSION_MAX_MS;
 
 function outcome({ state }: TestPerson, envelope: Bytes, timeMs = NOW): string {
-  const checked = validateUserLink(state, envelope, timeMs);
+  const checked = validateUserChainEntry(state, envelope, timeMs);
   if (!checked.ok) return checked.code;
   return verifyChecks(checked.value.checks) ? `level ${checked.value.level}` : 'CHAIN_SIGNATURE';
 }

@@ -12,7 +12,7 @@ import {
   taggedHash,
   utf8,
   validateAssertion,
-  validateUserLink,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import { createTestPasskey, createTestPerson, verifyChecks } from '../testing/index.ts';
 import { upTo } from './arbitraries.ts';
@@ -206,7 +206,7 @@ t.test(
     const person = createTestPerson();
     const levelAt = (origin: string) => {
       const { envelope } = person.deviceAdd({ origin });
-      const checked = validateUserLink(person.state, envelope, person.state.timeMs);
+      const checked = validateUserChainEntry(person.state, envelope, person.state.timeMs);
       return checked.ok ? checked.value.level : checked.code;
     };
     t.equal(levelAt('https://pool.example'), 1);

@@ -1,6 +1,7 @@
 import t from 'tap';
 import {
   type Bytes,
+  chainEntryHash,
   decodePoolState,
   encodeCbor,
   encodePoolState,
@@ -8,7 +9,6 @@ import {
   findUsableInvite,
   INVITE_LIFE_DEFAULT_MS,
   INVITE_LIFE_MAX_MS,
-  linkHash,
   PERSONAL_INVITE_LIFE_MAX_MS,
   POOL_MEMBERS_MAX,
   type PoolState,
@@ -16,8 +16,8 @@ import {
   type Result,
   slotOf,
   type UserState,
-  type ValidatedPoolLink,
-  validatePoolLink,
+  type ValidatedPoolChainEntry,
+  validatePoolChainEntry,
 } from '../src/index.ts';
 import {
   createTestDevice,
@@ -30,12 +30,12 @@ import { envelopeOf, withEnvelope, withStatement } from './forge.ts';
 
 const NOW = 1_800_000_000_000;
 
-const code = (result: Result<ValidatedPoolLink>) => (result.ok ? 'accepted' : result.code);
+const code = (result: Result<ValidatedPoolChainEntry>) => (result.ok ? 'accepted' : result.code);
 const validate = (state: PoolState | undefined, envelope: Bytes, author: UserState, timeMs = NOW) =>
-  code(validatePoolLink(state, envelope, timeMs, author));
+  code(validatePoolChainEntry(state, envelope, timeMs, author));
 
 function counts(state: PoolState | undefined, envelope: Bytes, author: UserState): boolean {
-  const checked = validatePoolLink(state, envelope, NOW, author);
+  const checked = validatePoolChainEntry(state, envelope, NOW, author);
   return checked.ok && verifyChecks(checked.value.checks);
 }
 
@@ -49,10 +49,10 @@ t.test(
   '[POOL-1] a pool begins with its owner, and its id and slot follow from the genesis',
   async (t) => {
     const { genesis, ref } = pool;
-    const { link } = envelopeOf(genesis);
+    const { link: chainEntry } = envelopeOf(genesis);
     t.ok(counts(undefined, genesis, olga.state));
-    t.strictSame(ref, [slotOf(linkHash(link)), linkHash(link)]);
-    const checked = validatePoolLink(undefined, genesis, NOW, olga.state);
+    t.strictSame(ref, [slotOf(chainEntryHash(chainEntry)), chainEntryHash(chainEntry)]);
+    const checked = validatePoolChainEntry(undefined, genesis, NOW, olga.state);
     const members = checked.ok ? checked.value.state.members : [];
     t.match(members, [{ user: olga.ref, role: 'owner', joinedSeq: 0 }]);
     t.equal(validate(pool.state, genesis, olga.state), 'CHAIN_CONFLICT');
@@ -100,12 +100,12 @@ t.test(
     t.equal(validate(mine.state, byTemporary, owner.state), 'CHAIN_AUTHORITY');
     const byStranger = mine.invite(owner, { device: createTestDevice() }).envelope;
     t.equal(validate(mine.state, byStranger, owner.state), 'CHAIN_AUTHORITY');
-    const { link } = envelopeOf(envelope);
+    const { link: chainEntry } = envelopeOf(envelope);
     const signedByOther = withEnvelope(envelope, {
-      sigs: [deviceSignature(temporary.device, link)],
+      sigs: [deviceSignature(temporary.device, chainEntry)],
     });
     t.equal(validate(mine.state, signedByOther, owner.state), 'CHAIN_AUTHORITY');
-    const forged = { ...deviceSignature(temporary.device, link), device: owner.device.id };
+    const forged = { ...deviceSignature(temporary.device, chainEntry), device: owner.device.id };
     t.notOk(counts(mine.state, withEnvelope(envelope, { sigs: [forged] }), owner.state));
     t.equal(
       validate(mine.state, withEnvelope(envelope, { own: new Uint8Array(64) }), owner.state),
@@ -180,7 +180,7 @@ t.test(
   async (t) => {
     const { envelope } = pool.invite(olga);
     const levelWith = (change: Record<string, unknown>) => {
-      const checked = validatePoolLink(
+      const checked = validatePoolChainEntry(
         pool.state,
         withStatement(envelope, change),
         NOW,
@@ -236,14 +236,14 @@ t.test('[POOL-5] a user with the invite key joins once, with the role of the inv
   const joiner = person();
   const join = mine.join(joiner, invite);
   t.ok(counts(mine.state, join, joiner.state));
-  const { link, sigs } = envelopeOf(join);
+  const { link: chainEntry, sigs } = envelopeOf(join);
   const signed = (...changed: object[]) => withEnvelope(join, { sigs: changed });
   const [byInvite, byDevice] = sigs;
   if (byInvite === undefined || byDevice === undefined) throw new Error('two signatures');
   t.equal(validate(mine.state, signed(byDevice, byInvite), joiner.state), 'CHAIN_AUTHORITY');
   t.equal(validate(mine.state, signed(byDevice), joiner.state), 'CHAIN_AUTHORITY');
   t.equal(validate(mine.state, signed(byInvite), joiner.state), 'CHAIN_AUTHORITY');
-  const otherKey = mine.invite(olga).key.sign(link);
+  const otherKey = mine.invite(olga).key.sign(chainEntry);
   t.notOk(counts(mine.state, signed({ by: 'invite', sig: otherKey }, byDevice), joiner.state));
   t.equal(
     validate(mine.state, withStatement(join, { invite: new Uint8Array(32) }), joiner.state),

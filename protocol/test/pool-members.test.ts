@@ -10,7 +10,7 @@ import {
   type PoolState,
   toHex,
   type UserState,
-  validatePoolLink,
+  validatePoolChainEntry,
 } from '../src/index.ts';
 import {
   createTestPerson,
@@ -26,7 +26,7 @@ import { holdsForAll } from './holds-for-all.ts';
 const NOW = 1_800_000_000_000;
 
 const validate = (state: PoolState, envelope: Bytes, author: UserState): string => {
-  const checked = validatePoolLink(state, envelope, NOW, author);
+  const checked = validatePoolChainEntry(state, envelope, NOW, author);
   if (!checked.ok) return checked.code;
   return verifyChecks(checked.value.checks) ? 'accepted' : 'invalid signature';
 };
@@ -195,7 +195,7 @@ t.test('[POOL-4] an invite for a club admits as many members as it says', async 
   const olga = person();
   const pool = poolOf(olga);
   const invite = pool.invite(olga, { uses: 2 });
-  const checked = validatePoolLink(pool.state, invite.envelope, NOW, olga.state);
+  const checked = validatePoolChainEntry(pool.state, invite.envelope, NOW, olga.state);
   t.match(checked, { value: { level: 2 } });
   pool.append(invite.envelope, olga);
   for (const joiner of [person(), person()]) pool.append(pool.join(joiner, invite), joiner);

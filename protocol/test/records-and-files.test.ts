@@ -20,7 +20,7 @@ import {
   nodeHash,
   PROOF_HASHES_MAX,
   recordContent,
-  recordLink,
+  recordHash,
   recordSignInput,
   type SignedDescription,
   sdpFingerprint,
@@ -74,7 +74,7 @@ t.test(
 
 t.test('[REC-3] a record’s id is the hash of its header without the signature', async (t) => {
   const header = utf8('header');
-  t.strictSame(recordLink(header), taggedHash('recordlink', header));
+  t.strictSame(recordHash(header), taggedHash('recordlink', header));
 });
 
 t.test('[REC-4] content commits to salt and body', async (t) => {

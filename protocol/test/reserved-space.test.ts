@@ -1,12 +1,12 @@
 import t from 'tap';
 import {
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
   checkReservedSpace,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import { createTestPerson, createTestPool } from '../testing/index.ts';
 
@@ -15,10 +15,10 @@ const NOW = 1_800_000_000_000;
 t.test('[USR-14] the end of a chain is left for links that take something back', async (t) => {
   const anna = createTestPerson({ nowMs: NOW });
   const pool = createTestPool(anna, { nowMs: NOW });
-  const lastSeq = CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS;
+  const lastSeq = CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES;
   const lastByte = CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES;
   const user = (envelope: Uint8Array, place: object) => {
-    const checked = validateUserLink(anna.state, envelope, NOW);
+    const checked = validateUserChainEntry(anna.state, envelope, NOW);
     if (!checked.ok) throw new Error(checked.code);
     const { state } = checked.value;
     return checkReservedSpace({ ...checked.value, state: { ...state, ...place } })?.code;
@@ -27,10 +27,10 @@ t.test('[USR-14] the end of a chain is left for links that take something back',
   t.equal(user(add, { seq: lastSeq, chainBytes: lastByte }), undefined);
   t.equal(user(add, { seq: lastSeq + 1 }), 'CHAIN_QUOTA');
   t.equal(user(add, { chainBytes: lastByte + 1 }), 'CHAIN_QUOTA');
-  const full = { seq: CHAIN_LINKS_MAX };
+  const full = { seq: CHAIN_ENTRIES_MAX };
   t.equal(user(anna.change({ devices: [anna.device.id] }), full), undefined);
   t.equal(user(anna.change({ recovery: new Uint8Array(32) }), full), 'CHAIN_QUOTA');
-  const invited = validatePoolLink(pool.state, pool.invite(anna).envelope, NOW, anna.state);
+  const invited = validatePoolChainEntry(pool.state, pool.invite(anna).envelope, NOW, anna.state);
   if (!invited.ok) throw new Error(invited.code);
   const state = { ...invited.value.state, ...full };
   t.equal(checkReservedSpace({ ...invited.value, state })?.code, 'CHAIN_QUOTA');

@@ -15,7 +15,7 @@ import {
   joinRecord,
   NO_RECORD,
   RECORD_BODY_BYTES_MAX,
-  recordLink,
+  recordHash,
   type SecondBodies,
   type SecondKind,
   secondBodyShapes,
@@ -180,7 +180,7 @@ t.test('[REC-6] the header of a second log equals its vector', async (t) => {
     `8d025820${ID}5820${OTHER}50${LOG}005820${zeros}1b000001a3185c500000035820${USER}68${'7265616374696f6e'}5820${content}01`,
   );
   t.equal(
-    toHex(recordLink(bytes)),
+    toHex(recordHash(bytes)),
     '17137ab4108e58828a3b8363bab3e416bd519abe46e7dfdbef1c7f0c7dfc73db',
   );
   const signed = joinRecord(bytes, repeat(0x06, 64));

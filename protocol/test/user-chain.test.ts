@@ -1,6 +1,7 @@
 import t from 'tap';
 import {
   type Bytes,
+  chainEntryHash,
   DEVICE_LIFE_MAX_MS,
   deviceId,
   ENROLMENT_LIFE_MAX_MS,
@@ -9,7 +10,6 @@ import {
   enrolmentChallenge,
   findDevice,
   isDeviceActive,
-  linkHash,
   type Result,
   slotOf,
   TEMPORARY_DEVICE_LIFE_MAX_MS,
@@ -18,8 +18,8 @@ import {
   type UserState,
   userHandle,
   utf8,
-  type ValidatedUserLink,
-  validateUserLink,
+  type ValidatedUserChainEntry,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import {
   createTestDevice,
@@ -33,13 +33,13 @@ import { envelopeOf, withEnvelope, withSignature, withStatement } from './forge.
 const NOW = 1_800_000_000_000;
 const HOUR = 3_600_000;
 
-const code = (result: Result<ValidatedUserLink>) => (result.ok ? 'accepted' : result.code);
+const code = (result: Result<ValidatedUserChainEntry>) => (result.ok ? 'accepted' : result.code);
 const validate = (state: UserState | undefined, envelope: Bytes, timeMs = NOW) =>
-  code(validateUserLink(state, envelope, timeMs));
+  code(validateUserChainEntry(state, envelope, timeMs));
 
 /** Requires that the link is accepted and all signatures are valid. */
 function counts(state: UserState | undefined, envelope: Bytes, timeMs = NOW): boolean {
-  const checked = validateUserLink(state, envelope, timeMs);
+  const checked = validateUserChainEntry(state, envelope, timeMs);
   return checked.ok && verifyChecks(checked.value.checks);
 }
 
@@ -47,13 +47,13 @@ const nina = createTestPerson({ nowMs: NOW });
 
 t.test('[USR-2] ids are hashes of keys and statements', async (t) => {
   const { state, device, salt, genesis, ref } = nina;
-  const link = envelopeOf(genesis).link;
+  const chainEntry = envelopeOf(genesis).link;
   t.strictSame(device.id, taggedHash('device', device.keys.sign));
   t.strictSame(deviceId(device.keys.sign), device.id);
   t.strictSame(state.handle, taggedHash('handle', device.keys.sign, salt));
   t.strictSame(userHandle(device.keys.sign, salt), state.handle);
-  t.strictSame(ref, [slotOf(state.handle), linkHash(link)]);
-  t.strictSame(linkHash(link), taggedHash('link', link));
+  t.strictSame(ref, [slotOf(state.handle), chainEntryHash(chainEntry)]);
+  t.strictSame(chainEntryHash(chainEntry), taggedHash('link', chainEntry));
   t.equal(slotOf(Uint8Array.of(1, 2, 3)), 258);
 });
 
@@ -109,18 +109,18 @@ t.test('[USR-3] keys that are not points of P-256 are refused', async (t) => {
 t.test('[USR-4] a genesis is signed by its own device alone', async (t) => {
   const { genesis, device } = nina;
   t.ok(counts(undefined, genesis));
-  const { link, sigs } = envelopeOf(genesis);
+  const { link: chainEntry, sigs } = envelopeOf(genesis);
   const stranger = createTestDevice();
   const by = (...signed: object[]) => validate(undefined, withEnvelope(genesis, { sigs: signed }));
-  t.equal(by(deviceSignature(stranger, link)), 'CHAIN_AUTHORITY');
+  t.equal(by(deviceSignature(stranger, chainEntry)), 'CHAIN_AUTHORITY');
   t.equal(by({ by: 'invite', sig: new Uint8Array(64) }), 'CHAIN_AUTHORITY');
   t.equal(by(...sigs, ...sigs), 'CHAIN_AUTHORITY');
-  const own = device.sign(link);
+  const own = device.sign(chainEntry);
   t.equal(validate(undefined, withEnvelope(genesis, { own })), 'CHAIN_AUTHORITY');
-  const forged = { ...deviceSignature(stranger, link), device: device.id };
+  const forged = { ...deviceSignature(stranger, chainEntry), device: device.id };
   t.notOk(counts(undefined, withEnvelope(genesis, { sigs: [forged] })));
   const recovery = new Uint8Array(32).fill(9);
-  const checked = validateUserLink(undefined, withStatement(genesis, { recovery }), NOW);
+  const checked = validateUserChainEntry(undefined, withStatement(genesis, { recovery }), NOW);
   t.match(checked, { ok: true, value: { state: { recovery } } });
 });
 
@@ -211,8 +211,8 @@ t.test('[USR-9] a new device signs the link itself', async (t) => {
   const { envelope, device } = nina.deviceAdd();
   t.ok(counts(nina.state, envelope));
   t.equal(validate(nina.state, withEnvelope(envelope, { own: undefined })), 'CHAIN_MALFORMED');
-  const { link } = envelopeOf(envelope);
-  const untagged = withEnvelope(envelope, { own: device.sign(link) });
+  const { link: chainEntry } = envelopeOf(envelope);
+  const untagged = withEnvelope(envelope, { own: device.sign(chainEntry) });
   t.equal(validate(nina.state, untagged), 'accepted');
   t.notOk(counts(nina.state, untagged), 'a signature without the tag is invalid');
 });
@@ -239,14 +239,14 @@ t.test('[USR-10] only a passkey or a full device can add a device', async (t) =>
     'signed by an expired device',
   );
   const { envelope } = person.deviceAdd({ by: full.device });
-  const { link, sigs } = envelopeOf(envelope);
+  const { link: chainEntry, sigs } = envelopeOf(envelope);
   const signed = (...changed: object[]) =>
     validate(person.state, withEnvelope(envelope, { sigs: changed }));
   t.equal(signed({ by: 'invite', sig: new Uint8Array(64) }), 'CHAIN_AUTHORITY');
   t.equal(signed(...sigs, ...sigs), 'CHAIN_AUTHORITY');
   const recovery = { by: 'recovery', key: person.device.keys.sign, sig: new Uint8Array(64) };
   t.equal(signed(recovery), 'CHAIN_AUTHORITY');
-  const forged = { ...deviceSignature(thief, link), device: person.device.id };
+  const forged = { ...deviceSignature(thief, chainEntry), device: person.device.id };
   t.notOk(counts(person.state, withEnvelope(envelope, { sigs: [forged] })), 'another key');
 });
 
@@ -316,7 +316,7 @@ t.test('[USR-11] an assertion over any other challenge enrols nobody', async (t)
   });
   const challenge = enrolmentChallenge(certificate);
   for (const wrong of [
-    linkHash(certificate),
+    chainEntryHash(certificate),
     taggedHash('register', certificate),
     new Uint8Array(32),
   ]) {
@@ -373,13 +373,13 @@ t.test('[USR-14] a chain is full at 4096 links or 4 MiB', async (t) => {
 
 t.test('[USR-15] the id of a link does not depend on its signatures', async (t) => {
   const { envelope } = nina.deviceAdd({ by: nina.device });
-  const { link } = envelopeOf(envelope);
-  const resigned = withEnvelope(envelope, { sigs: [deviceSignature(nina.device, link)] });
+  const { link: chainEntry } = envelopeOf(envelope);
+  const resigned = withEnvelope(envelope, { sigs: [deviceSignature(nina.device, chainEntry)] });
   t.notSame(resigned, envelope);
   const hashes = [envelope, resigned].map((bytes) => {
-    const checked = validateUserLink(nina.state, bytes, NOW);
+    const checked = validateUserChainEntry(nina.state, bytes, NOW);
     return checked.ok ? checked.value.hash : undefined;
   });
   t.strictSame(hashes[0], hashes[1]);
-  t.strictSame(hashes[0], linkHash(link));
+  t.strictSame(hashes[0], chainEntryHash(chainEntry));
 });

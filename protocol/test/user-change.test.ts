@@ -11,8 +11,8 @@ import {
   USER_DEVICES_MAX,
   USER_PASSKEYS_MAX,
   type UserState,
-  type ValidatedUserLink,
-  validateUserLink,
+  type ValidatedUserChainEntry,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import {
   createTestDevice,
@@ -27,11 +27,11 @@ import { envelopeOf, withEnvelope, withSignature, withStatement } from './forge.
 const NOW = 1_800_000_000_000;
 const DAY = 24 * 3_600_000;
 
-const code = (result: Result<ValidatedUserLink>) => (result.ok ? 'accepted' : result.code);
+const code = (result: Result<ValidatedUserChainEntry>) => (result.ok ? 'accepted' : result.code);
 const validate = (state: UserState, envelope: Bytes, timeMs = NOW) =>
-  code(validateUserLink(state, envelope, timeMs));
+  code(validateUserChainEntry(state, envelope, timeMs));
 const counts = (state: UserState, envelope: Bytes): boolean => {
-  const checked = validateUserLink(state, envelope, NOW);
+  const checked = validateUserChainEntry(state, envelope, NOW);
   return checked.ok && verifyChecks(checked.value.checks);
 };
 const person = () => createTestPerson({ nowMs: NOW });
@@ -138,7 +138,7 @@ t.test(
     owner.append(owner.change({ paper }));
     const add = owner.deviceAdd({ by: paper }).envelope;
     t.ok(counts(owner.state, add));
-    t.match(validateUserLink(owner.state, add, NOW), { value: { level: 2 } });
+    t.match(validateUserChainEntry(owner.state, add, NOW), { value: { level: 2 } });
     const forged = owner.deviceAdd({ by: createTestKey() }).envelope;
     t.equal(validate(owner.state, forged), 'CHAIN_AUTHORITY');
     const next = createTestKey();
@@ -200,7 +200,7 @@ t.test('[USR-14] devices that have expired or were shut out do not count', async
   t.equal(validate(owner.state, owner.deviceAdd().envelope), 'CHAIN_QUOTA');
   const later = NOW + 91 * DAY;
   const add = owner.deviceAdd({ nowMs: later }).envelope;
-  const checked = validateUserLink(owner.state, add, later);
+  const checked = validateUserChainEntry(owner.state, add, later);
   t.match(checked, { ok: true, value: { level: 2 } }, 'level 1 counts them');
   owner.append(owner.change({ devices: [owner.device.id] }));
   t.equal(validate(owner.state, owner.deviceAdd().envelope), 'accepted');

@@ -8,6 +8,7 @@ import {
   admitInput,
   type Bytes,
   bindingSignInput,
+  chainEntryHash,
   concatBytes,
   descriptionSignInput,
   deviceId,
@@ -22,7 +23,6 @@ import {
   fromHex,
   inviteProofBytes,
   leafInput,
-  linkHash,
   merkleTree,
   NO_RECORD,
   pairingCode,
@@ -34,7 +34,7 @@ import {
   paperText,
   poolRef,
   recordContent,
-  recordLink,
+  recordHash,
   recordSignInput,
   registrationChallenge,
   sha256Bytes,
@@ -45,8 +45,8 @@ import {
   userHandle,
   userRef,
   utf8,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import { verifyChecks } from '../testing/index.ts';
 
@@ -99,10 +99,10 @@ function chains() {
     expiry: EXPIRY,
     policy: 0,
   });
-  const user = userRef(handle, linkHash(genesis));
+  const user = userRef(handle, chainEntryHash(genesis));
   const author = { user, head: [0, user[1]], device: id };
   const poolGenesis = encodeCbor({ v, kind: 'pool.genesis', salt: repeat(0x03, 16), author });
-  const pool = poolRef(linkHash(poolGenesis));
+  const pool = poolRef(chainEntryHash(poolGenesis));
   const invite = encodeCbor({
     v,
     kind: 'pool.invite',
@@ -197,7 +197,7 @@ function records(): Record<string, string> {
     'record content': toHex(recordContent(salt, body)),
     'record header': toHex(header),
     'record input': toHex(recordSignInput(header)),
-    'record id': toHex(recordLink(header)),
+    'record id': toHex(recordHash(header)),
     'merkle root': toHex(tree.root),
     'merkle proof of c': toHex(concatBytes(...tree.proof(2))),
     'empty file': toHex(merkleTree([]).root),
@@ -227,29 +227,29 @@ function changes(): Record<string, string> {
   ecdh.setPrivateKey(paperPrivateKey(paperSecret));
   const recovery = paperKeyHash(new Uint8Array(ecdh.getPublicKey()));
   const { author } = made;
-  const userLink = { v, user, seq: 1, prev: user[1], time: LOG_TIME };
-  const poolLink = { v, pool, seq: 1, prev: pool[1], time: LOG_TIME, author };
+  const userChainEntry = { v, user, seq: 1, prev: user[1], time: LOG_TIME };
+  const poolChainEntry = { v, pool, seq: 1, prev: pool[1], time: LOG_TIME, author };
   const logs = [[repeat(0x07, 16), 1, repeat(0x0c, 32)]];
   return {
     'paper private key': toHex(paperPrivateKey(paperSecret)),
     'paper text': paperText(paperSecret),
     'paper key hash': toHex(recovery),
     'user change': toHex(
-      encodeCbor({ kind: 'user.change', ...userLink, devices: [secondId], recovery }),
+      encodeCbor({ kind: 'user.change', ...userChainEntry, devices: [secondId], recovery }),
     ),
-    'pool end': toHex(encodeCbor({ kind: 'pool.end', ...poolLink, user, logs })),
+    'pool end': toHex(encodeCbor({ kind: 'pool.end', ...poolChainEntry, user, logs })),
     'pool end 2': toHex(
       encodeCbor({
         kind: 'pool.end',
-        ...poolLink,
+        ...poolChainEntry,
         v: 2,
         user,
         logs: logs.map((it) => [id, ...it]),
       }),
     ),
-    'pool role': toHex(encodeCbor({ kind: 'pool.role', ...poolLink, user, role: 'owner' })),
+    'pool role': toHex(encodeCbor({ kind: 'pool.role', ...poolChainEntry, user, role: 'owner' })),
     'pool withdraw': toHex(
-      encodeCbor({ kind: 'pool.withdraw', ...poolLink, invite: linkHash(made.invite) }),
+      encodeCbor({ kind: 'pool.withdraw', ...poolChainEntry, invite: chainEntryHash(made.invite) }),
     ),
   };
 }
@@ -269,7 +269,7 @@ function computed(): Record<string, string> {
     'pool id': toHex(pool[1]),
     'pool slot': String(pool[0]),
     'pool invite': toHex(made.invite),
-    'invite hash': toHex(linkHash(made.invite)),
+    'invite hash': toHex(chainEntryHash(made.invite)),
     'invite fragment': encodeInviteLink(link),
     ...changes(),
     ...proofs(),
@@ -295,12 +295,17 @@ t.test(
 );
 
 t.test('the signatures in vectors.md are valid', async (t) => {
-  const userLink = validateUserLink(undefined, envelopes().genesis, LOG_TIME);
-  if (!userLink.ok) throw new Error(userLink.detail);
-  t.ok(verifyChecks(userLink.value.checks));
-  const poolLink = validatePoolLink(undefined, envelopes().pool, LOG_TIME, userLink.value.state);
-  if (!poolLink.ok) throw new Error(poolLink.detail);
-  t.ok(verifyChecks(poolLink.value.checks));
+  const userChainEntry = validateUserChainEntry(undefined, envelopes().genesis, LOG_TIME);
+  if (!userChainEntry.ok) throw new Error(userChainEntry.detail);
+  t.ok(verifyChecks(userChainEntry.value.checks));
+  const poolChainEntry = validatePoolChainEntry(
+    undefined,
+    envelopes().pool,
+    LOG_TIME,
+    userChainEntry.value.state,
+  );
+  if (!poolChainEntry.ok) throw new Error(poolChainEntry.detail);
+  t.ok(verifyChecks(poolChainEntry.value.checks));
   t.notOk(
     verifyChecks([
       {

@@ -7,9 +7,9 @@ import {
   type Result,
   refuse,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
   type UserState,
-  validatePoolLink,
+  validatePoolChainEntry,
 } from '../src/index.ts';
 
 export interface ReplayedPool {
@@ -21,19 +21,19 @@ export interface ReplayedPool {
 
 /** Validates a pool's links in order. `authorAt` returns a user's state at exactly the given head. */
 export function replayPool(
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   authorAt: (user: Ref, head: Head) => UserState | undefined,
   from?: PoolState,
 ): Result<ReplayedPool> {
   let state = from;
   const checks: SignatureCheck[] = [];
   const states: PoolState[] = [];
-  for (const { envelope, time } of links) {
+  for (const { envelope, time } of chainEntries) {
     const peeked = peekPoolStatement(envelope);
     if (!peeked.ok) return peeked;
     const author = authorAt(peeked.value.author.user, peeked.value.author.head);
     if (author === undefined) return refuse('CHAIN_STALE', "the author's chain is missing");
-    const checked = validatePoolLink(state, envelope, time, author);
+    const checked = validatePoolChainEntry(state, envelope, time, author);
     if (!checked.ok) return checked;
     state = checked.value.state;
     checks.push(...checked.value.checks);

@@ -6,6 +6,7 @@ import {
   type Author,
   type Bytes,
   type Capability,
+  chainEntryHash,
   DEVICE_LIFE_MAX_MS,
   type DeviceAdd,
   ENROLMENT_LIFE_MAX_MS,
@@ -15,16 +16,15 @@ import {
   encodeEnvelope,
   enrolmentChallenge,
   type Head,
-  linkHash,
   paperKeyHash,
   type Ref,
   type Signature,
-  type StoredLink,
+  type StoredChainEntry,
   signInput,
   TEMPORARY_DEVICE_LIFE_MAX_MS,
   type UserChange,
   type UserState,
-  validateUserLink,
+  validateUserChainEntry,
 } from '../src/index.ts';
 import { createTestDevice, type TestDevice, type TestKey } from './test-device.ts';
 import { createTestPasskey, type TestPasskey, type TestPasskeyOptions } from './test-passkey.ts';
@@ -60,7 +60,7 @@ export interface TestPerson {
   /** The genesis' envelope. */
   readonly genesis: Bytes;
   /** All links so far, as a server would store and send them. */
-  readonly links: readonly StoredLink[];
+  readonly links: readonly StoredChainEntry[];
   readonly state: UserState;
   readonly head: Head;
   /** The author field for a pool link; it cites the newest link. Default: the first device. */
@@ -83,15 +83,15 @@ export type AccountChange = Pick<UserChange, 'add' | 'passkeys' | 'devices' | 'r
 };
 
 /** Signs the statement's bytes (tag stmt) as this device. */
-export function deviceSignature(device: TestDevice, link: Bytes): Signature {
-  return { by: 'device', device: device.id, sig: device.sign(signInput('stmt', link)) };
+export function deviceSignature(device: TestDevice, chainEntry: Bytes): Signature {
+  return { by: 'device', device: device.id, sig: device.sign(signInput('stmt', chainEntry)) };
 }
 
 export function createTestPerson(options: TestPersonOptions = {}): TestPerson {
   const { nowMs = Date.now(), policy = 0, device = createTestDevice(), recovery } = options;
   const passkey = createTestPasskey(options);
   const salt = new Uint8Array(randomBytes(16));
-  const link = encodeCbor({
+  const chainEntry = encodeCbor({
     v: 1,
     kind: 'user.genesis',
     salt,
@@ -101,8 +101,12 @@ export function createTestPerson(options: TestPersonOptions = {}): TestPerson {
     policy,
     ...(recovery === undefined ? {} : { recovery }),
   });
-  const genesis = encodeEnvelope({ v: 1, link, sigs: [deviceSignature(device, link)] });
-  const first = validateUserLink(undefined, genesis, nowMs);
+  const genesis = encodeEnvelope({
+    v: 1,
+    link: chainEntry,
+    sigs: [deviceSignature(device, chainEntry)],
+  });
+  const first = validateUserChainEntry(undefined, genesis, nowMs);
   if (!first.ok) throw new Error(`${first.code}: ${first.detail}`);
   const owner = { passkey, device, salt, genesis, nowMs };
   return personWith(owner, [{ envelope: genesis, time: nowMs }], first.value.state);
@@ -112,24 +116,24 @@ interface Owner extends Pick<TestPerson, 'passkey' | 'device' | 'salt' | 'genesi
   readonly nowMs: number;
 }
 
-function personWith(owner: Owner, before: readonly StoredLink[], at: UserState): TestPerson {
+function personWith(owner: Owner, before: readonly StoredChainEntry[], at: UserState): TestPerson {
   const { passkey, device, salt, genesis, nowMs } = owner;
-  const links = [...before];
+  const chainEntries = [...before];
   let state = at;
   return {
     passkey,
     device,
     salt,
     genesis,
-    links,
+    links: chainEntries,
     append: (envelope, timeMs = nowMs) => {
-      const checked = validateUserLink(state, envelope, timeMs);
+      const checked = validateUserChainEntry(state, envelope, timeMs);
       if (!checked.ok) throw new Error(`${checked.code}: ${checked.detail}`);
       if (!verifyChecks(checked.value.checks)) throw new Error('a signature is invalid');
       state = checked.value.state;
-      links.push({ envelope, time: timeMs });
+      chainEntries.push({ envelope, time: timeMs });
     },
-    fork: () => personWith(owner, links, state),
+    fork: () => personWith(owner, chainEntries, state),
     handle: at.handle,
     ref: at.ref,
     get state() {
@@ -142,8 +146,8 @@ function personWith(owner: Owner, before: readonly StoredLink[], at: UserState):
     deviceAdd: (add = {}) => buildDeviceAdd(state, { passkey, device, nowMs }, add),
     extend(expiry, by = device) {
       const place = { v: 1, user: state.ref, seq: state.seq + 1, prev: state.head, time: nowMs };
-      const link = encodeCbor({ ...place, kind: 'device.extend', device: by.id, expiry });
-      return encodeEnvelope({ v: 1, link, sigs: [deviceSignature(by, link)] });
+      const chainEntry = encodeCbor({ ...place, kind: 'device.extend', device: by.id, expiry });
+      return encodeEnvelope({ v: 1, link: chainEntry, sigs: [deviceSignature(by, chainEntry)] });
     },
     change: (change, by = passkey) => buildChange(state, nowMs, change, by),
   };
@@ -157,21 +161,29 @@ function buildChange(
 ): Bytes {
   const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev, time };
   const recovery = paper === undefined ? {} : { recovery: paperKeyHash(paper.point) };
-  const link = encodeCbor({ ...place, ...change, ...recovery });
-  const possession = paper === undefined ? [] : [paperKeySignature(paper, link)];
-  return encodeEnvelope({ v: 1, link, sigs: [signatureBy(by, link), ...possession] });
+  const chainEntry = encodeCbor({ ...place, ...change, ...recovery });
+  const possession = paper === undefined ? [] : [paperKeySignature(paper, chainEntry)];
+  return encodeEnvelope({
+    v: 1,
+    link: chainEntry,
+    sigs: [signatureBy(by, chainEntry), ...possession],
+  });
 }
 
-function signatureBy(by: TestPasskey | TestDevice | TestKey, link: Bytes): Signature {
+function signatureBy(by: TestPasskey | TestDevice | TestKey, chainEntry: Bytes): Signature {
   if ('assert' in by) {
-    return { by: 'passkey', credential: by.credential.id, ...by.assert(linkHash(link)) };
+    return {
+      by: 'passkey',
+      credential: by.credential.id,
+      ...by.assert(chainEntryHash(chainEntry)),
+    };
   }
-  return 'id' in by ? deviceSignature(by, link) : paperKeySignature(by, link);
+  return 'id' in by ? deviceSignature(by, chainEntry) : paperKeySignature(by, chainEntry);
 }
 
 /** The signature of a paper key with this key pair. */
-export function paperKeySignature(key: TestKey, link: Bytes): Signature {
-  return { by: 'recovery', key: key.point, sig: key.sign(signInput('stmt', link)) };
+export function paperKeySignature(key: TestKey, chainEntry: Bytes): Signature {
+  return { by: 'recovery', key: key.point, sig: key.sign(signInput('stmt', chainEntry)) };
 }
 
 function buildDeviceAdd(
@@ -203,7 +215,7 @@ function buildDeviceAdd(
     expiry: options.expiry ?? nowMs + lifeMaxMs - EXPIRY_MARGIN_MS,
     ...(byPasskey ? { enrol: challenge } : {}),
   };
-  const link = encodeCbor(statement);
+  const chainEntry = encodeCbor(statement);
   const sigs: Signature[] = [];
   if (byPasskey) {
     const { credential, assert } = owner.passkey;
@@ -214,8 +226,8 @@ function buildDeviceAdd(
       enrol: certificate,
     });
   }
-  if (by === 'passkey+device') sigs.push(deviceSignature(owner.device, link));
-  else if (by !== 'passkey') sigs.push(signatureBy(by, link));
-  const own = device.sign(signInput('stmt', link));
-  return { envelope: encodeEnvelope({ v: 1, link, own, sigs }), device };
+  if (by === 'passkey+device') sigs.push(deviceSignature(owner.device, chainEntry));
+  else if (by !== 'passkey') sigs.push(signatureBy(by, chainEntry));
+  const own = device.sign(signInput('stmt', chainEntry));
+  return { envelope: encodeEnvelope({ v: 1, link: chainEntry, own, sigs }), device };
 }

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import {
   type Bytes,
+  chainEntryHash,
   EXPIRY_MARGIN_MS,
   encodeCbor,
   encodeEnvelope,
@@ -10,7 +11,6 @@ import {
   equalRefs,
   type Head,
   INVITE_LIFE_DEFAULT_MS,
-  linkHash,
   type PoolEnd,
   type PoolRole,
   type PoolRoleChange,
@@ -18,10 +18,10 @@ import {
   type PoolWithdraw,
   type Ref,
   replayUser,
-  type StoredLink,
+  type StoredChainEntry,
   signInput,
   type UserState,
-  validatePoolLink,
+  validatePoolChainEntry,
 } from '../src/index.ts';
 import { createTestKey, type TestDevice, type TestKey } from './test-device.ts';
 import { deviceSignature, type TestPerson } from './test-person.ts';
@@ -46,7 +46,7 @@ export interface InviteOptions {
 export interface TestPool {
   readonly ref: Ref;
   readonly genesis: Bytes;
-  readonly links: readonly StoredLink[];
+  readonly links: readonly StoredChainEntry[];
   readonly state: PoolState;
   readonly head: Head;
   /** Builds an invite by this person after the newest link. Does not append it. */
@@ -90,20 +90,25 @@ export function authorsAmong(...people: readonly TestPerson[]) {
 export function createTestPool(owner: TestPerson, options: TestPoolOptions = {}): TestPool {
   const { nowMs = Date.now(), device: first = owner.device } = options;
   const salt = new Uint8Array(randomBytes(16));
-  const genesisLink = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: owner.author(first) });
+  const genesisChainEntry = encodeCbor({
+    v: 1,
+    kind: 'pool.genesis',
+    salt,
+    author: owner.author(first),
+  });
   const genesis = encodeEnvelope({
     v: 1,
-    link: genesisLink,
-    sigs: [deviceSignature(first, genesisLink)],
+    link: genesisChainEntry,
+    sigs: [deviceSignature(first, genesisChainEntry)],
   });
-  const links: StoredLink[] = [];
+  const chainEntries: StoredChainEntry[] = [];
   let state: PoolState | undefined;
   const append = (envelope: Bytes, author: TestPerson, timeMs = nowMs) => {
-    const checked = validatePoolLink(state, envelope, timeMs, author.state);
+    const checked = validatePoolChainEntry(state, envelope, timeMs, author.state);
     if (!checked.ok) throw new Error(`${checked.code}: ${checked.detail}`);
     if (!verifyChecks(checked.value.checks)) throw new Error('a signature is invalid');
     state = checked.value.state;
-    links.push({ envelope, time: timeMs });
+    chainEntries.push({ envelope, time: timeMs });
   };
   append(genesis, owner);
   const current = (): PoolState => {
@@ -120,7 +125,7 @@ export function createTestPool(owner: TestPerson, options: TestPoolOptions = {})
   const pool: TestPool = {
     ref: current().ref,
     genesis,
-    links,
+    links: chainEntries,
     append,
     get state() {
       return current();
@@ -139,7 +144,7 @@ export function createTestPool(owner: TestPerson, options: TestPoolOptions = {})
         ...rest
       } = {},
     ) => {
-      const link = encodeCbor({
+      const chainEntry = encodeCbor({
         ...successorFields(),
         kind: 'pool.invite',
         author: by.author(device),
@@ -150,23 +155,31 @@ export function createTestPool(owner: TestPerson, options: TestPoolOptions = {})
         approval: 0,
         ...(rest.for && { for: rest.for.map(({ ref }) => ref[1]) }),
       });
-      const envelope = encodeEnvelope({ v: 1, link, sigs: [deviceSignature(device, link)] });
-      return { envelope, hash: linkHash(link), key };
+      const envelope = encodeEnvelope({
+        v: 1,
+        link: chainEntry,
+        sigs: [deviceSignature(device, chainEntry)],
+      });
+      return { envelope, hash: chainEntryHash(chainEntry), key };
     },
     join: (by, invite, device = by.device) => {
-      const link = encodeCbor({
+      const chainEntry = encodeCbor({
         ...successorFields(),
         kind: 'pool.join',
         author: by.author(device),
         invite: invite.hash,
       });
-      const inviteSig = invite.key.sign(signInput('stmt', link));
-      const sigs = [{ by: 'invite', sig: inviteSig } as const, deviceSignature(device, link)];
-      return encodeEnvelope({ v: 1, link, sigs });
+      const inviteSig = invite.key.sign(signInput('stmt', chainEntry));
+      const sigs = [{ by: 'invite', sig: inviteSig } as const, deviceSignature(device, chainEntry)];
+      return encodeEnvelope({ v: 1, link: chainEntry, sigs });
     },
     change: (by, change, device = by.device) => {
-      const link = encodeCbor({ ...successorFields(), author: by.author(device), ...change });
-      return encodeEnvelope({ v: 1, link, sigs: [deviceSignature(device, link)] });
+      const chainEntry = encodeCbor({ ...successorFields(), author: by.author(device), ...change });
+      return encodeEnvelope({
+        v: 1,
+        link: chainEntry,
+        sigs: [deviceSignature(device, chainEntry)],
+      });
     },
     admit: (person, by) => {
       const invite = pool.invite(by);

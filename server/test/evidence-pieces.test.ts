@@ -1,7 +1,7 @@
 // Accounts whose links are too many for one command.
 
 import type { Cluster } from '@rockpool/cluster';
-import { type Bytes, EVIDENCE_BYTES_MAX, type StoredLink } from '@rockpool/protocol';
+import { type Bytes, EVIDENCE_BYTES_MAX, type StoredChainEntry } from '@rockpool/protocol';
 import {
   createTestKey,
   createTestPerson,
@@ -10,10 +10,10 @@ import {
   verifyChecks,
 } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { appendLink } from '../src/commands/append-link.ts';
+import { appendChainEntry } from '../src/commands/append-chain-entry.ts';
 import { DirectoryView } from '../src/commands/directory-view.ts';
 import { lateOffer } from '../src/commands/late-offer.ts';
-import { offerLinks } from '../src/commands/offer-links.ts';
+import { offerChainEntries } from '../src/commands/offer-chain-entries.ts';
 import { memberEvidence } from '../src/directory/queries.ts';
 import { codeOf, NOW, RestoredCluster } from './directory/restored-cluster.ts';
 
@@ -51,15 +51,15 @@ function invited() {
   };
   const append = async (envelope: Bytes, ref = pool.ref) => {
     const frame = { type: 'statement', re: 1, chain: 'pool', ref, envelope } as const;
-    const done = await appendLink(context, ben.ref, frame);
+    const done = await appendChainEntry(context, ben.ref, frame);
     return done.ok ? 'ok' : done.code;
   };
-  const frameOf = (envelope: Bytes, evidence: readonly StoredLink[] = []) => {
+  const frameOf = (envelope: Bytes, evidence: readonly StoredChainEntry[] = []) => {
     const place = { chain: 'pool', ref: pool.ref, parent: pool.head[1] } as const;
     return { type: 'offer' as const, re: 1, ...place, links: [{ envelope, time: NOW }], evidence };
   };
-  const offer = async (frame: Parameters<typeof offerLinks>[1]) => {
-    const done = await offerLinks(context, frame);
+  const offer = async (frame: Parameters<typeof offerChainEntries>[1]) => {
+    const done = await offerChainEntries(context, frame);
     return done.ok ? 'ok' : done.code;
   };
   const piece = (envelope: Bytes, evidence = ben.links.slice(0, 40), ref = pool.ref) =>
@@ -104,7 +104,7 @@ t.test('[CMD-4] no piece reaches the log for a link that would be refused', asyn
 t.test('[DIR-34] each replica judges a piece, whatever the node has checked', async (t) => {
   const { directory, anna, ben, pool, invite, join, piece, kept } = invited();
   const before = directory.dump();
-  const [genesis, second] = ben.links as [StoredLink, StoredLink];
+  const [genesis, second] = ben.links as [StoredChainEntry, StoredChainEntry];
   const forged = second.envelope.slice();
   forged[Buffer.from(forged).indexOf('own') + 9]! ^= 1;
   t.equal(piece(join, [genesis, { ...second, envelope: forged }]), 'CHAIN_SIGNATURE');
@@ -137,8 +137,11 @@ t.test('[GW-15] the lost join and the lost pool of a long account come back', as
   const frame = frameOf(pool.join(ben, invite, device), lost);
   t.same([await offer(frame), await offer(frame)], ['ok', 'ok']);
   t.same([await kept(), directory.count('E')], [undefined, 0]);
-  const { ref, links } = createTestPool(ben, { nowMs: NOW });
-  t.equal(await offer({ type: 'offer', re: 1, chain: 'pool', ref, links, evidence: lost }), 'ok');
+  const { ref, links: chainEntries } = createTestPool(ben, { nowMs: NOW });
+  t.equal(
+    await offer({ type: 'offer', re: 1, chain: 'pool', ref, links: chainEntries, evidence: lost }),
+    'ok',
+  );
   directory.endGracePeriod();
   t.equal(await directory.settle(pool.ref), 'ok');
   t.same(await kept(), ben.state);
@@ -159,12 +162,16 @@ t.test('[DIR-34] pieces for one branch make no other branch stale', async (t) =>
 t.test('[DIR-25] a join that ends a recovered log is collected with its pieces', async (t) => {
   const { directory, ben, pool, join, piece, kept } = invited();
   piece(join);
-  const link = { ref: pool.ref, envelope: join };
+  const chainEntry = { ref: pool.ref, envelope: join };
   const commands = [
     ...[40, 120, 200].map((from) => {
-      return { kind: 'addEvidence' as const, ...link, evidence: ben.links.slice(from, from + 80) };
+      return {
+        kind: 'addEvidence' as const,
+        ...chainEntry,
+        evidence: ben.links.slice(from, from + 80),
+      };
     }),
-    { kind: 'appendPoolLink' as const, ...link, evidence: [] },
+    { kind: 'appendPoolLink' as const, ...chainEntry, evidence: [] },
   ];
   const tail = commands.map((command) => ({ slot: pool.ref[0], command, timeMs: NOW }));
   t.same(directory.recoverLog(tail), ['ok', 'ok', 'ok', 'ok']);
@@ -177,6 +184,6 @@ t.test('[GW-28] the lost join of a long account is reported outside a grace peri
   const { directory, context, join, frameOf } = invited();
   const { length } = directory.log;
   const reports: unknown[] = [];
-  await lateOffer(context, frameOf(join), (link) => reports.push(link));
+  await lateOffer(context, frameOf(join), (chainEntry) => reports.push(chainEntry));
   t.same([reports, directory.log.length], [[{ sinceMs: NOW, needsRestore: false }], length]);
 });

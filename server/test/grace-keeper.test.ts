@@ -40,7 +40,7 @@ t.test(
     cluster.apply(0, { kind: 'openGrace', grace: GRACE_ID, lengthMs: GRACE_MS });
     cluster.timeMs += HOUR_MS;
     anna.append(anna.deviceAdd({ nowMs: NOW + 1 }).envelope, NOW + 1);
-    cluster.offerUserLinks(anna, 0);
+    cluster.offerUserChainEntries(anna, 0);
     const { keeper, runRound, failures } = keeperOf(cluster);
     cluster.setLeader(false);
     await runRound();
@@ -72,7 +72,7 @@ t.test("no more commands are submitted for a chain that needs the operator's cho
   for (const at of [1, 2]) {
     const fork = anna.fork();
     fork.append(fork.deviceAdd({ nowMs: NOW + at }).envelope, NOW + at);
-    cluster.offerUserLinks(fork, 0);
+    cluster.offerUserChainEntries(fork, 0);
   }
   cluster.endGracePeriod();
   const { keeper, runRound, failures } = keeperOf(cluster);
@@ -97,12 +97,12 @@ t.test(
       for (const at of [1, 2]) {
         const fork = person.fork();
         fork.append(fork.deviceAdd({ nowMs: NOW + at }).envelope, NOW + at);
-        cluster.offerUserLinks(fork, 0);
+        cluster.offerUserChainEntries(fork, 0);
       }
     }
     for (const person of people.slice(70)) {
       person.append(person.deviceAdd({ nowMs: NOW + 1 }).envelope, NOW + 1);
-      cluster.offerUserLinks(person, 0);
+      cluster.offerUserChainEntries(person, 0);
     }
     cluster.endGracePeriod();
     const { keeper, runRound, failures } = keeperOf(cluster);

@@ -1,5 +1,11 @@
 import { createHash } from 'node:crypto';
-import { FRAME_BYTES_MAX, type Ref, type StoredLink, slotOf, toHex } from '@rockpool/protocol';
+import {
+  FRAME_BYTES_MAX,
+  type Ref,
+  type StoredChainEntry,
+  slotOf,
+  toHex,
+} from '@rockpool/protocol';
 import t from 'tap';
 import { ANNA, BELA, FakeSocket, HubNetwork, id, POOL, turn } from './kit/hub-network.ts';
 
@@ -51,7 +57,7 @@ t.test('[HUB-13] with 2,000 devices online each socket is told in frames that fi
   t.ok(early.sizes.at(-1)! < 200, `${early.sizes.at(-1)} bytes`);
 });
 
-const link = (n: number): StoredLink => ({ envelope: id(n), time: n });
+const link = (n: number): StoredChainEntry => ({ envelope: id(n), time: n });
 
 t.test('[HUB-7] a socket is sent the new link, and the chain of a new member', async (t) => {
   const network = new HubNetwork();

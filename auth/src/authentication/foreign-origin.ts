@@ -14,9 +14,9 @@ import type { RelyingParty } from '../relying-party.ts';
 /** Refuses links of users that a passkey signed on a page of another site. Other faults are left to the chain's rules. */
 export function refuseForeignOrigin(
   party: RelyingParty,
-  links: readonly { readonly envelope: Bytes }[],
+  chainEntries: readonly { readonly envelope: Bytes }[],
 ): Refusal | undefined {
-  const isForeign = links
+  const isForeign = chainEntries
     .flatMap(({ envelope }) => passkeyOrigins(envelope))
     .some((origin) => !party.origins.includes(origin) && isRelatedOrigin(origin, party.rpId));
   return isForeign

@@ -12,7 +12,7 @@ import {
   toBase64url,
   type UserGenesis,
   type UserState,
-  validateUserLink,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import { verifyRegistrationResponse } from '@simplewebauthn/server';
 import { decodeAttestationObject } from '@simplewebauthn/server/helpers';
@@ -39,7 +39,7 @@ export async function verifyRegistration(
   verify: VerifyChecks,
   request: RegistrationRequest,
 ): Promise<Result<UserState>> {
-  const checked = validateUserLink(undefined, request.genesis, request.nowMs);
+  const checked = validateUserChainEntry(undefined, request.genesis, request.nowMs);
   if (!checked.ok) return checked;
   const { statement, state, checks } = checked.value;
   if (statement.kind !== 'user.genesis')

@@ -179,9 +179,9 @@ class MemberClient {
 
   async #read(changed: Extract<ServerFrame, { type: 'changed' }>): Promise<void> {
     const { chain, ref, head, evidence } = changed;
-    const link = changed.link ?? (await this.#fetch(chain, ref, head[0]));
+    const chainEntry = changed.link ?? (await this.#fetch(chain, ref, head[0]));
     if (!equalBytes(ref[1], this.#pool[1])) return;
-    const opened = link && peekPoolStatement(link.envelope);
+    const opened = chainEntry && peekPoolStatement(chainEntry.envelope);
     if (opened?.ok && opened.value.statement.kind === 'pool.join' && evidence === undefined) {
       await this.#fetch('user', opened.value.author.user, 0);
     }

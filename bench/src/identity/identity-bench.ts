@@ -18,7 +18,7 @@ const WARM_UP_MAX_MS = 1_500;
 /** Sign-ins that run at the same time. */
 const AT_ONCE = 64;
 const PEOPLE = 320;
-const CHAIN_LINKS = 1_000;
+const CHAIN_ENTRIES = 1_000;
 const REVOCATIONS = 100;
 
 export const identityBench: Bench = {
@@ -54,7 +54,7 @@ async function measureRockpool(seconds: number): Promise<Sample> {
       });
       for (const browser of browsers) browser.close();
       const revokeP99Ms = await revocationTimes(nodes, people, REVOCATIONS);
-      return { ...signIns, revokeP99Ms, chain1000Ms: await openLongPool(CHAIN_LINKS) };
+      return { ...signIns, revokeP99Ms, chain1000Ms: await openLongPool(CHAIN_ENTRIES) };
     } finally {
       await nodes.stop();
     }

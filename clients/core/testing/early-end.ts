@@ -1,12 +1,16 @@
 import { encodeCbor, type LogEnd, type Ref } from '@rockpool/protocol';
 import { newestState } from '../src/identity/chains/held-chain.ts';
-import { ownAuthor, signStatement, submitPoolLink } from '../src/identity/submit-link.ts';
+import {
+  ownAuthor,
+  signStatement,
+  submitPoolChainEntry,
+} from '../src/identity/submit-chain-entry.ts';
 import type { TestClient } from './test-client.ts';
 
 /** Ends a membership by version 1 of `pool.end`, as releases up to 0.5.0 did. The fake cluster accepts it at any time. */
 export function endInVersion1(by: TestClient, user: Ref, logs: readonly LogEnd[]) {
   const { engine, openPool, world } = by;
-  const submitted = submitPoolLink(engine, openPool.ref, async (chain) => {
+  const submitted = submitPoolChainEntry(engine, openPool.ref, async (chain) => {
     const { seq, head: prev } = newestState(chain);
     const place = { v: 1, pool: openPool.ref, seq: seq + 1, prev, time: engine.session.nowMs() };
     const link = encodeCbor({ ...place, kind: 'pool.end', author: ownAuthor(engine), user, logs });

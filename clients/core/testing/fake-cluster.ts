@@ -22,12 +22,12 @@ import {
   refuse,
   revokedBy,
   type ServerFrame,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   USER_POOLS_MAX,
   type UserState,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import type { OnlineDevice } from '../src/net/mesh/online-devices.ts';
 import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
@@ -39,7 +39,7 @@ import type { VirtualTime } from './virtual-time.ts';
 
 export interface StoredChain<State> {
   readonly ref: Ref;
-  readonly links: StoredLink[];
+  readonly links: StoredChainEntry[];
   readonly states: State[];
 }
 
@@ -175,17 +175,19 @@ export class FakeCluster {
   }
 
   endGrace(): void {
-    for (const envelope of this.recovery?.linksToAppend('user') ?? [])
+    for (const envelope of this.recovery?.chainEntriesToAppend('user') ?? [])
       this.#assertOk(this.appendUser(envelope));
-    for (const envelope of this.recovery?.linksToAppend('pool') ?? [])
+    for (const envelope of this.recovery?.chainEntriesToAppend('pool') ?? [])
       this.#assertOk(this.appendPool(envelope));
     this.recovery = undefined;
   }
 
   /** [GW-28] The refusal of an offer outside a grace period. */
-  lateOffer({ chain: name, ref, links }: OfferFrame): ErrorCode | undefined {
+  lateOffer({ chain: name, ref, links: chainEntries }: OfferFrame): ErrorCode | undefined {
     const held = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
-    const lost = links.filter((link) => !held.some((it) => equalBytes(it.envelope, link.envelope)));
+    const lost = chainEntries.filter(
+      (chainEntry) => !held.some((it) => equalBytes(it.envelope, chainEntry.envelope)),
+    );
     if (lost.length === 0) return 'CHAIN_LATE';
     for (const { envelope } of lost) {
       const peeked = name === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
@@ -225,7 +227,7 @@ export class FakeCluster {
     const id = toHex(peeked.value.user[1]);
     const chain = this.users.get(id) ?? { ref: peeked.value.user, links: [], states: [] };
     const time = this.time.nowMs();
-    const checked = validateUserLink(chain.states.at(-1), envelope, time);
+    const checked = validateUserChainEntry(chain.states.at(-1), envelope, time);
     if (!checked.ok) return checked;
     if (checked.value.level > this.accountsLevel) return refuse('CHAIN_LEVEL', 'not yet');
     if (!this.crypto.verifyChecks(checked.value.checks))
@@ -244,7 +246,7 @@ export class FakeCluster {
     const id = toHex(pool[1]);
     const chain = this.pools.get(id) ?? { ref: pool, links: [], states: [] };
     const time = this.time.nowMs();
-    const checked = validatePoolLink(chain.states.at(-1), envelope, time, state);
+    const checked = validatePoolChainEntry(chain.states.at(-1), envelope, time, state);
     if (!checked.ok) return checked;
     if (!this.crypto.verifyChecks(checked.value.checks))
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
@@ -326,19 +328,23 @@ export class FakeCluster {
     name: 'user' | 'pool',
     chain: StoredChain<S>,
     checked: { state: S; seq: number; hash: Bytes },
-    link: StoredLink,
-    evidence: readonly StoredLink[] = [],
+    chainEntry: StoredChainEntry,
+    evidence: readonly StoredChainEntry[] = [],
   ): Result<{ head: readonly [number, Bytes]; time: number }> {
-    chain.links.push(link);
+    chain.links.push(chainEntry);
     chain.states.push(checked.state);
     const head = [checked.seq, checked.hash] as const;
     const changed: ServerFrame = { type: 'changed', chain: name, ref: chain.ref, head };
-    const full = { ...changed, link, ...(evidence.length > 0 ? { evidence: [...evidence] } : {}) };
-    if (name === 'user') this.#endShutOut(link.time);
+    const full = {
+      ...changed,
+      link: chainEntry,
+      ...(evidence.length > 0 ? { evidence: [...evidence] } : {}),
+    };
+    if (name === 'user') this.#endShutOut(chainEntry.time);
     for (const socket of this.sockets) {
       if (socket.user !== undefined) socket.push(full);
     }
-    return { ok: true, value: { head, time: link.time } };
+    return { ok: true, value: { head, time: chainEntry.time } };
   }
 
   deleteAccount(id: string): void {

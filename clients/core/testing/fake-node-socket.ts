@@ -18,7 +18,7 @@ import {
   type Ref,
   type ServerFrame,
   SOCKET_PROOF_LIFE_MAX_MS,
-  type StoredLink,
+  type StoredChainEntry,
   socketProofBytes,
   toHex,
   validateAssertion,
@@ -286,7 +286,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
 
   /** [CMD-10] Each page is made like the answer to a `fetch`, so that a test's refusals and lies apply to both requests. */
   #compare({ chains, re }: Extract<ClientFrame, { type: 'chains' }>): Answer {
-    const differing: [number, readonly StoredLink[], 0 | 1][] = [];
+    const differing: [number, readonly StoredChainEntry[], 0 | 1][] = [];
     const deleted: number[] = [];
     let [count, bytes] = [0, 0];
     for (const [chain, ref, [head]] of chains) {
@@ -473,13 +473,22 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     if (stored === undefined) return refusal('CHAIN_UNKNOWN');
     // A client reads only so many pages of one chain.
     const length = Math.max(this.#cluster.pageLinks, stored.links.length >> 5);
-    const links = stored.links.slice(from, from + length);
-    const more = from + links.length < stored.links.length ? 1 : 0;
+    const chainEntries = stored.links.slice(from, from + length);
+    const more = from + chainEntries.length < stored.links.length ? 1 : 0;
     const state = stored.states.at(-1);
     const isBehind = from >= stored.links.length && state !== undefined;
     const newest = isBehind ? { head: [state.seq, state.head] as const } : {};
     const isDeleted = chain === 'user' && this.#cluster.deleted.has(toHex(ref[1]));
     const deleted = isDeleted && ({ deleted: 1 } as const);
-    return { type: 'chain', chain, ref: stored.ref, from, links, more, ...newest, ...deleted };
+    return {
+      type: 'chain',
+      chain,
+      ref: stored.ref,
+      from,
+      links: chainEntries,
+      more,
+      ...newest,
+      ...deleted,
+    };
   }
 }

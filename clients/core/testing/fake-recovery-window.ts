@@ -9,7 +9,7 @@ import {
   peekPoolStatement,
   peekUserStatement,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 
@@ -17,7 +17,7 @@ export type OfferFrame = Extract<ClientFrame, { type: 'offer' }>;
 
 interface Chain {
   readonly ref: Ref;
-  readonly links: StoredLink[];
+  readonly links: StoredChainEntry[];
   readonly states: { readonly head: Bytes }[];
 }
 
@@ -33,7 +33,7 @@ export class FakeRecoveryWindow {
   refusals = 0;
   readonly #chains: Chains;
   /** Links by the hash of the previous link, which has one successor. */
-  readonly #nextLinks = new Map<string, Bytes>();
+  readonly #nextChainEntries = new Map<string, Bytes>();
   readonly #knownHashes = new Set<string>();
 
   constructor(untilMs: number, chains: Chains) {
@@ -46,7 +46,7 @@ export class FakeRecoveryWindow {
       this.refusals -= 1;
       return 'LIMIT_RATE';
     }
-    const { chain: name, ref, parent, links } = frame;
+    const { chain: name, ref, parent, links: chainEntries } = frame;
     const chain = this.#chains[name].get(toHex(ref[1]));
     const fits = parent === undefined ? chain === undefined : this.#isNewest(chain, parent);
     if (!fits) {
@@ -55,10 +55,10 @@ export class FakeRecoveryWindow {
     }
     this.offers.push(frame);
     let before = parent ?? new Uint8Array(0);
-    for (const { envelope } of links) {
+    for (const { envelope } of chainEntries) {
       const peeked = name === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
       if (!peeked.ok) return peeked.code;
-      this.#nextLinks.set(`${toHex(ref[1])}/${toHex(before)}`, envelope);
+      this.#nextChainEntries.set(`${toHex(ref[1])}/${toHex(before)}`, envelope);
       before = peeked.value.hash;
       this.#knownHashes.add(toHex(before));
     }
@@ -66,14 +66,14 @@ export class FakeRecoveryWindow {
   }
 
   /** The links to append now, in order. */
-  *linksToAppend(name: 'user' | 'pool'): Generator<Bytes> {
+  *chainEntriesToAppend(name: 'user' | 'pool'): Generator<Bytes> {
     const ids = new Set(
       this.offers.filter(({ chain }) => chain === name).map(({ ref }) => toHex(ref[1])),
     );
     for (const id of ids) {
       for (;;) {
         const head = this.#chains[name].get(id)?.states.at(-1)?.head ?? new Uint8Array(0);
-        const next = this.#nextLinks.get(`${id}/${toHex(head)}`);
+        const next = this.#nextChainEntries.get(`${id}/${toHex(head)}`);
         if (next === undefined) break;
         yield next;
       }

@@ -7,7 +7,7 @@ import {
   encodeRecordHeader,
   joinRecord,
   recordContent,
-  recordLink,
+  recordHash,
   SALT_BYTES,
   toHex,
 } from '@rockpool/protocol';
@@ -72,7 +72,7 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
     const kind = at < count ? 'file' : 'text';
     const file = { hash: 'sha256', root, size, type: 'image/jpeg', name: `photo-${at}.jpg` };
     const body = encodeCbor({ v: 1, ...(kind === 'file' ? file : { text: `Text ${at}` }) });
-    const [seq, previous] = [header.seq + 1, recordLink(headerBytes)];
+    const [seq, previous] = [header.seq + 1, recordHash(headerBytes)];
     header = {
       ...header,
       seq,

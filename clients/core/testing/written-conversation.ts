@@ -10,7 +10,7 @@ import {
   NO_RECORD,
   type RecordHeader,
   recordContent,
-  recordLink,
+  recordHash,
   SALT_BYTES,
   signInput,
 } from '@rockpool/protocol';
@@ -112,7 +112,7 @@ export class WrittenLog {
       salt,
       body,
     };
-    const [id, logKey] = [recordLink(headerBytes), this.#logKey];
+    const [id, logKey] = [recordHash(headerBytes), this.#logKey];
     this.#next = { ...header, seq: header.seq + 1, previous: id };
     yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];
     const record = { id, header, wire, logKey };

@@ -8,7 +8,7 @@ import {
   encodeRecordHeader,
   joinRecord,
   recordContent,
-  recordLink,
+  recordHash,
   SALT_BYTES,
   wireRecordShape,
 } from '@rockpool/protocol';
@@ -39,7 +39,7 @@ export function writtenHistory(
     const seq = header.seq + 1;
     const body = encodeCbor({ v: 1, text: `Message ${at} of a long history` });
     const content = recordContent(salt, body);
-    const previous = recordLink(headerBytes);
+    const previous = recordHash(headerBytes);
     header = { ...header, seq, previous, ms: header.ms + 1, kind: 'text', content };
     headerBytes = encodeRecordHeader(header);
     const record = joinRecord(headerBytes, EMPTY_SIGNATURE);

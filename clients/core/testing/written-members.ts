@@ -70,9 +70,12 @@ async function loadedChains(world: TestWorld): Promise<Chains> {
 
 function* chainRows({ cluster }: TestWorld): Iterable<Row> {
   for (const name of ['user', 'pool'] as const) {
-    for (const { ref, links } of (name === 'user' ? cluster.users : cluster.pools).values()) {
-      for (const [seq, link] of links.entries()) {
-        yield [rowKeys.link(name, ref[1], seq), encodeCbor({ ref, ...link })];
+    for (const { ref, links: chainEntries } of (name === 'user'
+      ? cluster.users
+      : cluster.pools
+    ).values()) {
+      for (const [seq, chainEntry] of chainEntries.entries()) {
+        yield [rowKeys.chainEntry(name, ref[1], seq), encodeCbor({ ref, ...chainEntry })];
       }
     }
   }

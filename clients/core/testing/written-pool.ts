@@ -8,7 +8,7 @@ import {
   joinRecord,
   NO_RECORD,
   recordContent,
-  recordLink,
+  recordHash,
   recordSignInput,
   replayUser,
   SALT_BYTES,
@@ -34,12 +34,12 @@ export function writtenPool({ cluster, time }: TestWorld, people: readonly TestP
     return encodeInviteLink({ v: 1, realm: cluster.realm, pool: chain.ref, priv, pub: key.point });
   };
   const invites = [invite(), invite()] as const;
-  for (const { ref, links } of people) {
-    const replayed = replayUser(links);
+  for (const { ref, links: chainEntries } of people) {
+    const replayed = replayUser(chainEntries);
     if (!replayed.ok) throw new Error(replayed.detail);
     cluster.users.set(toHex(ref[1]), {
       ref,
-      links: [...links],
+      links: [...chainEntries],
       states: [...replayed.value.states],
     });
   }
@@ -71,7 +71,7 @@ export function writtenPool({ cluster, time }: TestWorld, people: readonly TestP
         content: recordContent(salt, body),
       });
       const record = joinRecord(header, device.sign(recordSignInput(header)));
-      Object.assign(log, { seq: seq + 1, previous: recordLink(header) });
+      Object.assign(log, { seq: seq + 1, previous: recordHash(header) });
       yield [
         keys.record(logKeyOf(device.id, incarnation), seq),
         encodeCbor({ record, salt, body }),

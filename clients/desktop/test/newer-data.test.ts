@@ -53,10 +53,10 @@ t.test('a newer statement is reported once, and stays in the status', async (t) 
   const { world, a, b, placeB } = await twoInAPool();
   await a.stop();
   await b.stop();
-  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+  const chainEntry = { envelope: encodeCbor({ v: 2 }), time: 1 };
   world.cluster.tamper = (frame) =>
     frame.type === 'chain' && frame.chain === 'pool'
-      ? { ...frame, links: [...frame.links, link] }
+      ? { ...frame, links: [...frame.links, chainEntry] }
       : frame;
   const { warnings, dataDirectory, stop } = await startAgent(t, world, placeB.platform());
   await world.time.until('warned', () => warnings.length > 0);

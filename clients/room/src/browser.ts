@@ -87,7 +87,7 @@ async function enter(
   document.addEventListener('visibilitychange', () => session.wake(), { signal });
   // Otherwise the peers would show this one until their connections time out.
   const leaveAll = () => {
-    for (const { connection } of session.links.values()) connection?.leave();
+    for (const { connection } of session.peers.values()) connection?.leave();
   };
   addEventListener('pagehide', leaveAll, { signal });
   return room;

@@ -10,7 +10,7 @@ import {
   type SignatureCheck,
   toHex,
   type UserState,
-  validatePoolLink,
+  validatePoolChainEntry,
 } from '@rockpool/protocol';
 import {
   type AppPass,
@@ -47,10 +47,13 @@ export async function extendChains(
   if (update.pool.length + update.users.length === 0) return before;
   const checks: SignatureCheck[] = [];
   const users = new Map(before.users);
-  for (const [ref, from, links] of update.users) {
+  for (const [ref, from, chainEntries] of update.users) {
     const key = toHex(ref[1]);
     const states = users.get(key) ?? [];
-    const replayed = replayUser(links.slice(Math.max(0, states.length - from)), states.at(-1));
+    const replayed = replayUser(
+      chainEntries.slice(Math.max(0, states.length - from)),
+      states.at(-1),
+    );
     if (!replayed.ok) throw new RoomError('APP_CHAIN', replayed.detail);
     if (!equalRefs(replayed.value.state.ref, ref)) throw new RoomError('APP_CHAIN', 'another user');
     checks.push(...replayed.value.checks);
@@ -65,12 +68,12 @@ export async function extendChains(
     const author = cited && users.get(toHex(cited.user[1]))?.[cited.head[0]];
     // The node may not have the author's newest link yet.
     if (cited && !author) break;
-    const link = author && validatePoolLink(pool, envelope, time, author);
-    if (!link?.ok) throw new RoomError('APP_CHAIN', link?.detail);
-    pool = link.value.state;
+    const chainEntry = author && validatePoolChainEntry(pool, envelope, time, author);
+    if (!chainEntry?.ok) throw new RoomError('APP_CHAIN', chainEntry?.detail);
+    pool = chainEntry.value.state;
     if (!equalRefs(pool.ref, own.pool)) throw new RoomError('APP_CHAIN', 'another pool');
-    checks.push(...link.value.checks);
-    heads.push(link.value.hash);
+    checks.push(...chainEntry.value.checks);
+    heads.push(chainEntry.value.hash);
   }
   if (!(await verifyAll(checks))) throw new RoomError('APP_CHAIN', 'a signature is wrong');
   return { pool, heads, users };

@@ -73,10 +73,10 @@ export async function enterRoom(
   const session = new Session({ ...options, emit, ecdh: await createKey(ECDH) }, socket);
   await session.entered;
   const { pass, member } = options.credentials.grant;
-  const { links, streams } = session;
-  const peers = () => [...links.values()].flatMap(({ peer }) => peer ?? []);
+  const { peers: signaled, streams } = session;
+  const peers = () => [...signaled.values()].flatMap(({ peer }) => peer ?? []);
   const sendStreams = () => {
-    for (const { connection } of links.values()) connection?.setStreams(streams);
+    for (const { connection } of signaled.values()) connection?.setStreams(streams);
   };
   const room: Room = {
     self: {
@@ -108,7 +108,7 @@ export async function enterRoom(
         return typeof it === 'string' ? it : it.id;
       });
       const sending = [...new Set(named)].map(async (id) => {
-        const connection = links.get(id)?.connection;
+        const connection = signaled.get(id)?.connection;
         const isSent = connection?.isOpen && (await connection.outbox.send(packed));
         // Peers come and go, so a message to everybody is for those who stay.
         if (!isSent && to !== undefined) throw new RoomError('APP_PEER_LEFT', id);
@@ -125,7 +125,7 @@ export async function enterRoom(
       for (const peer of peers()) {
         if (name === 'join') call(listener, [peer]);
         if (name !== 'stream') continue;
-        for (const stream of links.get(peer.id)?.connection?.received ?? [])
+        for (const stream of signaled.get(peer.id)?.connection?.received ?? [])
           call(listener, [stream, peer]);
       }
       return () => void listeners.delete(entry);

@@ -17,10 +17,10 @@ import type { IcePaths } from '../../core/src/base/ports.ts';
 import type { JoinOptions } from './api.ts';
 import { extendChains, heldOf, judge, NO_CHAINS, type VerifiedChains } from './chains.ts';
 import { type OwnKey, sign } from './keys.ts';
-import { Link, type LinkDeps } from './link.ts';
 import { NodeSocket } from './node-socket.ts';
 import type { Credentials, Platform } from './platform.ts';
 import { RoomError, throwLater } from './room-error.ts';
+import { type PeerDeps, SignaledPeer } from './signaled-peer.ts';
 
 const RECONNECT_FIRST_MS = 200;
 const RECONNECT_MAX_MS = 5000;
@@ -36,12 +36,12 @@ export interface SessionOptions extends JoinOptions {
   readonly server: string;
   readonly credentials: Credentials;
   readonly ecdh: OwnKey;
-  readonly emit: LinkDeps['emit'];
+  readonly emit: PeerDeps['emit'];
 }
 
 export class Session {
   readonly id: Bytes;
-  readonly links = new Map<string, Link>();
+  readonly peers = new Map<string, SignaledPeer>();
   readonly streams = new Set<MediaStream>();
   /** Settles when the own pass has first been verified, or the session ends. */
   readonly entered: Promise<void>;
@@ -49,7 +49,7 @@ export class Session {
   isOwner = false;
   isClosed = false;
   readonly #options: SessionOptions;
-  readonly #deps: LinkDeps;
+  readonly #deps: PeerDeps;
   readonly #ticks = setInterval(() => this.#tick(), REVIEW_MS);
   #settle: (error?: RoomError) => void = () => {};
   #chains: VerifiedChains;
@@ -105,8 +105,8 @@ export class Session {
     clearTimeout(this.#reconnect);
     this.#reconnect = undefined;
     this.#socket.close('APP_CLOSED');
-    for (const link of this.links.values()) link.close(error ? 'end' : 'leave');
-    this.links.clear();
+    for (const peer of this.peers.values()) peer.close(error ? 'end' : 'leave');
+    this.peers.clear();
     this.#settle(error);
     this.#options.emit('closed', error);
   }
@@ -149,7 +149,7 @@ export class Session {
 
   #lost(error: RoomError): void {
     if (this.isClosed) return;
-    for (const link of this.links.values()) link.isPresent = false;
+    for (const peer of this.peers.values()) peer.isPresent = false;
     this.#sync = 'asked';
     const isPassing = this.#hasEntered
       ? /^APP_(UNREACHABLE|RATE|ROOM_FULL)$/.test(error.code)
@@ -168,11 +168,11 @@ export class Session {
     if (this.isClosed) return;
     if (frame.type === 'update') await this.#update(frame);
     else if (frame.type === 'changed') this.#ask();
-    else if (frame.type === 'signal') this.links.get(toHex(frame.from))?.receive(frame.body);
+    else if (frame.type === 'signal') this.peers.get(toHex(frame.from))?.receive(frame.body);
     else if (frame.type === 'peers') {
       for (const id of frame.down) {
-        const link = this.links.get(toHex(id));
-        if (link) link.isPresent = false;
+        const peer = this.peers.get(toHex(id));
+        if (peer) peer.isPresent = false;
       }
       for (const card of frame.up) this.#arrived(card);
     }
@@ -180,13 +180,13 @@ export class Session {
 
   #arrived(card: PeerCard): void {
     this.#forgetAbsent();
-    const fresh = new Link(card, this.#deps);
-    const link = this.links.get(fresh.key) ?? fresh;
-    if (link === fresh && this.links.size >= KNOWN_PEERS_MAX) return;
-    this.links.set(link.key, link);
-    link.arrived();
+    const fresh = new SignaledPeer(card, this.#deps);
+    const peer = this.peers.get(fresh.key) ?? fresh;
+    if (peer === fresh && this.peers.size >= KNOWN_PEERS_MAX) return;
+    this.peers.set(peer.key, peer);
+    peer.arrived();
     // Before the first update, the relay and the newest links are unknown. That update has this peer's chain.
-    if (this.#hasEntered && !link.review()) this.#ask();
+    if (this.#hasEntered && !peer.review()) this.#ask();
   }
 
   async #update(update: AppUpdate): Promise<void> {
@@ -218,9 +218,9 @@ export class Session {
     this.#failures = 0;
     this.#settle();
     const ended = new Set(update.ended.map(toHex));
-    for (const link of this.links.values()) {
-      link.isEnded ||= ended.has(toHex(appPassId(link.card.pass)));
-      link.review();
+    for (const peer of this.peers.values()) {
+      peer.isEnded ||= ended.has(toHex(appPassId(peer.card.pass)));
+      peer.review();
     }
   }
 
@@ -231,17 +231,17 @@ export class Session {
     // Only a node knows whether the device was extended meanwhile.
     if (!own.ok && own.code === 'APP_PASS_EXPIRED') this.close(new RoomError(own.code));
     this.#forgetAbsent();
-    for (const link of this.links.values()) {
+    for (const peer of this.peers.values()) {
       // This peer's node may have been behind the one that admitted the other.
-      if (!link.review() && link.isPresent) this.#ask();
+      if (!peer.review() && peer.isPresent) this.#ask();
     }
   }
 
   #forgetAbsent(): void {
-    for (const link of this.links.values()) {
-      if (link.isPresent || link.connection) continue;
-      link.close('end');
-      this.links.delete(link.key);
+    for (const peer of this.peers.values()) {
+      if (peer.isPresent || peer.connection) continue;
+      peer.close('end');
+      this.peers.delete(peer.key);
     }
   }
 
@@ -253,7 +253,7 @@ export class Session {
   #query(): AppQuery {
     return {
       ...heldOf(this.#chains),
-      passes: [...this.links.values()].map(({ card }) => card.pass),
+      passes: [...this.peers.values()].map(({ card }) => card.pass),
     };
   }
 }

@@ -115,8 +115,9 @@ t.test('a node can neither forge a link nor hide one that the pass names', async
   const invite = world.pool.invite(owner, {
     device: { ...owner.device, sign: createTestKey().sign },
   });
-  const link = { envelope: invite.envelope, time: Date.now() };
-  change = (frame) => (frame.type === 'update' ? { ...frame, pool: [...frame.pool, link] } : frame);
+  const chainEntry = { envelope: invite.envelope, time: Date.now() };
+  change = (frame) =>
+    frame.type === 'update' ? { ...frame, pool: [...frame.pool, chainEntry] } : frame;
   await t.rejects(world.join(world.pass(), 'room', address), {
     code: 'APP_CHAIN',
     message: /signature/,

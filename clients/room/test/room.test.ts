@@ -178,7 +178,7 @@ t.test('after a change of network, socket and connection are made anew', async (
   const [a, b] = [await world.join(ada, 'lost'), watch(room)];
   await Promise.all([a.has(1), b.has(1)]);
   door.mute();
-  for (const { connection } of session.links.values()) connection?.end();
+  for (const { connection } of session.peers.values()) connection?.end();
   await until('both have it again', () => a.events.length === 3 && b.events.length === 3);
   t.same(a.events, ['join Ben', 'leave Ben', 'join Ben']);
   t.equal(a.room.peers[0]?.id, room.self.id);

@@ -1,7 +1,7 @@
 // A whiteboard with every kind of shape, on which somebody points. It keeps its changes until it is closed.
 
 import type { BoardEvents, ClientView, PoolView } from '@rockpool/client-core';
-import type { BoardActions } from '../src/features/board/board-link.ts';
+import type { BoardActions } from '../src/features/board/board-connection.ts';
 import { type Body, type Box, patchOf, type Style } from '../src/features/board/model/shape.ts';
 import { leo } from './example-members.ts';
 

@@ -2,7 +2,7 @@
 
 import { stopAll, type TestClient, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { BoardLink } from '../src/features/board/board-link.ts';
+import { BoardConnection } from '../src/features/board/board-connection.ts';
 import { draftOf, Editor } from '../src/features/board/edit/editor.ts';
 import { KeptTyping } from '../src/features/board/edit/kept-typing.ts';
 import { BoardModel } from '../src/features/board/model/board-model.ts';
@@ -25,14 +25,14 @@ async function boards(t: { teardown(end: () => unknown): void }) {
   const settle = () => world.time.pass(3_000);
   const open = async (client: TestClient) => {
     const model = new BoardModel();
-    const link = new BoardLink(client.rockpool, client.pool.id, model);
-    const editor = new Editor(model, (patch) => void link.store(patch));
-    link.isOwner = client === a;
+    const connection = new BoardConnection(client.rockpool, client.pool.id, model);
+    const editor = new Editor(model, (patch) => void connection.store(patch));
+    connection.isOwner = client === a;
     editor.set({ isOwner: client === a });
-    t.teardown(() => link.close());
-    await world.time.settled(link.open());
+    t.teardown(() => connection.close());
+    await world.time.settled(connection.open());
     await settle();
-    return Object.assign(editor, { link });
+    return Object.assign(editor, { connection });
   };
   t.teardown(() => stopAll(a, b));
   /** On how many of the two devices these words are stored, once all has arrived. */
@@ -60,7 +60,7 @@ t.test(
     );
     t.same(a.pool.entries, entries, 'the conversation has no line for it');
 
-    await a.world.time.settled(ben.link.open());
+    await a.world.time.settled(ben.connection.open());
     await all();
     ben.step('undo');
     t.same(await all(), [2, 2]);
@@ -91,7 +91,7 @@ t.test(
     await settle();
     t.same((await open(a)).model.erased, [[SECRET]]);
     ada.commit(draftOf([SECRET]));
-    ben.link.close();
+    ben.connection.close();
     ada.commit(erasing(SECRET, OTHER));
     t.same([await copiesOf('the secret'), await copiesOf('the other')], [0, 0]);
   },
@@ -103,7 +103,7 @@ t.test("[BOARD-6] another's edit goes when that person next opens the board", as
   await settle();
   ada.commit(draftOf([textOf(1, 'the secret, edited')]));
   await settle();
-  ada.link.close();
+  ada.connection.close();
   ben.commit(erasing(SECRET));
   await settle();
   await open(a);
@@ -119,7 +119,7 @@ t.test('[BOARD-6] an image stays until its last copy is deleted, by whomever', a
   await settle();
   ada.commit(erasing(IMAGE));
   t.equal(await copiesOf('the pixels'), 2);
-  ada.link.close();
+  ada.connection.close();
   ben.commit(erasing(copy));
   await settle();
   await open(a);

@@ -3,8 +3,8 @@ import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import fc from 'fast-check';
 import t from 'tap';
 import * as Y from 'yjs';
-import type { BoardActions } from '../src/features/board/board-link.ts';
-import { BoardLink } from '../src/features/board/board-link.ts';
+import type { BoardActions } from '../src/features/board/board-connection.ts';
+import { BoardConnection } from '../src/features/board/board-connection.ts';
 import { draftOf, Editor, SHAPES_MAX } from '../src/features/board/edit/editor.ts';
 import { BoardModel } from '../src/features/board/model/board-model.ts';
 import { toBoard, zoomed } from '../src/features/board/model/camera.ts';
@@ -239,17 +239,17 @@ t.test(
       },
     };
     const model = new BoardModel();
-    const link = new BoardLink(engine, 'pool', model);
-    t.teardown(() => link.close());
-    await link.open();
+    const connection = new BoardConnection(engine, 'pool', model);
+    t.teardown(() => connection.close());
+    await connection.open();
     const events = await opened.promise;
     for (let order = 1; order <= 50; order++) {
       await events.onUpdates([{ id: '', order, update: encodePatch(creation(rectangle(order))) }]);
     }
     await events.onRead(true);
-    t.same([model.count, link.state.isRead, link.state.isCut], [50, true, true]);
-    await link.store(creation(rectangle(51)));
-    t.same([model.count, link.state.error], [50, error]);
+    t.same([model.count, connection.state.isRead, connection.state.isCut], [50, true, true]);
+    await connection.store(creation(rectangle(51)));
+    t.same([model.count, connection.state.error], [50, error]);
   },
 );
 
@@ -265,9 +265,9 @@ t.test('a change is stored although the engine moves to another tab meanwhile', 
     },
     openBoard: async () => ({ ok: false, error }),
   };
-  const link = new BoardLink(engine, 'pool', new BoardModel());
-  await link.store(creation(rectangle(1)));
-  t.same([modelOf(stored).count, link.state.error], [1, undefined]);
+  const connection = new BoardConnection(engine, 'pool', new BoardModel());
+  await connection.store(creation(rectangle(1)));
+  t.same([modelOf(stored).count, connection.state.error], [1, undefined]);
 });
 
 t.test('undo keeps a new shape that somebody else has changed since', async (t) => {

@@ -2,7 +2,7 @@
 import { setImmediate as settled } from 'node:timers/promises';
 import type { CallSignal, Rockpool } from '@rockpool/client-core';
 import t, { type Test } from 'tap';
-import { CallLink } from '../src/features/calls/call-link.ts';
+import { CallConnection } from '../src/features/calls/call-connection.ts';
 import { Calling } from '../src/features/calls/calling.ts';
 import { encodingOf } from '../src/features/calls/rates.ts';
 
@@ -36,19 +36,19 @@ class FakeConnection {
 }
 Object.assign(globalThis, { RTCPeerConnection: FakeConnection });
 
-function newLink(t: Test, isOffering: boolean, isAllowed = true) {
+function newConnection(t: Test, isOffering: boolean, isAllowed = true) {
   let nowMs = 0;
   t.capture(performance, 'now', () => nowMs);
   FakeConnection.made = [];
   const signals: CallSignal[] = [];
-  const link = new CallLink({
+  const connection = new CallConnection({
     isOffering,
     signal: (signal) => signals.push(signal),
     paths: async () => (isAllowed ? { stun: [], turn: undefined, relayOnly: false } : undefined),
     sent: () => ({ tracks: {}, others: 1 }),
   });
   /** Resolves to the kinds of the signals that were sent meanwhile. */
-  const after = async (ms: number, act = () => link.check()) => {
+  const after = async (ms: number, act = () => connection.check()) => {
     const before = signals.length;
     nowMs += ms;
     act();
@@ -59,12 +59,12 @@ function newLink(t: Test, isOffering: boolean, isAllowed = true) {
       .join();
   };
   const hears = (kind: CallSignal['kind'], round: number, text = '') =>
-    after(0, () => link.onSignal({ kind, round, text }));
-  return { link, signals, after, hears };
+    after(0, () => connection.onSignal({ kind, round, text }));
+  return { connection, signals, after, hears };
 }
 
 t.test('an offer comes before its candidates, and is replaced if nobody answers', async (t) => {
-  const { after } = newLink(t, true);
+  const { after } = newConnection(t, true);
   t.equal(await after(0), 'offer,candidate');
   t.equal(await after(1_999), '');
   t.equal(await after(1), 'offer,candidate');
@@ -73,7 +73,7 @@ t.test('an offer comes before its candidates, and is replaced if nobody answers'
 t.test(
   'a late answer to a replaced offer is ignored, and a current one gives ICE time',
   async (t) => {
-    const { after, hears, signals } = newLink(t, true);
+    const { after, hears, signals } = newConnection(t, true);
     await after(0);
     await after(2_000);
     await hears('answer', signals[0]!.round, 'late');
@@ -85,7 +85,7 @@ t.test(
 );
 
 t.test('after an answer that came too late, the next one gets more time', async (t) => {
-  const { after, hears, signals } = newLink(t, true);
+  const { after, hears, signals } = newConnection(t, true);
   await after(0);
   await after(2_000);
   await hears('answer', signals[0]!.round);
@@ -93,7 +93,7 @@ t.test('after an answer that came too late, the next one gets more time', async 
 });
 
 t.test('the other side asks for an offer, and answers only newer ones', async (t) => {
-  const { after, hears } = newLink(t, false);
+  const { after, hears } = newConnection(t, false);
   t.same([await after(0), await after(499), await after(1)], ['request', '', 'request']);
   t.equal(await hears('offer', 5, 'a=fingerprint:A'), 'answer,candidate');
   t.equal(await hears('offer', 4, 'a=fingerprint:A'), '');
@@ -108,11 +108,11 @@ t.test('the other side asks for an offer, and answers only newer ones', async (t
 });
 
 t.test('a connection that breaks is reconnecting, and after 20 s has no path', async (t) => {
-  const { link, after } = newLink(t, true);
+  const { connection, after } = newConnection(t, true);
   const phaseAfter = async (ms: number, connectionState: string) => {
     for (const connection of FakeConnection.made) connection.connectionState = connectionState;
     await after(ms);
-    return link.state.get().phase;
+    return connection.state.get().phase;
   };
   t.equal(await phaseAfter(0, 'new'), 'connecting');
   t.equal(await phaseAfter(250, 'connected'), 'connected');
@@ -123,7 +123,7 @@ t.test('a connection that breaks is reconnecting, and after 20 s has no path', a
 
 t.test('a device that may not show its address makes no connection', async (t) => {
   t.capture(console, 'warn');
-  const { after } = newLink(t, true, false);
+  const { after } = newConnection(t, true, false);
   t.equal(await after(0), '');
   t.same(FakeConnection.made, []);
 });

@@ -22,8 +22,8 @@ mock.method(crypto.subtle, 'generateKey', (kind: EcKeyGenParams, _: boolean, use
 function keptCluster({ time, cluster }: Testing.TestWorld): rare.KeptDevice['cluster'] {
   const [users = [], pools = []] = [cluster.users, cluster.pools].map((chains) =>
     [...chains.values()]
-      .flatMap(({ links }) => links)
-      .map((link) => ({ ...link, envelope: toHex(link.envelope) })),
+      .flatMap(({ links: chainEntries }) => chainEntries)
+      .map((chainEntry) => ({ ...chainEntry, envelope: toHex(chainEntry.envelope) })),
   );
   return { realm: toHex(cluster.realm), id: toHex(cluster.id), nowMs: time.nowMs(), users, pools };
 }

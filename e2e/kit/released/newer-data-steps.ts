@@ -64,8 +64,8 @@ function withNewerStatement(bytes: string | Buffer): string | Buffer {
     return Buffer.from(encodeCbor({ ...read.value, differing }));
   }
   if (!read?.ok || read.value.type !== 'chain' || read.value.chain !== 'pool') return bytes;
-  const links = [...read.value.links, { envelope: NEWER, time: Date.now() }];
-  return Buffer.from(encodeCbor({ ...read.value, links }));
+  const chainEntries = [...read.value.links, { envelope: NEWER, time: Date.now() }];
+  return Buffer.from(encodeCbor({ ...read.value, links: chainEntries }));
 }
 
 /** Runs in the page. Raises `v` in the next content that is encrypted, which canonical CBOR has as its first field. */

@@ -10,9 +10,11 @@ export function worldOf({ realm, id, nowMs, users, pools }: rare.KeptDevice['clu
   const world = new TestWorld();
   const { cluster, time } = world;
   Object.assign(cluster, { realm: bytes(realm), id: bytes(id), claimed: true });
-  for (const link of [...users, ...pools]) {
-    time.jump(link.time - time.nowMs());
-    const added = cluster[users.includes(link) ? 'appendUser' : 'appendPool'](bytes(link.envelope));
+  for (const chainEntry of [...users, ...pools]) {
+    time.jump(chainEntry.time - time.nowMs());
+    const added = cluster[users.includes(chainEntry) ? 'appendUser' : 'appendPool'](
+      bytes(chainEntry.envelope),
+    );
     if (!added.ok) throw new Error(added.code);
   }
   time.jump(nowMs - time.nowMs());

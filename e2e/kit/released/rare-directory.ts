@@ -32,7 +32,7 @@ export async function restoredDirectory() {
   restored.startGracePeriod();
   for (const branch of [anna.fork(), anna, pending]) {
     branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);
-    assert.deepEqual(restored.offerUserLinks(branch, 0), ['ok']);
+    assert.deepEqual(restored.offerUserChainEntries(branch, 0), ['ok']);
   }
   // A node has stopped between a piece of evidence and the lost link that needs it.
   const piece = { ref: pool.ref, envelope: pool.invite(anna).envelope, evidence: anna.links };

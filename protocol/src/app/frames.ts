@@ -1,7 +1,7 @@
 // The socket of an app, and the signals between its peers. It shares no frame with the socket of a device, so a pass can ask for
 // nothing else.
 
-import type { SignatureCheck } from '../chain/validated-link.ts';
+import type { SignatureCheck } from '../chain/validated-chain-entry.ts';
 import { type Bytes, utf8 } from '../encoding/bytes.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';
 import {
@@ -18,7 +18,7 @@ import {
   union,
 } from '../encoding/shape.ts';
 import {
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   ENVELOPE_BYTES_MAX,
   ROOM_PEERS_MAX,
   SDP_BYTES_MAX,
@@ -85,7 +85,7 @@ export type AppQuery = Omit<Extract<AppFrame, { type: 'sync' }>, 'type'>;
 
 const links = array(
   map({ envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() }),
-  CHAIN_LINKS_MAX + 1,
+  CHAIN_ENTRIES_MAX + 1,
 );
 const urls = array(text(300), 16);
 
@@ -95,7 +95,7 @@ export const appNodeFrameShape = union('type', {
     type: oneOf('update'),
     /** The links that follow those of the query. Each user's have the seq of the first one. */
     pool: links,
-    users: array(tuple(refShape, uint(), links), CHAIN_LINKS_MAX),
+    users: array(tuple(refShape, uint(), links), CHAIN_ENTRIES_MAX),
     more: oneOf(0, 1),
     /** The ids of those passes of the query that have ended. */
     ended: array(id, KNOWN_PEERS_MAX),

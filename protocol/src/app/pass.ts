@@ -4,7 +4,7 @@
 import { findMember } from '../chain/pool-members.ts';
 import { equalRefs, findDevice, isDeviceActive } from '../chain/position.ts';
 import type { DeviceEntry, PoolState, UserState } from '../chain/state-rows.ts';
-import type { SignatureCheck } from '../chain/validated-link.ts';
+import type { SignatureCheck } from '../chain/validated-chain-entry.ts';
 import { type Bytes, equalBytes, utf8 } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';

@@ -8,7 +8,7 @@ import type { OpenPoolEnvelope, OpenUserEnvelope } from './envelope.ts';
 import type { PoolStatement, UserStatement } from './statements.ts';
 
 /** The parts of a link that the choice depends on. */
-export interface BranchLink {
+export interface BranchChainEntry {
   readonly hash: Bytes;
   readonly prev: Bytes;
   /** Ids of the devices, passkeys, users and invites that authorise the link. */
@@ -31,12 +31,15 @@ interface Branch {
 }
 
 /** Chooses among the branches that begin after `root`; undefined if no link follows it. */
-export function chooseBranch(root: Bytes, links: readonly BranchLink[]): BranchChoice | undefined {
-  const following = new Map<string, BranchLink[]>();
-  for (const link of links) {
-    const siblings = following.get(toHex(link.prev));
-    if (siblings === undefined) following.set(toHex(link.prev), [link]);
-    else siblings.push(link);
+export function chooseBranch(
+  root: Bytes,
+  chainEntries: readonly BranchChainEntry[],
+): BranchChoice | undefined {
+  const following = new Map<string, BranchChainEntry[]>();
+  for (const chainEntry of chainEntries) {
+    const siblings = following.get(toHex(chainEntry.prev));
+    if (siblings === undefined) following.set(toHex(chainEntry.prev), [chainEntry]);
+    else siblings.push(chainEntry);
   }
   if (!following.has(toHex(root))) return undefined;
   const tips = unbeatenBranches(root, following).map(({ tip }) => tip);
@@ -47,16 +50,16 @@ export function chooseBranch(root: Bytes, links: readonly BranchLink[]): BranchC
 /** The branches after `from` that no other branch outranks. */
 function unbeatenBranches(
   from: Bytes,
-  following: ReadonlyMap<string, BranchLink[]>,
+  following: ReadonlyMap<string, BranchChainEntry[]>,
 ): readonly Branch[] {
-  const stem: BranchLink[] = [];
+  const stem: BranchChainEntry[] = [];
   let next = following.get(toHex(from)) ?? [];
   while (next.length === 1) {
     stem.push(...next);
     next = following.get(toHex(stem.at(-1)?.hash ?? from)) ?? [];
   }
-  const sides = next.map((link) =>
-    unbeatenBranches(link.hash, following).map((branch) => withStem([link], branch)),
+  const sides = next.map((chainEntry) =>
+    unbeatenBranches(chainEntry.hash, following).map((branch) => withStem([chainEntry], branch)),
   );
   const tip = stem.at(-1)?.hash ?? from;
   if (sides.length === 0) return [withStem(stem, { ...EMPTY_BRANCH, tip })];
@@ -90,9 +93,13 @@ function revokesSignerOf(a: Branch, b: Branch): boolean {
 const EMPTY_BRANCH = { length: 0, signers: new Set<string>(), revokes: new Set<string>() };
 
 /** The branch with the links of `stem` in front of it. */
-function withStem(stem: readonly BranchLink[], { tip, length, signers, revokes }: Branch): Branch {
+function withStem(
+  stem: readonly BranchChainEntry[],
+  { tip, length, signers, revokes }: Branch,
+): Branch {
   if (stem.length === 0) return { tip, length, signers, revokes };
-  const names = (of: 'signers' | 'revokes') => stem.flatMap((link) => link[of].map(toHex));
+  const names = (of: 'signers' | 'revokes') =>
+    stem.flatMap((chainEntry) => chainEntry[of].map(toHex));
   return {
     tip,
     length: stem.length + length,
@@ -109,7 +116,11 @@ function byBytes(a: Bytes, b: Bytes): number {
  * Ids of the devices and passkeys that authorise the link. The id of the user stands for the paper key. A new paper key
  * signs second, and authorises nothing by that.
  */
-export function userLinkSigners({ envelope, user, statement }: OpenUserEnvelope): readonly Bytes[] {
+export function userChainEntrySigners({
+  envelope,
+  user,
+  statement,
+}: OpenUserEnvelope): readonly Bytes[] {
   const sigs = statement.kind === 'user.change' ? envelope.sigs.slice(0, 1) : envelope.sigs;
   return sigs.flatMap((signature) => {
     if (signature.by === 'device') return [signature.device];
@@ -122,7 +133,7 @@ export function userLinkSigners({ envelope, user, statement }: OpenUserEnvelope)
  * Ids of the author's device, the author, and the invite if one was used. From level 2 on, the id of the pool stands for
  * all invites together, because the end of an owner ends them all.
  */
-export function poolLinkSigners(
+export function poolChainEntrySigners(
   { author, statement, pool }: OpenPoolEnvelope,
   level = 1,
 ): readonly Bytes[] {

@@ -6,7 +6,7 @@ import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
 import type { Ref, Shape } from '../encoding/shape.ts';
 import { ENVELOPE_BYTES_MAX, STATEMENT_BYTES_MAX } from '../limits.ts';
-import { linkHash, poolRef, userHandle, userRef } from './ids.ts';
+import { chainEntryHash, poolRef, userHandle, userRef } from './ids.ts';
 import {
   type Author,
   type Envelope,
@@ -90,13 +90,19 @@ function decodeEnvelope<S extends { readonly kind: string }>(
 ): Result<OpenEnvelope<S>> {
   const decoded = decodeCbor(envelopeBytes, envelopeShape, ENVELOPE_BYTES_MAX);
   if (!decoded.ok) return asChainRefusal(decoded);
-  const { link } = decoded.value;
-  const read = decodeCbor(link, shape, STATEMENT_BYTES_MAX);
+  const { link: chainEntry } = decoded.value;
+  const read = decodeCbor(chainEntry, shape, STATEMENT_BYTES_MAX);
   if (!read.ok) return asChainRefusal(read);
   const statement = read.value;
   const seq = 'seq' in statement && typeof statement.seq === 'number' ? statement.seq : 0;
   const bytes = envelopeBytes.length;
-  return accept({ statement, envelope: decoded.value, seq, hash: linkHash(link), bytes });
+  return accept({
+    statement,
+    envelope: decoded.value,
+    seq,
+    hash: chainEntryHash(chainEntry),
+    bytes,
+  });
 }
 
 function asChainRefusal(refusal: Refusal): Refusal {

@@ -15,8 +15,8 @@ export function userHandle(signPoint: Bytes, salt: Bytes): Bytes {
 }
 
 /** Id of a statement, and `prev` of the next one. Does not cover the signatures, which are malleable. */
-export function linkHash(link: Bytes): Bytes {
-  return taggedHash('link', link);
+export function chainEntryHash(chainEntry: Bytes): Bytes {
+  return taggedHash('link', chainEntry);
 }
 
 /** The slot of an id: its first two bytes, big-endian. */

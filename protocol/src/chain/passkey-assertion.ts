@@ -9,7 +9,7 @@ import { accept, type Result, refuse } from '../encoding/result.ts';
 import { parseCoseKey, passkeySignature } from './cose.ts';
 import { isRelatedOrigin } from './credential.ts';
 import type { Credential } from './statements.ts';
-import type { SignatureCheck } from './validated-link.ts';
+import type { SignatureCheck } from './validated-chain-entry.ts';
 
 /** An authenticator's response to navigator.credentials.get(). */
 export interface Assertion {

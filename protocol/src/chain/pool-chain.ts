@@ -39,20 +39,20 @@ import {
   type UserState,
 } from './state-rows.ts';
 import type { PoolGenesis, PoolInvite, PoolJoin, PoolStatement } from './statements.ts';
-import type { SignatureCheck, ValidatedLink } from './validated-link.ts';
+import type { SignatureCheck, ValidatedChainEntry } from './validated-chain-entry.ts';
 
-export type ValidatedPoolLink = ValidatedLink<PoolState, PoolStatement>;
+export type ValidatedPoolChainEntry = ValidatedChainEntry<PoolState, PoolStatement>;
 
 /**
  * Decides whether this envelope may be the next link of the pool's chain, or its first link if `state` is undefined.
  * `author` is the author's state at exactly the head that the statement cites. Never throws.
  */
-export function validatePoolLink(
+export function validatePoolChainEntry(
   state: PoolState | undefined,
   envelopeBytes: Bytes,
   logTimeMs: number,
   author: UserState,
-): Result<ValidatedPoolLink> {
+): Result<ValidatedPoolChainEntry> {
   const opened = peekPoolStatement(envelopeBytes);
   if (!opened.ok) return opened;
   const { statement, envelope, hash } = opened.value;
@@ -66,8 +66,8 @@ export function validatePoolLink(
       : refuse('CHAIN_CONFLICT', 'the chain has a genesis already');
   }
   if (state === undefined) return refuse('CHAIN_UNKNOWN', 'no such pool');
-  const link = { ref: statement.pool, seq: statement.seq, prev: statement.prev };
-  const position = nextPosition(state, opened.value, link, logTimeMs);
+  const chainEntry = { ref: statement.pool, seq: statement.seq, prev: statement.prev };
+  const position = nextPosition(state, opened.value, chainEntry, logTimeMs);
   if (!position.ok) return position;
   const withAuthor = updateAuthorHead(state, opened.value, position.value);
   if (!withAuthor.ok) return withAuthor;
@@ -131,7 +131,7 @@ function validateGenesis(
   opened: OpenPoolEnvelope,
   author: UserState,
   logTimeMs: number,
-): Result<ValidatedPoolLink> {
+): Result<ValidatedPoolChainEntry> {
   const checks = requiredSignatures(opened, author, logTimeMs, undefined);
   if (!checks.ok) return checks;
   const { statement, hash, pool } = opened;
@@ -247,13 +247,13 @@ function requiredSignatures(
   nowMs: number,
   inviteKey: Bytes | undefined,
 ): Result<readonly SignatureCheck[]> {
-  const { sigs, link } = opened.envelope;
+  const { sigs, link: chainEntry } = opened.envelope;
   const fits = inviteKey ? hasSigners(sigs, 'invite', 'device') : hasSigners(sigs, 'device');
   if (!fits)
     return refuse('CHAIN_AUTHORITY', 'the link does not have exactly the required signatures');
   const device = requireSigningDevice(author, opened.author.device, nowMs);
   if (!device.ok) return device;
-  const message = signInput('stmt', link);
+  const message = signInput('stmt', chainEntry);
   const checks: SignatureCheck[] = [];
   for (const signature of sigs) {
     if (signature.by === 'invite' && inviteKey !== undefined) {

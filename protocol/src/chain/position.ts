@@ -4,7 +4,7 @@
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
 import type { Head, Ref } from '../encoding/shape.ts';
-import { CHAIN_BYTES_MAX, CHAIN_LINKS_MAX } from '../limits.ts';
+import { CHAIN_BYTES_MAX, CHAIN_ENTRIES_MAX } from '../limits.ts';
 import type { OpenEnvelope } from './envelope.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import type { Signature } from './statements.ts';
@@ -31,22 +31,22 @@ export function firstPosition(
 export function nextPosition(
   state: Position,
   opened: OpenEnvelope<unknown>,
-  link: { readonly ref: Ref; readonly seq: number; readonly prev: Bytes },
+  chainEntry: { readonly ref: Ref; readonly seq: number; readonly prev: Bytes },
   logTimeMs: number,
 ): Result<Position> {
-  if (!equalRefs(link.ref, state.ref)) {
+  if (!equalRefs(chainEntry.ref, state.ref)) {
     return refuse('CHAIN_MALFORMED', 'the link names another chain or slot');
   }
-  if (link.seq !== state.seq + 1 || !equalBytes(link.prev, state.head)) {
+  if (chainEntry.seq !== state.seq + 1 || !equalBytes(chainEntry.prev, state.head)) {
     return refuse('CHAIN_CONFLICT', `does not continue link ${state.seq}`);
   }
   const chainBytes = state.chainBytes + opened.bytes;
-  if (link.seq > CHAIN_LINKS_MAX || chainBytes > CHAIN_BYTES_MAX) {
+  if (chainEntry.seq > CHAIN_ENTRIES_MAX || chainBytes > CHAIN_BYTES_MAX) {
     return refuse('CHAIN_QUOTA', 'the chain is full');
   }
   // Log time never decreases along a chain, even if a server stores smaller times with its links.
   const timeMs = Math.max(state.timeMs, logTimeMs);
-  return accept({ ref: state.ref, seq: link.seq, head: opened.hash, timeMs, chainBytes });
+  return accept({ ref: state.ref, seq: chainEntry.seq, head: opened.hash, timeMs, chainBytes });
 }
 
 /** Refuses an expiry that is not after `nowMs`, or more than `lifeMaxMs` later. */

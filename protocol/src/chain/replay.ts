@@ -2,10 +2,10 @@
 
 import { accept, type Result, refuse } from '../encoding/result.ts';
 import type { Head } from '../encoding/shape.ts';
-import type { StoredLink } from '../wire/server-frames.ts';
+import type { StoredChainEntry } from '../wire/server-frames.ts';
 import type { UserState } from './state-rows.ts';
-import { validateUserLink } from './user-chain.ts';
-import type { SignatureCheck } from './validated-link.ts';
+import { validateUserChainEntry } from './user-chain.ts';
+import type { SignatureCheck } from './validated-chain-entry.ts';
 
 /** The result of validating a whole chain. It is valid only if all signatures in `checks` are. */
 export interface Replay<State> {
@@ -19,15 +19,15 @@ export interface Replay<State> {
 
 /** `links` begin with the genesis, or with the link after the state `from`. */
 export function replayUser(
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   from?: UserState,
 ): Result<Replay<UserState>> {
   let state = from;
   const checks: SignatureCheck[] = [];
   const heads: Head[] = [];
   const states: UserState[] = [];
-  for (const link of links) {
-    const checked = validateUserLink(state, link.envelope, link.time);
+  for (const chainEntry of chainEntries) {
+    const checked = validateUserChainEntry(state, chainEntry.envelope, chainEntry.time);
     if (!checked.ok) return checked;
     state = checked.value.state;
     checks.push(...checked.value.checks);

@@ -4,21 +4,21 @@
 import { type Refusal, refuse } from '../encoding/result.ts';
 import {
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
 } from '../limits.ts';
 import type { Position } from './position.ts';
 import type { PoolStatement, UserStatement } from './statements.ts';
-import type { ValidatedLink } from './validated-link.ts';
+import type { ValidatedChainEntry } from './validated-chain-entry.ts';
 
 /** Why a node may not append this link, although it is valid; undefined if it may. */
 export function checkReservedSpace({
   state,
   statement,
-}: ValidatedLink<Position, UserStatement | PoolStatement>): Refusal | undefined {
+}: ValidatedChainEntry<Position, UserStatement | PoolStatement>): Refusal | undefined {
   const isOpen =
-    state.seq <= CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS &&
+    state.seq <= CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES &&
     state.chainBytes <= CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES;
   return isOpen || takesBack(statement)
     ? undefined

@@ -15,7 +15,7 @@ import {
   uint,
 } from '../encoding/shape.ts';
 import {
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   INVITE_USES_MAX,
   POOL_INVITES_OPEN_MAX,
   POOL_MEMBERS_MAX,
@@ -30,7 +30,7 @@ export const POOL_INVITES_MAX = POOL_INVITES_OPEN_MAX + POOL_MEMBERS_MAX;
 const position = {
   ref: refShape,
   /** Seq of the newest link; the genesis has 0. */
-  seq: uint(CHAIN_LINKS_MAX),
+  seq: uint(CHAIN_ENTRIES_MAX),
   /** Link hash of the newest link. */
   head: bytes(32),
   /** Latest log time in the chain. Expiry is compared with it. */
@@ -62,13 +62,13 @@ const userStateFields = {
   policy: oneOf(0, 1),
   /** Empty only in a closed account. */
   credentials: array(credentialShape, USER_PASSKEYS_MAX),
-  devices: array(deviceEntryShape, CHAIN_LINKS_MAX + 1, 1),
+  devices: array(deviceEntryShape, CHAIN_ENTRIES_MAX + 1, 1),
 };
 const userStateOptional = {
   /** Hash of the paper key. */
   recovery: bytes(32),
   /** Seq of the link that set the paper key, and that this key has signed. Absent if the genesis named it. */
-  recoverySeq: uint(CHAIN_LINKS_MAX),
+  recoverySeq: uint(CHAIN_ENTRIES_MAX),
 };
 const userStateShape = map(userStateFields, userStateOptional);
 export type UserState = ShapeType<typeof userStateShape>;
@@ -111,7 +111,7 @@ const poolStateFields = {
   invites: array(inviteEntryShape, POOL_INVITES_MAX),
 };
 /** Absent as long as nobody has left, as in the rows that 0.1.0 stored, whose entries must replay alike. */
-const poolStateOptional = { former: array(formerMemberShape, CHAIN_LINKS_MAX, 1) };
+const poolStateOptional = { former: array(formerMemberShape, CHAIN_ENTRIES_MAX, 1) };
 const poolStateShape = map(poolStateFields, poolStateOptional);
 export type PoolState = ShapeType<typeof poolStateShape>;
 

@@ -43,19 +43,19 @@ import {
   type UserStatement,
 } from './statements.ts';
 import { validateUserChange } from './user-change.ts';
-import type { SignatureCheck, ValidatedLink } from './validated-link.ts';
+import type { SignatureCheck, ValidatedChainEntry } from './validated-chain-entry.ts';
 
-export type ValidatedUserLink = ValidatedLink<UserState, UserStatement>;
+export type ValidatedUserChainEntry = ValidatedChainEntry<UserState, UserStatement>;
 
 /**
  * Decides whether this envelope may be the next link of the user's chain, or its first link if `state` is undefined.
  * The returned state is valid only if all returned signatures are. Never throws.
  */
-export function validateUserLink(
+export function validateUserChainEntry(
   state: UserState | undefined,
   envelopeBytes: Bytes,
   logTimeMs: number,
-): Result<ValidatedUserLink> {
+): Result<ValidatedUserChainEntry> {
   const opened = peekUserStatement(envelopeBytes);
   if (!opened.ok) return opened;
   const { statement } = opened.value;
@@ -76,7 +76,7 @@ function validateGenesis(
   opened: OpenUserEnvelope,
   statement: UserGenesis,
   logTimeMs: number,
-): Result<ValidatedUserLink> {
+): Result<ValidatedUserChainEntry> {
   const { envelope, hash, user } = opened;
   const { credential, device, expiry, policy, salt, recovery } = statement;
   const problem = keyProblem(device) ?? credentialProblem(credential);
@@ -112,19 +112,19 @@ function validateDeviceAdd(
   opened: OpenUserEnvelope,
   statement: DeviceAdd,
   logTimeMs: number,
-): Result<ValidatedUserLink> {
-  const link = { ref: statement.user, seq: statement.seq, prev: statement.prev };
-  const position = nextPosition(state, opened, link, logTimeMs);
+): Result<ValidatedUserChainEntry> {
+  const chainEntry = { ref: statement.user, seq: statement.seq, prev: statement.prev };
+  const position = nextPosition(state, opened, chainEntry, logTimeMs);
   if (!position.ok) return position;
   const nowMs = position.value.timeMs;
   const id = deviceId(statement.device.sign);
   const deviceRefusal = checkNewDevice(state, statement, id, nowMs);
   if (deviceRefusal !== undefined) return deviceRefusal;
-  const { own, link: linkBytes } = opened.envelope;
+  const { own, link: chainEntryBytes } = opened.envelope;
   if (own === undefined) return refuse('CHAIN_MALFORMED', 'the new device has not signed');
   const authority = requiredSignatures(state, opened, statement, nowMs);
   if (!authority.ok) return authority;
-  const message = signInput('stmt', linkBytes);
+  const message = signInput('stmt', chainEntryBytes);
   const checks = [deviceSignature(statement.device, message, own), ...authority.value];
   const { device: keys, capability, expiry, seq } = statement;
   const device: DeviceEntry = { id, keys, capability, expiry, addedSeq: seq };
@@ -139,11 +139,11 @@ function validateDeviceExtend(
   opened: OpenUserEnvelope,
   statement: DeviceExtend,
   logTimeMs: number,
-): Result<ValidatedUserLink> {
+): Result<ValidatedUserChainEntry> {
   const { user: ref, seq, prev, device: id, expiry } = statement;
   const position = nextPosition(state, opened, { ref, seq, prev }, logTimeMs);
   if (!position.ok) return position;
-  const { sigs, own, link } = opened.envelope;
+  const { sigs, own, link: chainEntry } = opened.envelope;
   const [signature] = sigs;
   if (
     own !== undefined ||
@@ -161,7 +161,7 @@ function validateDeviceExtend(
   const expiryRefusal = checkExpiry('device', expiry, nowMs, DEVICE_EXTENSION_MAX_MS);
   if (expiryRefusal !== undefined) return expiryRefusal;
   const devices = state.devices.map((it) => (it === signer.value ? { ...it, expiry } : it));
-  const checks = [deviceSignature(signer.value.keys, signInput('stmt', link), signature.sig)];
+  const checks = [deviceSignature(signer.value.keys, signInput('stmt', chainEntry), signature.sig)];
   const next = { ...state, ...position.value, devices };
   return accept({ state: next, statement, seq, hash: opened.hash, checks, level: 4 });
 }
@@ -211,7 +211,7 @@ function requiredSignatures(
   statement: DeviceAdd,
   nowMs: number,
 ): Result<readonly SignatureCheck[]> {
-  const { sigs, link } = opened.envelope;
+  const { sigs, link: chainEntry } = opened.envelope;
   const allowed =
     hasSigners(sigs, 'recovery') ||
     (state.policy === 1
@@ -230,7 +230,7 @@ function requiredSignatures(
     } else if (signature.by === 'device') {
       const signer = requireSigningDevice(state, signature.device, nowMs);
       if (!signer.ok) return signer;
-      checks.push(deviceSignature(signer.value.keys, signInput('stmt', link), signature.sig));
+      checks.push(deviceSignature(signer.value.keys, signInput('stmt', chainEntry), signature.sig));
     } else if (signature.by === 'recovery') {
       const checked = paperSignature(state, opened.envelope, signature);
       if (!checked.ok) return checked;

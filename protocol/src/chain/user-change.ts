@@ -13,7 +13,7 @@ import { validateChainAssertion } from './passkey-assertion.ts';
 import { findDevice, isDeviceActive, nextPosition } from './position.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import type { Credential, UserChange, UserStatement } from './statements.ts';
-import type { SignatureCheck, ValidatedLink } from './validated-link.ts';
+import type { SignatureCheck, ValidatedChainEntry } from './validated-chain-entry.ts';
 
 type EndedBy = NonNullable<DeviceEntry['ended']>['by'];
 
@@ -22,9 +22,9 @@ export function validateUserChange(
   opened: OpenUserEnvelope,
   statement: UserChange,
   logTimeMs: number,
-): Result<ValidatedLink<UserState, UserStatement>> {
-  const link = { ref: statement.user, seq: statement.seq, prev: statement.prev };
-  const position = nextPosition(state, opened, link, logTimeMs);
+): Result<ValidatedChainEntry<UserState, UserStatement>> {
+  const chainEntry = { ref: statement.user, seq: statement.seq, prev: statement.prev };
+  const position = nextPosition(state, opened, chainEntry, logTimeMs);
   if (!position.ok) return position;
   const signer = requiredSignature(state, opened, statement, position.value.timeMs);
   if (!signer.ok) return signer;

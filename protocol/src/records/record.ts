@@ -103,7 +103,7 @@ export function recordSignInput(header: Bytes): Bytes {
 }
 
 /** Id of a record, and `previous` of the next one. */
-export function recordLink(header: Bytes): Bytes {
+export function recordHash(header: Bytes): Bytes {
   return taggedHash('recordlink', header);
 }
 

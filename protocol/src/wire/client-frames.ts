@@ -27,8 +27,8 @@ import {
   FRAME_BYTES_MAX,
   HAND_OVER_CODE_DIGITS,
   MAILBOX_TICKETS_MAX,
-  OFFER_EVIDENCE_LINKS_MAX,
-  OFFER_LINKS_MAX,
+  OFFER_ENTRIES_MAX,
+  OFFER_EVIDENCE_ENTRIES_MAX,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   SIGNAL_BODY_BYTES_MAX,
@@ -36,7 +36,7 @@ import {
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
 import { adminRequestShape, relayFaultShape } from './admin-frames.ts';
-import { storedLinkShape } from './server-frames.ts';
+import { storedChainEntryShape } from './server-frames.ts';
 
 /** The pool in which always-on devices offer themselves. No chain has this hash, so nobody can watch it. */
 export const ANCHOR_POOL: Ref = [0, new Uint8Array(32)];
@@ -123,8 +123,8 @@ export const clientFrameShape = union('type', {
       re,
       chain: chainName,
       ref: refShape,
-      links: array(storedLinkShape, OFFER_LINKS_MAX, 1),
-      evidence: array(storedLinkShape, OFFER_EVIDENCE_LINKS_MAX),
+      links: array(storedChainEntryShape, OFFER_ENTRIES_MAX, 1),
+      evidence: array(storedChainEntryShape, OFFER_EVIDENCE_ENTRIES_MAX),
     },
     { parent: bytes(32), pool: refShape },
   ),

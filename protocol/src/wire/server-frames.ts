@@ -20,7 +20,7 @@ import {
   union,
 } from '../encoding/shape.ts';
 import {
-  CHAIN_PAGE_LINKS_MAX,
+  CHAIN_PAGE_ENTRIES_MAX,
   CHAINS_PER_REQUEST_MAX,
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
@@ -39,11 +39,11 @@ const re = uint(2 ** 32 - 1);
 const chainName = oneOf('user', 'pool');
 
 /** A link as it is stored and sent: the envelope's bytes and the time of its log entry. */
-export const storedLinkShape = map({
+export const storedChainEntryShape = map({
   envelope: bytesUpTo(ENVELOPE_BYTES_MAX),
   time: uint(),
 });
-export type StoredLink = ShapeType<typeof storedLinkShape>;
+export type StoredChainEntry = ShapeType<typeof storedChainEntryShape>;
 
 /** [user, device] of a device that is online in a pool. */
 const onlineEntry = tuple(refShape, bytes(32));
@@ -106,7 +106,7 @@ export const serverFrameShape = union('type', {
       chain: chainName,
       ref: refShape,
       from: uint(),
-      links: array(storedLinkShape, CHAIN_PAGE_LINKS_MAX),
+      links: array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX),
       more: oneOf(0, 1),
     },
     {
@@ -126,7 +126,7 @@ export const serverFrameShape = union('type', {
       re,
       count: uint(CHAINS_PER_REQUEST_MAX),
       differing: array(
-        tuple(uint(), array(storedLinkShape, CHAIN_PAGE_LINKS_MAX), oneOf(0, 1)),
+        tuple(uint(), array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX), oneOf(0, 1)),
         CHAINS_PER_REQUEST_MAX,
       ),
     },
@@ -189,7 +189,7 @@ export const serverFrameShape = union('type', {
       head: headShape,
     },
     /** The link, and the chain of the user if the link made that user a member. */
-    { link: storedLinkShape, evidence: array(storedLinkShape, CHAIN_PAGE_LINKS_MAX) },
+    { link: storedChainEntryShape, evidence: array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX) },
   ),
   /** The account of a member of a watched pool was deleted. */
   deleted: map({ type: oneOf('deleted'), user: refShape }),

@@ -39,7 +39,7 @@ import {
   type SocketPort,
 } from '../ws/session.ts';
 import { judgePass } from './judge-pass.ts';
-import { readLinks } from './read-links.ts';
+import { readChainEntries } from './read-chain-entries.ts';
 
 /** Entering a full room takes some 300 signals. */
 export const APP_FRAME_LIMIT: BucketLimit = { burst: 1000, perSecond: 20 };
@@ -225,9 +225,9 @@ export class AppSocket {
       if ((await judgePass(commands, pass))?.code === 'APP_PASS_ENDED') ended.push(appPassId(pass));
     }
     const users = [own, ...present, ...passes].map(({ user }) => user);
-    const links = await readLinks(commands.view, own.pool, query, users);
+    const chainEntries = await readChainEntries(commands.view, own.pool, query, users);
     this.#isAsking = false;
-    this.#send({ type: 'update', ...links, ended, ...this.#ports.iceServers() });
+    this.#send({ type: 'update', ...chainEntries, ended, ...this.#ports.iceServers() });
   }
 
   #enqueue(step: () => Promise<void>): void {

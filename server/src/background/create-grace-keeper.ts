@@ -42,13 +42,13 @@ async function settleChains(
 
 /** Encodes the command that settles a chain on the branch that ends in `tip`. Without `tip`, the nodes choose the branch by their rule. */
 export function encodeSettleChain({ ref, branches }: CollectedChain, tip?: Uint8Array): Uint8Array {
-  const { chain, links } = branches;
+  const { chain, links: chainEntries } = branches;
   return encodeCommand({
     kind: 'settleChain',
     chain,
     ref,
-    links: links.map(({ hash }) => hash),
-    tips: tip === undefined ? tipsOf(links) : [tip],
+    links: chainEntries.map(({ hash }) => hash),
+    tips: tip === undefined ? tipsOf(chainEntries) : [tip],
     ...(tip === undefined ? {} : { tip }),
   });
 }

@@ -23,7 +23,7 @@ type Compared = Omit<Extract<ServerFrame, { type: 'chains' }>, 're'>;
 /** Other clients' requests get their turn between two such groups of reads. */
 const READS_AT_ONCE = 16;
 /** The rest of a node's frame is for the places of the chains. */
-const LINKS_BYTES_MAX = 1.75 * FRAME_BYTES_MAX;
+const CHAIN_ENTRIES_BYTES_MAX = 1.75 * FRAME_BYTES_MAX;
 const BYTES_AROUND_ENVELOPE = 32;
 const NO_PAGE: ChainPage = { links: [], more: false };
 
@@ -66,7 +66,7 @@ export function compareChains(
         const page = pages[at] ?? NO_PAGE;
         if (!endsAtHead(page, asked)) {
           for (const { envelope } of page.links) bytes += envelope.length + BYTES_AROUND_ENVELOPE;
-          if (bytes > LINKS_BYTES_MAX) return answer();
+          if (bytes > CHAIN_ENTRIES_BYTES_MAX) return answer();
           differing.push([count, page.links, page.more ? 1 : 0]);
         }
         if (page.deleted) deleted.push(count);
@@ -88,8 +88,11 @@ async function sharingWith({ view }: CommandContext, user: Ref, known: readonly 
   };
 }
 
-function endsAtHead({ links: [link, next], more }: ChainPage, [chain, , [head]]: Asked): boolean {
-  if (head === undefined || link === undefined || next !== undefined || more) return false;
-  const peeked = (chain === 'user' ? peekUserStatement : peekPoolStatement)(link.envelope);
+function endsAtHead(
+  { links: [chainEntry, next], more }: ChainPage,
+  [chain, , [head]]: Asked,
+): boolean {
+  if (head === undefined || chainEntry === undefined || next !== undefined || more) return false;
+  const peeked = (chain === 'user' ? peekUserStatement : peekPoolStatement)(chainEntry.envelope);
   return peeked.ok && equalBytes(peeked.value.hash, head[1]);
 }

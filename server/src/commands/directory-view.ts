@@ -10,7 +10,7 @@ import {
   isDeviceActive,
   type PoolState,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   slotOf,
   toHex,
   type UserState,
@@ -36,7 +36,7 @@ import {
   admins,
   type ChainName,
   type ChainPage,
-  chainLink,
+  chainEntry,
   chainPage,
   firstAdmin,
   formerPoolsOf,
@@ -137,8 +137,8 @@ export class DirectoryView {
     return chainPage(this.#cluster, chain, ref, from);
   }
 
-  link(chain: ChainName, ref: Ref, seq: number): Promise<StoredLink | undefined> {
-    return chainLink(this.#cluster, chain, ref, seq);
+  chainEntry(chain: ChainName, ref: Ref, seq: number): Promise<StoredChainEntry | undefined> {
+    return chainEntry(this.#cluster, chain, ref, seq);
   }
 
   isOverruled(ref: Ref, hash: Bytes): Promise<boolean> {

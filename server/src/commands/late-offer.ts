@@ -15,20 +15,20 @@ import {
   refuse,
   revokedBy,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import type { GraceRow } from '../directory/grace.ts';
 import type { ChainName } from '../directory/queries.ts';
 import { validatePoolBranch, validateUserBranch } from '../directory/validate-branch.ts';
-import type { LostLink } from '../health/lost-changes.ts';
-import { appendLink } from './append-link.ts';
+import type { LostChainEntry } from '../health/lost-changes.ts';
+import { appendChainEntry } from './append-chain-entry.ts';
 import { withCluster } from './cluster-refusal.ts';
 import type { CommandContext } from './command-context.ts';
+import { checkFounder, type OfferFrame } from './offer-chain-entries.ts';
 import { authorsOfOffer } from './offer-evidence.ts';
-import { checkFounder, type OfferFrame } from './offer-links.ts';
 
 interface Offered {
-  readonly link: StoredLink;
+  readonly link: StoredChainEntry;
   readonly opened: OpenUserEnvelope | OpenPoolEnvelope;
 }
 
@@ -40,16 +40,16 @@ const LACKING = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
 export function lateOffer(
   context: CommandContext,
   frame: OfferFrame,
-  report: (link: LostLink) => void,
+  report: (chainEntry: LostChainEntry) => void,
 ): Promise<Result<unknown>> {
   return withCluster(async () => {
     const foreign = refuseForeignOrigin(context.party, [...frame.links, ...frame.evidence]);
     if (foreign !== undefined) return foreign;
     const offered: Offered[] = [];
-    for (const link of frame.links) {
-      const opened = open(frame.chain, link);
+    for (const chainEntry of frame.links) {
+      const opened = open(frame.chain, chainEntry);
       if (!opened.ok) return opened;
-      offered.push({ link, opened: opened.value });
+      offered.push({ link: chainEntry, opened: opened.value });
     }
     if ((await unknownAmong(context, frame, offered)).length === 0) return NOTHING_NEW;
     // Perhaps this node only lags behind.
@@ -68,7 +68,7 @@ export function lateOffer(
   });
 }
 
-function open(chain: ChainName, { envelope }: StoredLink): Result<Offered['opened']> {
+function open(chain: ChainName, { envelope }: StoredChainEntry): Result<Offered['opened']> {
   return chain === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
 }
 
@@ -77,8 +77,8 @@ async function hashAt(
   { chain, ref }: OfferFrame,
   seq: number,
 ): Promise<Bytes | undefined> {
-  const link = await view.link(chain, ref, seq);
-  const opened = link && open(chain, link);
+  const chainEntry = await view.chainEntry(chain, ref, seq);
+  const opened = chainEntry && open(chain, chainEntry);
   return opened?.ok ? opened.value.hash : undefined;
 }
 
@@ -132,7 +132,7 @@ async function validate(
 ): Promise<Result<{ readonly checks: readonly SignatureCheck[] }>> {
   const { view, cluster, nowMs } = context;
   const { chain, ref } = frame;
-  const links = lost.map(({ link }) => link);
+  const chainEntries = lost.map(({ link: chainEntry }) => chainEntry);
   const seq = (lost[0]?.opened.seq ?? 0) - 1;
   const head = seq < 0 ? undefined : await hashAt(context, frame, seq);
   const grace: GraceRow = { id: new Uint8Array(0), lengthMs: 0, lostFrom };
@@ -141,14 +141,14 @@ async function validate(
     const state = await view.user(ref);
     // The first link of an account shows nothing, since anybody can make one.
     if (state === undefined || head === undefined) return LACKING;
-    return validateUserBranch({ ...state, seq, head, timeMs: 0 }, links, rules);
+    return validateUserBranch({ ...state, seq, head, timeMs: 0 }, chainEntries, rules);
   }
   const state = await view.pool(ref);
   const base = state && head && { state: { ...state, seq, head, timeMs: 0 }, authors: [] };
-  if (base === undefined && (seq >= 0 || !(await checkFounder(context, ref, links)).ok))
+  if (base === undefined && (seq >= 0 || !(await checkFounder(context, ref, chainEntries)).ok))
     return LACKING;
-  const authors = await authorsOfOffer(context, grace, { ...frame, links }, base);
-  return authors.ok ? validatePoolBranch(base, links, authors.value, rules) : authors;
+  const authors = await authorsOfOffer(context, grace, { ...frame, links: chainEntries }, base);
+  return authors.ok ? validatePoolBranch(base, chainEntries, authors.value, rules) : authors;
 }
 
 async function appendIfRevoking(
@@ -163,7 +163,7 @@ async function appendIfRevoking(
   // No socket vouches for the signer here, and a pool's link can cite the author's chain from before the device was shut out.
   if ('author' in opened && !(await view.deviceActive(by, opened.author.device))) return false;
   if (await view.isSuspended(by)) return false;
-  const appended = await appendLink(context, by, {
+  const appended = await appendChainEntry(context, by, {
     type: 'statement',
     re: 0,
     chain,

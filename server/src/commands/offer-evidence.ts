@@ -11,25 +11,25 @@ import {
   type Ref,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   type UserState,
 } from '@rockpool/protocol';
 import type { PoolBranchState } from '../directory/branch-rows.ts';
-import { type GraceRow, lostLinkTime } from '../directory/grace.ts';
+import { type GraceRow, lostChainEntryTime } from '../directory/grace.ts';
 import type { AuthorSources } from '../directory/validate-branch.ts';
 import type { CommandContext } from './command-context.ts';
-import { firstPiece, type LinkRange, readPiece } from './send-evidence.ts';
+import { type ChainEntryRange, firstPiece, readPiece } from './send-evidence.ts';
 
 interface Offer {
   readonly ref: Ref;
-  readonly links: readonly StoredLink[];
-  readonly evidence: readonly StoredLink[];
+  readonly links: readonly StoredChainEntry[];
+  readonly evidence: readonly StoredChainEntry[];
 }
 
 interface OfferAuthors extends AuthorSources {
   /** The links that must go ahead in pieces, and the pool's link that needs them. */
-  readonly ahead?: { readonly envelope: Bytes; readonly range: LinkRange };
+  readonly ahead?: { readonly envelope: Bytes; readonly range: ChainEntryRange };
 }
 
 const TOO_LONG = refuse('CHAIN_QUOTA', 'the evidence is too long for one offer');
@@ -38,14 +38,14 @@ const TOO_LONG = refuse('CHAIN_QUOTA', 'the evidence is too long for one offer')
 export async function authorsOfOffer(
   context: CommandContext,
   grace: GraceRow,
-  { ref, links, evidence: brought }: Offer,
+  { ref, links: chainEntries, evidence: brought }: Offer,
   base: PoolBranchState | undefined,
 ): Promise<Result<OfferAuthors>> {
   const { view, nowMs } = context;
   const states = new Map<string, UserState | undefined>();
   const kept = (user: Bytes) => states.get(toHex(user));
-  const evidence: StoredLink[] = [];
-  for (const { user, head } of newestCited(links)) {
+  const evidence: StoredChainEntry[] = [];
+  for (const { user, head } of newestCited(chainEntries)) {
     const [state, account] = await Promise.all([view.memberEvidence(ref, user), view.user(user)]);
     states.set(toHex(user[1]), state);
     const known = base?.authors.find((author) => equalRefs(author.ref, user)) ?? state;
@@ -56,34 +56,46 @@ export async function authorsOfOffer(
     };
     const held = await readPiece(context, range);
     if (!held.ok) return held;
-    const lost = linksBetween(brought, user, Math.max(range.from, range.last + 1), head[0]).map(
-      (link) => ({ ...link, time: lostLinkTime(grace, link.time, nowMs()) }),
-    );
+    const lost = chainEntriesBetween(
+      brought,
+      user,
+      Math.max(range.from, range.last + 1),
+      head[0],
+    ).map((chainEntry) => ({
+      ...chainEntry,
+      time: lostChainEntryTime(grace, chainEntry.time, nowMs()),
+    }));
     evidence.push(...held.value, ...lost);
     if (range.from + held.value.length > range.last && fits(evidence)) continue;
-    const [link, second] = links;
-    if (link === undefined || second !== undefined || account === undefined || !fits(lost))
+    const [chainEntry, second] = chainEntries;
+    if (chainEntry === undefined || second !== undefined || account === undefined || !fits(lost))
       return TOO_LONG;
     const first = await earlierState(context, account, range.last);
-    return accept({ kept, first, evidence: lost, ahead: { envelope: link.envelope, range } });
+    return accept({ kept, first, evidence: lost, ahead: { envelope: chainEntry.envelope, range } });
   }
   return accept({ kept, evidence });
 }
 
-const fits = (evidence: readonly StoredLink[]) => firstPiece(evidence).length === evidence.length;
+const fits = (evidence: readonly StoredChainEntry[]) =>
+  firstPiece(evidence).length === evidence.length;
 
 /** Each author once, with the head that their last link cites. Unreadable links are left to validation. */
-function newestCited(links: readonly StoredLink[]): Iterable<Author> {
+function newestCited(chainEntries: readonly StoredChainEntry[]): Iterable<Author> {
   const cited = new Map<string, Author>();
-  for (const { envelope } of links) {
+  for (const { envelope } of chainEntries) {
     const opened = peekPoolStatement(envelope);
     if (opened.ok) cited.set(toHex(opened.value.author.user[1]), opened.value.author);
   }
   return cited.values();
 }
 
-function linksBetween(links: readonly StoredLink[], user: Ref, from: number, last: number) {
-  return links.filter(({ envelope }) => {
+function chainEntriesBetween(
+  chainEntries: readonly StoredChainEntry[],
+  user: Ref,
+  from: number,
+  last: number,
+) {
+  return chainEntries.filter(({ envelope }) => {
     const opened = peekUserStatement(envelope);
     if (!opened.ok || !equalRefs(opened.value.user, user)) return false;
     return opened.value.seq >= from && opened.value.seq <= last;
@@ -99,8 +111,8 @@ async function earlierState(
   account: UserState,
   seq: number,
 ): Promise<UserState> {
-  const link = await view.link('user', account.ref, seq);
-  const opened = link && peekUserStatement(link.envelope);
+  const chainEntry = await view.chainEntry('user', account.ref, seq);
+  const opened = chainEntry && peekUserStatement(chainEntry.envelope);
   if (!opened?.ok) return account;
   const devices = account.devices
     .filter(({ addedSeq }) => addedSeq <= seq)

@@ -49,8 +49,11 @@ export function readChain(
     }
     // Beyond the chain's end, a page names the newest link. Devices need it to bring back what a restore has lost.
     const [seq = from] = page.head ?? [];
-    const { links } = (page.head && (await context.view.page(chain, ref, seq))) ?? page;
-    const hidden = links.findIndex(({ time }, at) => seq + at > sight.seq && time > sight.timeMs);
+    const { links: chainEntries } =
+      (page.head && (await context.view.page(chain, ref, seq))) ?? page;
+    const hidden = chainEntries.findIndex(
+      ({ time }, at) => seq + at > sight.seq && time > sight.timeMs,
+    );
     return accept(hidden === -1 ? page : { links: page.links.slice(0, hidden), more: false });
   });
 }

@@ -7,23 +7,23 @@ import {
   type Ref,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import { EVIDENCE_PIECES_LEVEL } from '../directory/apply-evidence.ts';
-import { EVIDENCE_LINKS_MAX } from '../directory/commands.ts';
+import { EVIDENCE_ENTRIES_MAX } from '../directory/commands.ts';
 import { type CommandContext, submitCommand } from './command-context.ts';
 
 /** The links of a user's chain with these seqs, both included. */
-export interface LinkRange {
+export interface ChainEntryRange {
   readonly user: Ref;
   readonly from: number;
   readonly last: number;
 }
 
 /** As many of the first links as one command may carry. */
-export function firstPiece(links: readonly StoredLink[]): readonly StoredLink[] {
+export function firstPiece(chainEntries: readonly StoredChainEntry[]): readonly StoredChainEntry[] {
   let bytes = 0;
-  return links.slice(0, EVIDENCE_LINKS_MAX).filter(({ envelope }) => {
+  return chainEntries.slice(0, EVIDENCE_ENTRIES_MAX).filter(({ envelope }) => {
     bytes += envelope.length;
     return bytes <= EVIDENCE_BYTES_MAX;
   });
@@ -32,8 +32,8 @@ export function firstPiece(links: readonly StoredLink[]): readonly StoredLink[] 
 /** The first piece of the range. One page of the chain holds more than a piece. */
 export async function readPiece(
   { view }: CommandContext,
-  { user, from, last }: LinkRange,
-): Promise<Result<readonly StoredLink[]>> {
+  { user, from, last }: ChainEntryRange,
+): Promise<Result<readonly StoredChainEntry[]>> {
   if (from > last) return accept([]);
   const page = await view.page('user', user, from);
   if (page === undefined) return refuse('CHAIN_UNKNOWN', 'no such user');
@@ -45,16 +45,16 @@ export async function readPiece(
 /** [CMD-4] The caller must have validated the pool's link, since pieces write rows before that link is judged. */
 export async function sendPieces(
   context: CommandContext,
-  link: { readonly ref: Ref; readonly envelope: Bytes },
-  range: LinkRange,
+  chainEntry: { readonly ref: Ref; readonly envelope: Bytes },
+  range: ChainEntryRange,
 ): Promise<Result<unknown>> {
   const { level } = context.cluster;
   if (level < EVIDENCE_PIECES_LEVEL) return refuse('CHAIN_LEVEL', `the cluster has level ${level}`);
   for (let { from } = range; from <= range.last; ) {
     const piece = await readPiece(context, { ...range, from });
     if (!piece.ok) return piece;
-    const command = { kind: 'addEvidence', ...link, evidence: piece.value } as const;
-    const added = await submitCommand(context, link.ref[0], command);
+    const command = { kind: 'addEvidence', ...chainEntry, evidence: piece.value } as const;
+    const added = await submitCommand(context, chainEntry.ref[0], command);
     if (!added.ok) return added;
     from += piece.value.length;
   }

@@ -13,7 +13,7 @@ import {
   type CollectedChain,
   collectedChains,
   graceOf,
-  overruledLinks,
+  overruledChainEntries,
 } from '../directory/grace-queries.ts';
 import { decodeReply } from '../directory/replies.ts';
 import type {
@@ -92,16 +92,16 @@ async function endGrace(cluster: Cluster): Promise<ControlAnswer> {
 
 async function branchesAnswer(cluster: Cluster): Promise<BranchesAnswer> {
   const chains = await undecidedChains(cluster);
-  let [links, overruled] = [0, 0];
+  let [chainEntries, overruled] = [0, 0];
   for (const group of cluster.groups) {
-    const found = await overruledLinks(cluster, group);
-    links += found.links;
+    const found = await overruledChainEntries(cluster, group);
+    chainEntries += found.links;
     overruled += found.chains;
   }
   return {
     undecided: chains.slice(0, CHAINS_LISTED_MAX).map(describeChain),
     more: Math.max(0, chains.length - CHAINS_LISTED_MAX),
-    overruled: { links, chains: overruled },
+    overruled: { links: chainEntries, chains: overruled },
   };
 }
 
@@ -125,8 +125,11 @@ function describeChain({ ref, branches }: CollectedChain): UndecidedChain {
   };
 }
 
-function describeBranch(tip: Bytes, { links }: BranchesRow): UndecidedChain['branches'][number] {
-  const byHash = new Map(links.map((entry) => [toHex(entry.hash), entry]));
+function describeBranch(
+  tip: Bytes,
+  { links: chainEntries }: BranchesRow,
+): UndecidedChain['branches'][number] {
+  const byHash = new Map(chainEntries.map((entry) => [toHex(entry.hash), entry]));
   const newest = byHash.get(toHex(tip));
   let count = 0;
   for (let at = newest; at !== undefined; at = byHash.get(toHex(at.prev))) count += 1;

@@ -41,18 +41,19 @@ export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
   reads: () => [FIRST_ADMIN_KEY, ADMINS_KEY],
   apply(rows, { tokenHash, user }, { entryTimeMs, ruleVersion }) {
     const row = rows(FIRST_ADMIN_KEY);
-    const link = row && firstAdminRow.decode(row);
-    if (link === undefined || !equalBytes(link.tokenHash, tokenHash)) {
+    const chainEntry = row && firstAdminRow.decode(row);
+    if (chainEntry === undefined || !equalBytes(chainEntry.tokenHash, tokenHash)) {
       return refusedAs('AUTH_ADMISSION', 'the first-admin link is unknown or was replaced');
     }
-    if (link.claimed !== undefined) {
-      return equalRefs(link.claimed, user)
+    if (chainEntry.claimed !== undefined) {
+      return equalRefs(chainEntry.claimed, user)
         ? done()
         : refusedAs('AUTH_ADMISSION', 'the link was already used');
     }
-    if (entryTimeMs >= link.expiry) return refusedAs('AUTH_ADMISSION', 'the link has expired');
+    if (entryTimeMs >= chainEntry.expiry)
+      return refusedAs('AUTH_ADMISSION', 'the link has expired');
     const users = adminsIn(rows);
-    const { expiry } = link;
+    const { expiry } = chainEntry;
     const used = {
       key: FIRST_ADMIN_KEY,
       value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }),

@@ -60,16 +60,16 @@ function branchKeys(id: Bytes, parent: Bytes | undefined, tip: Bytes | undefined
   return [GRACE_KEY, branchesKey(id), ...states];
 }
 
-export const collectUserLinks: Handler<UserOffer> = {
+export const collectUserChainEntries: Handler<UserOffer> = {
   slotOf: ({ ref }) => accept(ref[0]),
-  reads({ ref: [, id], parent, links }) {
-    const handle = handleOf(links[0]?.envelope);
-    const tip = peekUserStatement(links.at(-1)?.envelope ?? NO_BYTES);
+  reads({ ref: [, id], parent, links: chainEntries }) {
+    const handle = handleOf(chainEntries[0]?.envelope);
+    const tip = peekUserStatement(chainEntries.at(-1)?.envelope ?? NO_BYTES);
     const keys = branchKeys(id, parent, tip.ok ? tip.value.hash : undefined);
     return [...keys, userStateKey(id), ...(handle === undefined ? [] : [userHandleKey(handle)])];
   },
   apply(rows, command, context) {
-    const { ref, links, pool } = command;
+    const { ref, links: chainEntries, pool } = command;
     const [, id] = ref;
     const row = rows(userStateKey(id));
     const current = row && userStateRow.decode(row);
@@ -82,7 +82,7 @@ export const collectUserLinks: Handler<UserOffer> = {
       grace: open.value.grace,
       nowMs: context.entryTimeMs,
     };
-    const checked = validateUserBranch(base.value, links, branchContext);
+    const checked = validateUserBranch(base.value, chainEntries, branchContext);
     if (!checked.ok) return refused(checked, current && headOf(current));
     if (!context.verify(checked.value.checks)) return invalidSignature();
     const { genesis, state } = checked.value;
@@ -107,11 +107,11 @@ export const collectUserLinks: Handler<UserOffer> = {
   },
 };
 
-export const collectPoolLinks: Handler<PoolOffer> = {
+export const collectPoolChainEntries: Handler<PoolOffer> = {
   slotOf: ({ ref }) => accept(ref[0]),
-  reads({ ref: [, id], parent, links }) {
-    const tip = peekPoolStatement(links.at(-1)?.envelope ?? NO_BYTES);
-    const authors = links.flatMap(({ envelope }) => {
+  reads({ ref: [, id], parent, links: chainEntries }) {
+    const tip = peekPoolStatement(chainEntries.at(-1)?.envelope ?? NO_BYTES);
+    const authors = chainEntries.flatMap(({ envelope }) => {
       const opened = peekPoolStatement(envelope);
       if (!opened.ok) return [];
       const [, user] = opened.value.author.user;
@@ -121,7 +121,7 @@ export const collectPoolLinks: Handler<PoolOffer> = {
     return [...keys, poolStateKey(id), ...authors];
   },
   apply(rows, command, context) {
-    const { ref, links, evidence } = command;
+    const { ref, links: chainEntries, evidence } = command;
     const [, id] = ref;
     const row = rows(poolStateKey(id));
     const current = row && poolStateRow.decode(row);
@@ -139,10 +139,15 @@ export const collectPoolLinks: Handler<PoolOffer> = {
       const evidenceRow = rows(memberEvidenceKey(id, user));
       return evidenceRow && userStateRow.decode(evidenceRow);
     };
-    const opened = peekPoolStatement(links[0]?.envelope ?? NO_BYTES);
+    const opened = peekPoolStatement(chainEntries[0]?.envelope ?? NO_BYTES);
     const isHere = opened.ok && equalRefs(opened.value.pool, ref);
     const first = isHere ? authorFromPieces(rows, opened.value) : undefined;
-    const checked = validatePoolBranch(base.value, links, { kept, evidence, first }, branchContext);
+    const checked = validatePoolBranch(
+      base.value,
+      chainEntries,
+      { kept, evidence, first },
+      branchContext,
+    );
     if (!checked.ok) return refused(checked, current && headOf(current));
     if (!context.verify(checked.value.checks)) return invalidSignature();
     const { genesis, state } = checked.value;
@@ -211,7 +216,7 @@ interface NewBranchState {
 }
 
 function outcomeOf<State>(
-  { kind, ref: [, id], links, ref }: UserOffer | PoolOffer,
+  { kind, ref: [, id], links: chainEntries, ref }: UserOffer | PoolOffer,
   branches: BranchesRow | undefined,
   { entries, genesis }: ValidatedBranch<State>,
   { writes, isStateKept, encoded: state, head }: NewBranchState,
@@ -226,7 +231,7 @@ function outcomeOf<State>(
     chain,
     id,
     entries,
-    links: links.slice(links.length - entries.length),
+    links: chainEntries.slice(chainEntries.length - entries.length),
     state,
     isStateKept,
   } as const;

@@ -12,17 +12,17 @@ import {
   type Ref,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
   type UserState,
-  type ValidatedPoolLink,
-  validatePoolLink,
+  type ValidatedPoolChainEntry,
+  validatePoolChainEntry,
 } from '@rockpool/protocol';
 import { headOf, outcomeIfSeqTaken } from './chain-rows.ts';
 import { closingKeys, refusalIfClosed } from './closed-chain.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { advanceAuthor } from './evidence.ts';
-import { memberEvidenceKey, outboxKey, poolLinkKey, poolStateKey } from './keys.ts';
+import { memberEvidenceKey, outboxKey, poolChainEntryKey, poolStateKey } from './keys.ts';
 import {
   done,
   type Handler,
@@ -33,7 +33,7 @@ import {
   refusedAs,
 } from './outcome.ts';
 import type { Row } from './ports.ts';
-import { linkRow, type OutboxRow, outboxRow, poolStateRow, userStateRow } from './rows.ts';
+import { chainEntryRow, type OutboxRow, outboxRow, poolStateRow, userStateRow } from './rows.ts';
 import { mayAppend } from './within-level.ts';
 
 export const putPoolGenesis: Handler<CommandOf<'putPoolGenesis'>> = {
@@ -53,7 +53,7 @@ export const putPoolGenesis: Handler<CommandOf<'putPoolGenesis'>> = {
   },
 };
 
-export const appendPoolLink: Handler<CommandOf<'appendPoolLink'>> = {
+export const appendPoolChainEntry: Handler<CommandOf<'appendPoolLink'>> = {
   slotOf: ({ ref }) => accept(ref[0]),
   reads({ ref, envelope }) {
     const opened = openNonGenesis(ref, envelope);
@@ -93,19 +93,19 @@ function openNonGenesis(ref: Ref, envelope: Bytes): Result<OpenPoolEnvelope> {
 
 function readsOf({ pool: [, id], seq, author }: OpenPoolEnvelope): readonly Bytes[] {
   const evidence = memberEvidenceKey(id, author.user[1]);
-  return [poolStateKey(id), poolLinkKey(id, seq), evidence, ...closingKeys(id)];
+  return [poolStateKey(id), poolChainEntryKey(id, seq), evidence, ...closingKeys(id)];
 }
 
-interface NewLink {
+interface NewChainEntry {
   readonly envelope: Bytes;
-  readonly evidence: readonly StoredLink[];
+  readonly evidence: readonly StoredChainEntry[];
   readonly joinBy?: number | undefined;
 }
 
 function append(
   rows: Rows,
   opened: OpenPoolEnvelope,
-  link: NewLink,
+  chainEntry: NewChainEntry,
   context: HandlerContext,
 ): Outcome {
   const { pool, seq, author: cited, statement } = opened;
@@ -115,39 +115,39 @@ function append(
   if (state === undefined && statement.kind !== 'pool.genesis') {
     return refusedAs('CHAIN_UNKNOWN', 'no such pool');
   }
-  const before = outcomeIfSeqTaken(state, rows(poolLinkKey(id, seq)), opened);
+  const before = outcomeIfSeqTaken(state, rows(poolChainEntryKey(id, seq)), opened);
   if (before !== undefined) return before;
   const closed = state && refusalIfClosed(rows, state, context.entryTimeMs);
   if (closed !== undefined) return closed;
   const head = state && headOf(state);
-  if (link.joinBy !== undefined && context.entryTimeMs >= link.joinBy) {
+  if (chainEntry.joinBy !== undefined && context.entryTimeMs >= chainEntry.joinBy) {
     return refusedAs('AUTH_ADMISSION', 'the account did not join its first pool in time', head);
   }
   const keptRow = rows(memberEvidenceKey(id, cited.user[1]));
   const kept = keptRow && userStateRow.decode(keptRow);
-  const evidence = advanceAuthor(kept, cited, link.evidence, context.ruleVersion);
+  const evidence = advanceAuthor(kept, cited, chainEntry.evidence, context.ruleVersion);
   if (!evidence.ok) return refused(evidence, head);
   const { author, checks } = evidence.value;
-  const validated = validatePoolLink(state, link.envelope, context.entryTimeMs, author);
+  const validated = validatePoolChainEntry(state, chainEntry.envelope, context.entryTimeMs, author);
   const checked = mayAppend(validated, context.ruleVersion);
   if (!checked.ok) return refused(checked, head);
   if (!context.verify([...checks, ...checked.value.checks])) {
     return refusedAs('CHAIN_SIGNATURE', 'a signature is invalid', head);
   }
-  const { envelope } = link;
+  const { envelope } = chainEntry;
   return appended(checked.value, { envelope, time: context.entryTimeMs }, author);
 }
 
 function appended(
-  { state, seq, hash }: ValidatedPoolLink,
-  { envelope, time }: StoredLink,
+  { state, seq, hash }: ValidatedPoolChainEntry,
+  { envelope, time }: StoredChainEntry,
   author: UserState,
 ): Outcome {
   const pool: Ref = state.ref;
   const head = headOf(state);
   const writes: Row[] = [
     { key: poolStateKey(pool[1]), value: poolStateRow.encode(state) },
-    { key: poolLinkKey(pool[1], seq), value: linkRow.encode({ envelope, time }) },
+    { key: poolChainEntryKey(pool[1], seq), value: chainEntryRow.encode({ envelope, time }) },
     { key: memberEvidenceKey(pool[1], author.ref[1]), value: userStateRow.encode(author) },
   ];
   const reply = { ok: true, head, time } as const;

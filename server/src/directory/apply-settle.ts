@@ -10,7 +10,7 @@ import {
   equalBytes,
   type Head,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import { membershipChange } from './apply-pool.ts';
@@ -19,38 +19,38 @@ import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { graceIn, isCollecting } from './grace.ts';
 import {
+  branchChainEntryKey,
   branchesKey,
-  branchLinkKey,
   branchStateKey,
   GRACE_KEY,
   memberEvidenceKey,
   outboxKey,
-  overruledLinkKey,
-  poolLinkKey,
+  overruledChainEntryKey,
+  poolChainEntryKey,
   poolStateKey,
-  userLinkKey,
+  userChainEntryKey,
   userStateKey,
 } from './keys.ts';
 import { done, type Handler, type Outcome, type Rows, refusedAs } from './outcome.ts';
 import { paperKeyRows } from './paper-key-rows.ts';
 import type { Row } from './ports.ts';
-import { linkRow, outboxRow, poolStateRow, userStateRow } from './rows.ts';
+import { chainEntryRow, outboxRow, poolStateRow, userStateRow } from './rows.ts';
 
 type Settle = CommandOf<'settleChain'>;
 
 export const settleChain: Handler<Settle> = {
   slotOf: ({ ref }) => accept(ref[0]),
-  reads({ chain, ref: [, id], links, tips }) {
+  reads({ chain, ref: [, id], links: chainEntries, tips }) {
     return [
       GRACE_KEY,
       chain === 'user' ? userStateKey(id) : poolStateKey(id),
       branchesKey(id),
-      ...links.map((hash) => branchLinkKey(id, hash)),
+      ...chainEntries.map((hash) => branchChainEntryKey(id, hash)),
       ...tips.map((hash) => branchStateKey(id, hash)),
     ];
   },
   apply(rows, command, { entryTimeMs }) {
-    const { chain, ref, links, tip } = command;
+    const { chain, ref, links: chainEntries, tip } = command;
     const [, id] = ref;
     if (isCollecting(graceIn(rows), entryTimeMs)) {
       return refusedAs('CHAIN_GRACE', 'a branch can be chosen only after the grace period');
@@ -58,7 +58,7 @@ export const settleChain: Handler<Settle> = {
     const row = rows(branchesKey(id));
     if (row === undefined) return done();
     const branches = branchesRow.decode(row);
-    if (branches.chain !== chain || !listsAllLinks(links, branches)) {
+    if (branches.chain !== chain || !listsAllChainEntries(chainEntries, branches)) {
       return refusedAs('CHAIN_CONFLICT', 'the command does not list all collected links');
     }
     const root = headIn(rows, command);
@@ -71,8 +71,8 @@ export const settleChain: Handler<Settle> = {
   },
 };
 
-function listsAllLinks(links: readonly Bytes[], branches: BranchesRow): boolean {
-  const named = new Set(links.map(toHex));
+function listsAllChainEntries(chainEntries: readonly Bytes[], branches: BranchesRow): boolean {
+  const named = new Set(chainEntries.map(toHex));
   return (
     named.size === branches.links.length &&
     branches.links.every(({ hash }) => named.has(toHex(hash)))
@@ -86,8 +86,11 @@ function headIn(rows: Rows, { chain, ref: [, id] }: Settle): Bytes | undefined {
 }
 
 /** Applies the rule, unless an earlier command found that the rule cannot choose. */
-function choiceByRule(root: Bytes, { open, links }: BranchesRow): BranchChoice | undefined {
-  return open === undefined ? chooseBranch(root, links) : { kind: 'open', tips: open };
+function choiceByRule(
+  root: Bytes,
+  { open, links: chainEntries }: BranchesRow,
+): BranchChoice | undefined {
+  return open === undefined ? chooseBranch(root, chainEntries) : { kind: 'open', tips: open };
 }
 
 function choiceByOperator(tip: Bytes, { open = [] }: BranchesRow): BranchChoice | undefined {
@@ -104,9 +107,9 @@ interface Path {
   readonly tip: Bytes;
 }
 
-interface PathLink {
+interface PathChainEntry {
   readonly entry: BranchEntry;
-  readonly link: StoredLink;
+  readonly link: StoredChainEntry;
 }
 
 function takeBranch(
@@ -124,19 +127,22 @@ function takeBranch(
       'CHAIN_CONFLICT',
       'the command does not list the newest links of the branches',
     );
-  const linkOf = (entry: BranchEntry): PathLink => {
-    const row = rows(branchLinkKey(id, entry.hash));
+  const chainEntryOf = (entry: BranchEntry): PathChainEntry => {
+    const row = rows(branchChainEntryKey(id, entry.hash));
     if (row === undefined) throw new Error('the row of a collected link is missing');
-    return { entry, link: { ...linkRow.decode(row), time: entry.time } };
+    return { entry, link: { ...chainEntryRow.decode(row), time: entry.time } };
   };
-  const path = pathTo(tip, root, branches.links).map(linkOf);
+  const path = pathTo(tip, root, branches.links).map(chainEntryOf);
   const onPath = new Set(path.map(({ entry }) => toHex(entry.hash)));
-  const overruled = branches.links.filter(({ hash }) => !onPath.has(toHex(hash))).map(linkOf);
+  const overruled = branches.links.filter(({ hash }) => !onPath.has(toHex(hash))).map(chainEntryOf);
   const writes: Row[] = [
-    ...overruled.map(({ entry, link }) => {
-      return { key: overruledLinkKey(id, entry.hash), value: linkRow.encode(link) };
+    ...overruled.map(({ entry, link: chainEntry }) => {
+      return {
+        key: overruledChainEntryKey(id, entry.hash),
+        value: chainEntryRow.encode(chainEntry),
+      };
     }),
-    ...branches.links.map(({ hash }) => ({ key: branchLinkKey(id, hash), value: null })),
+    ...branches.links.map(({ hash }) => ({ key: branchChainEntryKey(id, hash), value: null })),
     ...branches.states.map(({ hash }) => ({ key: branchStateKey(id, hash), value: null })),
     { key: branchesKey(id), value: null },
   ];
@@ -147,8 +153,12 @@ function takeBranch(
   return { ...done(), writes: [...writes, ...next.writes], events: next.events };
 }
 
-function pathTo(tip: Bytes, root: Bytes, links: readonly BranchEntry[]): readonly BranchEntry[] {
-  const byHash = new Map(links.map((entry) => [toHex(entry.hash), entry]));
+function pathTo(
+  tip: Bytes,
+  root: Bytes,
+  chainEntries: readonly BranchEntry[],
+): readonly BranchEntry[] {
+  const byHash = new Map(chainEntries.map((entry) => [toHex(entry.hash), entry]));
   const path: BranchEntry[] = [];
   let hash = tip;
   while (!equalBytes(hash, root)) {
@@ -165,27 +175,31 @@ type ChainWrites = Pick<Outcome, 'writes' | 'events'>;
 function continueUserChain(
   rows: Rows,
   user: Ref,
-  path: readonly PathLink[],
+  path: readonly PathChainEntry[],
   stateRow: Bytes,
 ): ChainWrites {
   const [, id] = user;
   const former = rows(userStateKey(id));
   const state = userStateRow.decode(stateRow);
   const { seq, head } = state;
-  const links = path.map(({ entry, link }): Row => {
-    return { key: userLinkKey(id, entry.seq), value: linkRow.encode(link) };
+  const chainEntries = path.map(({ entry, link: chainEntry }): Row => {
+    return { key: userChainEntryKey(id, entry.seq), value: chainEntryRow.encode(chainEntry) };
   });
   return {
     writes: [
       { key: userStateKey(id), value: stateRow },
-      ...links,
+      ...chainEntries,
       ...paperKeyRows(former && userStateRow.decode(former), state),
     ],
     events: [encodeEvent({ event: 'userChanged', user, head: [seq, head] })],
   };
 }
 
-function continuePoolChain(pool: Ref, path: readonly PathLink[], stateRow: Bytes): ChainWrites {
+function continuePoolChain(
+  pool: Ref,
+  path: readonly PathChainEntry[],
+  stateRow: Bytes,
+): ChainWrites {
   const [, id] = pool;
   const { state, authors } = poolBranchRow.decode(stateRow);
   const writes: Row[] = [
@@ -196,8 +210,8 @@ function continuePoolChain(pool: Ref, path: readonly PathLink[], stateRow: Bytes
   ];
   const head: Head = [state.seq, state.head];
   const events: Bytes[] = [encodeEvent({ event: 'poolChanged', pool, head })];
-  for (const { entry, link } of path) {
-    writes.push({ key: poolLinkKey(id, entry.seq), value: linkRow.encode(link) });
+  for (const { entry, link: chainEntry } of path) {
+    writes.push({ key: poolChainEntryKey(id, entry.seq), value: chainEntryRow.encode(chainEntry) });
     const change = membershipChange(state, entry.seq);
     if (change === undefined) continue;
     writes.push({ key: outboxKey(entry.hash), value: outboxRow.encode(change) });

@@ -10,8 +10,8 @@ import {
   type Result,
   refuse,
   userHandle,
-  type ValidatedUserLink,
-  validateUserLink,
+  type ValidatedUserChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import { branchesRow } from './branch-rows.ts';
 import { headOf, outcomeIfSeqTaken } from './chain-rows.ts';
@@ -21,14 +21,14 @@ import { encodeEvent } from './events.ts';
 import { type GraceRow, graceIn, isCollecting } from './grace.ts';
 import {
   accountKey,
+  branchChainEntryKey,
   branchesKey,
-  branchLinkKey,
   branchStateKey,
   GRACE_KEY,
   pairingTriesKey,
   pendingAccountKey,
+  userChainEntryKey,
   userHandleKey,
-  userLinkKey,
   userStateKey,
 } from './keys.ts';
 import {
@@ -41,7 +41,7 @@ import {
 } from './outcome.ts';
 import { paperKeyRows } from './paper-key-rows.ts';
 import type { Bytes, Row } from './ports.ts';
-import { handleRow, linkRow, pendingAccountRow, userStateRow } from './rows.ts';
+import { chainEntryRow, handleRow, pendingAccountRow, userStateRow } from './rows.ts';
 import { mayAppend } from './within-level.ts';
 
 /** An account that an invite admitted must join a pool within this time. Later no pool accepts it. */
@@ -55,7 +55,7 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
     const opened = openGenesis(envelope);
     if (!opened.ok) return [];
     const { id, handle } = opened.value;
-    return [userStateKey(id), userLinkKey(id, 0), userHandleKey(handle), GRACE_KEY];
+    return [userStateKey(id), userChainEntryKey(id, 0), userHandleKey(handle), GRACE_KEY];
   },
   apply(rows, { envelope, admittedBy }, context) {
     const opened = openGenesis(envelope);
@@ -64,7 +64,7 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
     const known = rows(userStateKey(id));
     const before = outcomeIfSeqTaken(
       known && userStateRow.decode(known),
-      rows(userLinkKey(id, 0)),
+      rows(userChainEntryKey(id, 0)),
       {
         seq: 0,
         hash: id,
@@ -75,7 +75,7 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
     if (admittedBy.by === 'pool' && isCollecting(graceIn(rows), context.entryTimeMs)) {
       return refusedAs('CHAIN_GRACE', 'pools accept no new members during the grace period');
     }
-    const checked = validateUserLink(undefined, envelope, context.entryTimeMs);
+    const checked = validateUserChainEntry(undefined, envelope, context.entryTimeMs);
     if (!checked.ok) return refused(checked);
     const { state } = checked.value;
     if (rows(userHandleKey(state.handle)) !== undefined) {
@@ -90,14 +90,14 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
   },
 };
 
-export const appendUserLink: Handler<CommandOf<'appendUserLink'>> = {
+export const appendUserChainEntry: Handler<CommandOf<'appendUserLink'>> = {
   slotOf: ({ ref }) => accept(ref[0]),
   reads({ ref, envelope }) {
     const peeked = peekUserStatement(envelope);
     if (!peeked.ok) return [];
     const [, id] = ref;
-    const link = userLinkKey(id, peeked.value.seq);
-    return [userStateKey(id), link, pairingTriesKey(id), ...closingKeys(id)];
+    const chainEntry = userChainEntryKey(id, peeked.value.seq);
+    return [userStateKey(id), chainEntry, pairingTriesKey(id), ...closingKeys(id)];
   },
   apply(rows, { ref, envelope }, context) {
     const peeked = peekUserStatement(envelope);
@@ -107,13 +107,13 @@ export const appendUserLink: Handler<CommandOf<'appendUserLink'>> = {
     const state = userStateRow.decode(row);
     const before = outcomeIfSeqTaken(
       state,
-      rows(userLinkKey(ref[1], peeked.value.seq)),
+      rows(userChainEntryKey(ref[1], peeked.value.seq)),
       peeked.value,
     );
     if (before !== undefined) return before;
     const closed = refusalIfClosed(rows, state, context.entryTimeMs);
     if (closed !== undefined) return closed;
-    const validated = validateUserLink(state, envelope, context.entryTimeMs);
+    const validated = validateUserChainEntry(state, envelope, context.entryTimeMs);
     const checked = mayAppend(validated, context.ruleVersion);
     if (!checked.ok) return refused(checked, headOf(state));
     const tries = pairingTriesKey(ref[1]);
@@ -150,7 +150,7 @@ export const dropPending: Handler<CommandOf<'dropPending'>> = {
       accountKey(id),
       ...collectedKeys(id, rows(branchesKey(id))),
     ];
-    for (let seq = 0; seq <= state.seq; seq++) keys.push(userLinkKey(id, seq));
+    for (let seq = 0; seq <= state.seq; seq++) keys.push(userChainEntryKey(id, seq));
     return {
       reply: { ok: true },
       writes: [...keys.map((key) => ({ key, value: null })), ...paperKeyRows(state, undefined)],
@@ -162,10 +162,10 @@ export const dropPending: Handler<CommandOf<'dropPending'>> = {
 /** The rows of collected branches, which must be deleted with the chain that they continue. */
 function collectedKeys(id: Bytes, row: Bytes | undefined): readonly Bytes[] {
   if (row === undefined) return [];
-  const { links, states } = branchesRow.decode(row);
+  const { links: chainEntries, states } = branchesRow.decode(row);
   return [
     branchesKey(id),
-    ...links.map(({ hash }) => branchLinkKey(id, hash)),
+    ...chainEntries.map(({ hash }) => branchChainEntryKey(id, hash)),
     ...states.map(({ hash }) => branchStateKey(id, hash)),
   ];
 }
@@ -198,7 +198,7 @@ function openGenesis(envelope: Bytes): Result<{ readonly id: Bytes; readonly han
 }
 
 function appended(
-  checked: ValidatedUserLink,
+  checked: ValidatedUserChainEntry,
   envelope: Bytes,
   context: HandlerContext,
   writes: readonly Row[],
@@ -212,7 +212,7 @@ function appended(
     reply: { ok: true, head, time },
     writes: [
       { key: userStateKey(user[1]), value: userStateRow.encode(state) },
-      { key: userLinkKey(user[1], seq), value: linkRow.encode({ envelope, time }) },
+      { key: userChainEntryKey(user[1], seq), value: chainEntryRow.encode({ envelope, time }) },
       ...writes,
     ],
     events: [encodeEvent({ event: 'userChanged', user, head })],

@@ -17,17 +17,17 @@ import {
   memberEvidenceKey,
   outboxKey,
   pendingAccountKey,
-  poolLinkKey,
+  poolChainEntryKey,
   poolStateKey,
+  userChainEntryKey,
   userHandleKey,
-  userLinkKey,
   userStateKey,
 } from './keys.ts';
 import type { Rows } from './outcome.ts';
 import type { Row } from './ports.ts';
 import {
+  chainEntryRow,
   handleRow,
-  linkRow,
   outboxRow,
   pendingAccountRow,
   poolStateRow,
@@ -46,7 +46,7 @@ interface LostAccount {
 export function restoreUserGenesis(
   rows: Rows,
   ref: Ref,
-  { state, link }: Genesis<UserState>,
+  { state, link: chainEntry }: Genesis<UserState>,
   { pool, entryTimeMs }: LostAccount,
 ): Result<readonly Row[]> {
   const [slot, id] = ref;
@@ -61,12 +61,15 @@ export function restoreUserGenesis(
   return accept([
     { key: userHandleKey(handle), value: handleRow.encode({ id }) },
     { key: userStateKey(id), value: userStateRow.encode(state) },
-    { key: userLinkKey(id, 0), value: linkRow.encode(link) },
+    { key: userChainEntryKey(id, 0), value: chainEntryRow.encode(chainEntry) },
     { key: pendingAccountKey(id), value: pendingAccountRow.encode(pending) },
   ]);
 }
 
-export function restorePoolGenesis({ state, link }: Genesis<PoolBranchState>): readonly Row[] {
+export function restorePoolGenesis({
+  state,
+  link: chainEntry,
+}: Genesis<PoolBranchState>): readonly Row[] {
   const { ref: pool, head } = state.state;
   const [, id] = pool;
   const [owner] = state.authors;
@@ -74,7 +77,7 @@ export function restorePoolGenesis({ state, link }: Genesis<PoolBranchState>): r
   const message = outboxRow.encode({ kind: 'memberJoined', user: owner.ref, pool });
   return [
     { key: poolStateKey(id), value: poolStateRow.encode(state.state) },
-    { key: poolLinkKey(id, 0), value: linkRow.encode(link) },
+    { key: poolChainEntryKey(id, 0), value: chainEntryRow.encode(chainEntry) },
     { key: memberEvidenceKey(id, owner.ref[1]), value: userStateRow.encode(owner) },
     { key: outboxKey(head), value: message },
   ];

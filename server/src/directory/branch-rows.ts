@@ -4,8 +4,8 @@
 import {
   array,
   BRANCH_BYTES_MAX,
-  BRANCH_LINKS_MAX,
-  type BranchLink,
+  BRANCH_ENTRIES_MAX,
+  type BranchChainEntry,
   bytes,
   bytesUpTo,
   CREDENTIAL_ID_BYTES_MAX,
@@ -46,7 +46,7 @@ const branchEntryShape = map(
   { joined: bytes(32) },
 );
 /** One collected link. */
-export type BranchEntry = ShapeType<typeof branchEntryShape> & BranchLink;
+export type BranchEntry = ShapeType<typeof branchEntryShape> & BranchChainEntry;
 
 /** A stored state: the hash of the newest link that it includes, and its size. */
 const keptStateShape = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
@@ -58,12 +58,12 @@ const branchesShape = map(
     chain: oneOf('user', 'pool'),
     /** Total size of the envelopes. */
     bytes: uint(BRANCH_BYTES_MAX),
-    links: array(branchEntryShape, BRANCH_LINKS_MAX),
+    links: array(branchEntryShape, BRANCH_ENTRIES_MAX),
     /** The newest state is the last. */
-    states: array(keptStateShape, BRANCH_LINKS_MAX),
+    states: array(keptStateShape, BRANCH_ENTRIES_MAX),
   },
   /** Present if the rule could not choose: the newest links of the branches from which the operator may choose. */
-  { open: array(bytes(32), BRANCH_LINKS_MAX, 2) },
+  { open: array(bytes(32), BRANCH_ENTRIES_MAX, 2) },
 );
 export type BranchesRow = Unversioned<ShapeType<typeof branchesShape>>;
 
@@ -78,7 +78,7 @@ export interface PoolBranchState {
 const poolBranchShape = map({
   v,
   state: bytesUpTo(STATE_ROW_BYTES_MAX, 1),
-  authors: array(bytesUpTo(STATE_ROW_BYTES_MAX, 1), BRANCH_LINKS_MAX),
+  authors: array(bytesUpTo(STATE_ROW_BYTES_MAX, 1), BRANCH_ENTRIES_MAX),
 });
 
 export const poolBranchRow: RowCodec<PoolBranchState> = codec(
@@ -108,7 +108,8 @@ interface BranchEvidence {
 const branchEvidenceShape = map({ v, link: bytes(32), author: bytesUpTo(STATE_ROW_BYTES_MAX, 1) });
 
 export const branchEvidenceRow: RowCodec<BranchEvidence> = codec(
-  ({ link, author }) => encodeCbor({ v: 1, link, author: encodeUserState(author) }),
+  ({ link: chainEntry, author }) =>
+    encodeCbor({ v: 1, link: chainEntry, author: encodeUserState(author) }),
   (row) => {
     const decoded = decodeCbor(row, branchEvidenceShape, BRANCH_BYTES_MAX);
     if (!decoded.ok) return decoded;
@@ -120,7 +121,9 @@ export const branchEvidenceRow: RowCodec<BranchEvidence> = codec(
 );
 
 /** The newest link of each branch: the links that no other link follows. */
-export function tipsOf(links: readonly Pick<BranchLink, 'hash' | 'prev'>[]): readonly Uint8Array[] {
-  const followed = new Set(links.map(({ prev }) => toHex(prev)));
-  return links.flatMap(({ hash }) => (followed.has(toHex(hash)) ? [] : [hash]));
+export function tipsOf(
+  chainEntries: readonly Pick<BranchChainEntry, 'hash' | 'prev'>[],
+): readonly Uint8Array[] {
+  const followed = new Set(chainEntries.map(({ prev }) => toHex(prev)));
+  return chainEntries.flatMap(({ hash }) => (followed.has(toHex(hash)) ? [] : [hash]));
 }

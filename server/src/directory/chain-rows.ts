@@ -9,7 +9,7 @@ import {
   peekUserStatement,
 } from '@rockpool/protocol';
 import { done, type Outcome, refusedAs } from './outcome.ts';
-import { linkRow } from './rows.ts';
+import { chainEntryRow } from './rows.ts';
 
 interface Position {
   readonly seq: number;
@@ -24,16 +24,16 @@ export function headOf(state: Position): Head {
 export function outcomeIfSeqTaken(
   state: Position | undefined,
   row: Bytes | undefined,
-  link: { readonly seq: number; readonly hash: Bytes },
+  chainEntry: { readonly seq: number; readonly hash: Bytes },
 ): Outcome | undefined {
   if (state === undefined || row === undefined) return undefined;
-  const stored = linkRow.decode(row);
-  if (equalBytes(hashOf(stored.envelope), link.hash)) {
-    return done([link.seq, link.hash], stored.time);
+  const stored = chainEntryRow.decode(row);
+  if (equalBytes(hashOf(stored.envelope), chainEntry.hash)) {
+    return done([chainEntry.seq, chainEntry.hash], stored.time);
   }
   return refusedAs(
     'CHAIN_CONFLICT',
-    `the chain has another link with seq ${link.seq}`,
+    `the chain has another link with seq ${chainEntry.seq}`,
     headOf(state),
   );
 }

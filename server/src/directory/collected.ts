@@ -5,13 +5,13 @@
 import {
   accept,
   BRANCH_BYTES_MAX,
-  BRANCH_LINKS_MAX,
-  BRANCH_SIGNER_LINKS_MAX,
+  BRANCH_ENTRIES_MAX,
+  BRANCH_SIGNER_ENTRIES_MAX,
   type Bytes,
   equalBytes,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import {
@@ -21,16 +21,16 @@ import {
   type KeptState,
   tipsOf,
 } from './branch-rows.ts';
-import { branchesKey, branchLinkKey, branchStateKey } from './keys.ts';
+import { branchChainEntryKey, branchesKey, branchStateKey } from './keys.ts';
 import type { Row } from './ports.ts';
-import { linkRow } from './rows.ts';
+import { chainEntryRow } from './rows.ts';
 
 export interface Offer {
   readonly chain: 'user' | 'pool';
   readonly id: Bytes;
   readonly entries: readonly BranchEntry[];
   /** In the order of the entries. */
-  readonly links: readonly StoredLink[];
+  readonly links: readonly StoredChainEntry[];
   /** The chain's state after the newest link. */
   readonly state: Bytes;
   /** That state is stored already, with the same or an earlier time. */
@@ -39,7 +39,7 @@ export interface Offer {
 
 /** The rows to write. */
 export function collect(before: BranchesRow | undefined, offer: Offer): Result<readonly Row[]> {
-  const { chain, id, entries, links, state, isStateKept } = offer;
+  const { chain, id, entries, links: chainEntries, state, isStateKept } = offer;
   const known = new Map((before?.links ?? []).map((entry) => [toHex(entry.hash), entry]));
   const rows: Row[] = [];
   let bytes = before?.bytes ?? 0;
@@ -47,10 +47,10 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
     const name = toHex(entry.hash);
     const earlier = known.get(name);
     if (earlier === undefined) {
-      const { envelope } = links[at] ?? missing();
+      const { envelope } = chainEntries[at] ?? missing();
       bytes += envelope.length;
-      const value = linkRow.encode({ envelope, time: entry.time });
-      rows.push({ key: branchLinkKey(id, entry.hash), value });
+      const value = chainEntryRow.encode({ envelope, time: entry.time });
+      rows.push({ key: branchChainEntryKey(id, entry.hash), value });
       known.set(name, entry);
     } else if (entry.time < earlier.time) known.set(name, { ...earlier, time: entry.time });
   }
@@ -62,7 +62,7 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
   const { kept, tipBytes } = statesToKeep(states, all);
   const full = exceededLimit(all, bytes, tipBytes);
   if (full !== undefined) return refuse('CHAIN_QUOTA', full);
-  const isKept = (link: Bytes) => kept.some(({ hash }) => equalBytes(hash, link));
+  const isKept = (chainEntry: Bytes) => kept.some(({ hash }) => equalBytes(hash, chainEntry));
   for (const { hash } of former) {
     if (!isKept(hash)) rows.push({ key: branchStateKey(id, hash), value: null });
   }
@@ -72,9 +72,9 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
 }
 
 /** Keeps the states after the newest links of branches. Others are needed only for forks and repeated offers; the newest of them are kept. */
-function statesToKeep(states: readonly KeptState[], links: readonly BranchEntry[]) {
-  const tips = new Set(tipsOf(links).map(toHex));
-  const signers = new Map(links.map(({ hash, signers: [first] }) => [toHex(hash), first]));
+function statesToKeep(states: readonly KeptState[], chainEntries: readonly BranchEntry[]) {
+  const tips = new Set(tipsOf(chainEntries).map(toHex));
+  const signers = new Map(chainEntries.map(({ hash, signers: [first] }) => [toHex(hash), first]));
   /** Size of the states at the ends of branches, by the first signer of the newest link. */
   const tipBytes = new Map<string, number>();
   let followedBytes = 0;
@@ -101,22 +101,22 @@ export function isCollected(row: BranchesRow, entries: readonly BranchEntry[]): 
 }
 
 function exceededLimit(
-  links: readonly BranchEntry[],
-  linkBytes: number,
+  chainEntries: readonly BranchEntry[],
+  chainEntryBytes: number,
   tipBytes: ReadonlyMap<string, number>,
 ): string | undefined {
-  const bytes = [...tipBytes.values()].reduce((sum, more) => sum + more, linkBytes);
-  if (links.length > BRANCH_LINKS_MAX || bytes > BRANCH_BYTES_MAX) {
+  const bytes = [...tipBytes.values()].reduce((sum, more) => sum + more, chainEntryBytes);
+  if (chainEntries.length > BRANCH_ENTRIES_MAX || bytes > BRANCH_BYTES_MAX) {
     return 'this chain has too many lost links';
   }
   if (Math.max(...tipBytes.values()) > BRANCH_BYTES_MAX / 2) {
     return 'one signer has too many lost branches';
   }
   const bySigner = new Map<string, number>();
-  for (const { signers } of links) {
+  for (const { signers } of chainEntries) {
     const signer = toHex(signers[0] ?? missing());
     const count = (bySigner.get(signer) ?? 0) + 1;
-    if (count > BRANCH_SIGNER_LINKS_MAX) return 'one signer has too many lost links';
+    if (count > BRANCH_SIGNER_ENTRIES_MAX) return 'one signer has too many lost links';
     bySigner.set(signer, count);
   }
   return undefined;

@@ -3,7 +3,7 @@
 
 import {
   array,
-  BRANCH_LINKS_MAX,
+  BRANCH_ENTRIES_MAX,
   bytes,
   bytesUpTo,
   decodeCbor,
@@ -12,14 +12,14 @@ import {
   encodeCbor,
   GRACE_MAX_MS,
   map,
-  OFFER_LINKS_MAX,
+  OFFER_ENTRIES_MAX,
   oneOf,
   operatorFields,
   type Result,
   refShape,
   refuse,
   type ShapeType,
-  storedLinkShape,
+  storedChainEntryShape,
   uint,
   union,
 } from '@rockpool/protocol';
@@ -31,15 +31,15 @@ const v = oneOf(1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX, 1);
 
 /** Links in one list of evidence. EVIDENCE_BYTES_MAX limits their total size. */
-export const EVIDENCE_LINKS_MAX = 256;
+export const EVIDENCE_ENTRIES_MAX = 256;
 /** Size of the largest command: envelopes, evidence and a few more bytes. */
-export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_LINKS_MAX + 1) * ENVELOPE_BYTES_MAX;
+export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * ENVELOPE_BYTES_MAX;
 
 /** The signer's user links after the head that the pool's shard keeps for them, in order. */
-const evidence = array(storedLinkShape, EVIDENCE_LINKS_MAX);
+const evidence = array(storedChainEntryShape, EVIDENCE_ENTRIES_MAX);
 
 /** Links of one branch, in order, as clients keep them: with the time of their first log entry. */
-const offered = array(storedLinkShape, OFFER_LINKS_MAX, 1);
+const offered = array(storedChainEntryShape, OFFER_ENTRIES_MAX, 1);
 const hash = bytes(32);
 const grace = bytes(16);
 
@@ -103,9 +103,9 @@ export const commandShape = union('kind', {
       kind: oneOf('settleChain'),
       chain: oneOf('user', 'pool'),
       ref: refShape,
-      links: array(hash, BRANCH_LINKS_MAX, 1),
+      links: array(hash, BRANCH_ENTRIES_MAX, 1),
       /** The newest link of each branch. */
-      tips: array(hash, BRANCH_LINKS_MAX, 1),
+      tips: array(hash, BRANCH_ENTRIES_MAX, 1),
     },
     /** The newest link of the branch that the operator chose, if the rule could not choose. */
     { tip: hash },
@@ -161,7 +161,7 @@ export function decodeCommand(command: Bytes): Result<Command> {
   const decoded = decodeCbor(command, commandShape, COMMAND_BYTES_MAX);
   if (!decoded.ok || !('evidence' in decoded.value)) return decoded;
   let evidenceBytes = 0;
-  for (const link of decoded.value.evidence) evidenceBytes += link.envelope.length;
+  for (const chainEntry of decoded.value.evidence) evidenceBytes += chainEntry.envelope.length;
   return evidenceBytes <= EVIDENCE_BYTES_MAX
     ? decoded
     : refuse('PROTOCOL_TOO_LARGE', `the command has ${evidenceBytes} bytes of evidence`);

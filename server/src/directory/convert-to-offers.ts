@@ -8,7 +8,7 @@ import {
   peekPoolStatement,
   peekUserStatement,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import { type Command, type CommandOf, decodeCommand, encodeCommand } from './commands.ts';
@@ -62,8 +62,8 @@ function userOffer(
   if (!opened.ok) return undefined;
   const { user: ref, statement } = opened.value;
   const parent = statement.kind === 'user.genesis' ? {} : { parent: statement.prev };
-  const links: StoredLink[] = [{ envelope, time }];
-  return { v, kind: 'collectUserLinks', ref, links, ...parent, ...admits };
+  const chainEntries: StoredChainEntry[] = [{ envelope, time }];
+  return { v, kind: 'collectUserLinks', ref, links: chainEntries, ...parent, ...admits };
 }
 
 function poolOffer(
@@ -74,8 +74,15 @@ function poolOffer(
   if (!opened.ok || (joinBy !== undefined && time >= joinBy)) return undefined;
   const { pool: ref, statement } = opened.value;
   if (statement.kind === 'pool.genesis') return undefined;
-  const links = [{ envelope, time }];
-  return { v, kind: 'collectPoolLinks', ref, links, evidence, parent: statement.prev };
+  const chainEntries = [{ envelope, time }];
+  return {
+    v,
+    kind: 'collectPoolLinks',
+    ref,
+    links: chainEntries,
+    evidence,
+    parent: statement.prev,
+  };
 }
 
 function positionOf({ ref: [, id], parent }: Offer): string {

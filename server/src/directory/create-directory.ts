@@ -10,15 +10,15 @@ import {
   useAccount,
 } from './apply-account.ts';
 import { claimAdmin, setAdmin, setFirstAdmin } from './apply-admin.ts';
-import { collectPoolLinks, collectUserLinks } from './apply-collect.ts';
+import { collectPoolChainEntries, collectUserChainEntries } from './apply-collect.ts';
 import { addEvidence } from './apply-evidence.ts';
 import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
 import { memberJoined, memberLeft } from './apply-membership.ts';
 import { tryMeeting } from './apply-pairing-try.ts';
-import { appendPoolLink, outboxDone, putPoolGenesis } from './apply-pool.ts';
+import { appendPoolChainEntry, outboxDone, putPoolGenesis } from './apply-pool.ts';
 import { renewPushKey, setPushKey } from './apply-push-key.ts';
 import { settleChain } from './apply-settle.ts';
-import { appendUserLink, dropPending, putUserGenesis } from './apply-user.ts';
+import { appendUserChainEntry, dropPending, putUserGenesis } from './apply-user.ts';
 import { type Command, type CommandKind, type CommandOf, decodeCommand } from './commands.ts';
 import { endAppPass } from './ended-passes.ts';
 import { GRACE_KEY, prefixOf } from './keys.ts';
@@ -48,10 +48,10 @@ type Handlers = { readonly [K in CommandKind]: Handler<CommandOf<K>> };
 
 const HANDLERS: Handlers = {
   putUserGenesis,
-  appendUserLink,
+  appendUserLink: appendUserChainEntry,
   tryMeeting,
   putPoolGenesis,
-  appendPoolLink,
+  appendPoolLink: appendPoolChainEntry,
   addEvidence,
   memberJoined,
   memberLeft,
@@ -60,8 +60,8 @@ const HANDLERS: Handlers = {
   openGrace,
   beginGrace,
   endGrace,
-  collectUserLinks,
-  collectPoolLinks,
+  collectUserLinks: collectUserChainEntries,
+  collectPoolLinks: collectPoolChainEntries,
   settleChain,
   useAccount,
   suspendAccount,

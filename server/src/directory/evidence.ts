@@ -10,9 +10,9 @@ import {
   type Result,
   refuse,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
   type UserState,
-  validateUserLink,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import { withinLevel } from './within-level.ts';
 
@@ -27,10 +27,10 @@ export interface Evidence {
 export function advanceAuthor(
   kept: UserState | undefined,
   cited: Author,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   level: number,
 ): Result<Evidence> {
-  const advanced = advanceTowards(kept, cited, links, level);
+  const advanced = advanceTowards(kept, cited, chainEntries, level);
   return advanced.ok && advanced.value.author.seq < cited.head[0]
     ? refuse('CHAIN_STALE', 'the evidence ends before the cited head')
     : advanced;
@@ -40,13 +40,13 @@ export function advanceAuthor(
 export function advanceTowards(
   kept: UserState | undefined,
   cited: Author,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   level: number,
 ): Result<Evidence> {
   let state = kept;
   const checks: SignatureCheck[] = [];
-  for (const link of links) {
-    const step = nextState(state, link, level);
+  for (const chainEntry of chainEntries) {
+    const step = nextState(state, chainEntry, level);
     if (!step.ok) return step;
     state = step.value.author;
     checks.push(...step.value.checks);
@@ -68,10 +68,10 @@ export function advanceTowards(
 
 function nextState(
   state: UserState | undefined,
-  link: StoredLink,
+  chainEntry: StoredChainEntry,
   level: number,
 ): Result<Evidence> {
-  const peeked = peekUserStatement(link.envelope);
+  const peeked = peekUserStatement(chainEntry.envelope);
   if (!peeked.ok) return peeked;
   const { seq, hash } = peeked.value;
   if (state !== undefined && seq <= state.seq) {
@@ -82,7 +82,10 @@ function nextState(
   }
   const expected = state === undefined ? 0 : state.seq + 1;
   if (seq !== expected) return refuse('CHAIN_STALE', 'a link is missing in the evidence');
-  const checked = withinLevel(validateUserLink(state, link.envelope, link.time), level);
+  const checked = withinLevel(
+    validateUserChainEntry(state, chainEntry.envelope, chainEntry.time),
+    level,
+  );
   if (!checked.ok) {
     return checked.code === 'CHAIN_CONFLICT'
       ? refuse('CHAIN_FORK', 'the evidence contradicts the known chain of the author')

@@ -8,7 +8,13 @@ import {
   poolBranchRow,
 } from './branch-rows.ts';
 import { type GraceRow, graceEndMs, graceRow } from './grace.ts';
-import { branchesKey, branchStateKey, GRACE_KEY, overruledLinkKey, prefixOf } from './keys.ts';
+import {
+  branchesKey,
+  branchStateKey,
+  GRACE_KEY,
+  overruledChainEntryKey,
+  prefixOf,
+} from './keys.ts';
 import type { Bytes, GroupReader, RowReader } from './ports.ts';
 import { userStateRow } from './rows.ts';
 
@@ -72,11 +78,11 @@ export async function poolBranchState(
 
 /** Whether the link is in a branch that was not chosen. */
 export async function isOverruled(reader: RowReader, ref: Ref, hash: Bytes): Promise<boolean> {
-  return (await reader.get(ref[0], overruledLinkKey(ref[1], hash))) !== undefined;
+  return (await reader.get(ref[0], overruledChainEntryKey(ref[1], hash))) !== undefined;
 }
 
 /** Counts the links of branches that were not chosen, and their chains. Counts at most OVERRULED_PER_SCAN_MAX links. */
-export async function overruledLinks(
+export async function overruledChainEntries(
   reader: GroupReader,
   group: number,
 ): Promise<{ readonly links: number; readonly chains: number }> {

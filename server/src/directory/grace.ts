@@ -35,7 +35,7 @@ export function isCollecting(grace: GraceRow | undefined, timeMs: number): grace
 }
 
 /** The log time that a client claims for a lost link, limited to the period in which links were lost. */
-export function lostLinkTime(
+export function lostChainEntryTime(
   { lostFrom, begun }: GraceRow,
   claimedMs: number,
   nowMs: number,

@@ -3,12 +3,16 @@ import type { BranchesRow } from './branch-rows.ts';
 
 /** [DIR-33] The users who join in the branch that would continue the chain after `head`, if the grace period ended now. */
 export function joinedInBranches(head: Bytes, branches: BranchesRow | undefined): readonly Bytes[] {
-  const links = branches?.links ?? [];
-  const choice = chooseBranch(head, links);
+  const chainEntries = branches?.links ?? [];
+  const choice = chooseBranch(head, chainEntries);
   if (choice?.kind !== 'taken') return [];
-  const byHash = new Map(links.map((link) => [toHex(link.hash), link]));
+  const byHash = new Map(chainEntries.map((chainEntry) => [toHex(chainEntry.hash), chainEntry]));
   const joined: Bytes[] = [];
-  for (let link = byHash.get(toHex(choice.tip)); link; link = byHash.get(toHex(link.prev)))
-    if (link.joined) joined.push(link.joined);
+  for (
+    let chainEntry = byHash.get(toHex(choice.tip));
+    chainEntry;
+    chainEntry = byHash.get(toHex(chainEntry.prev))
+  )
+    if (chainEntry.joined) joined.push(chainEntry.joined);
   return joined;
 }

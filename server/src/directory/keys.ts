@@ -10,7 +10,7 @@ export const KEY_PREFIXES = {
   /** `u` user id -> replayed state of the user's chain, and its size. */
   userState: 0x75,
   /** `U` user id, seq (u32) -> one link of the user's chain and its log time. */
-  userLink: 0x55,
+  userChainEntry: 0x55,
   /** `h` user handle -> user id. What a passkey presents at sign-in. */
   userHandle: 0x68,
   /** `k` hash of a paper key (one index per group) -> the user who comes back with it. */
@@ -30,7 +30,7 @@ export const KEY_PREFIXES = {
   /** `p` pool id -> replayed state of the pool's chain, and its size. */
   poolState: 0x70,
   /** `P` pool id, seq (u32) -> one link of the pool's chain and its log time. */
-  poolLink: 0x50,
+  poolChainEntry: 0x50,
   /** `e` pool id, user id -> newest state of a member's user chain that this pool has seen. */
   memberEvidence: 0x65,
   /** `E` pool id, user id -> the state to which pieces of evidence have led for one lost link of this author. */
@@ -42,11 +42,11 @@ export const KEY_PREFIXES = {
   /** `b` user or pool id -> the links that clients brought back in the grace period: positions, times and signers. */
   branches: 0x62,
   /** `B` user or pool id, link hash -> a link that was brought back, until a branch is chosen. */
-  branchLink: 0x42,
+  branchChainEntry: 0x42,
   /** `c` user or pool id, link hash -> the chain's replayed state after a link that was brought back. */
   branchState: 0x63,
   /** `x` user or pool id, link hash -> a link of a branch that was not chosen: evidence of two histories. */
-  overruledLink: 0x78,
+  overruledChainEntry: 0x78,
   /** `f` (meta) -> hash and expiry of the first-admin link, and who used it. */
   firstAdmin: 0x66,
   /** `A` (meta) -> the administrators. */
@@ -69,8 +69,8 @@ const key = (kind: KeyPrefix, ...parts: readonly Bytes[]): Bytes =>
   concatBytes(prefixOf(kind), ...parts);
 
 export const userStateKey = (userId: Bytes): Bytes => key('userState', userId);
-export const userLinksPrefix = (userId: Bytes): Bytes => key('userLink', userId);
-export const userLinkKey = (userId: Bytes, seq: number): Bytes =>
+export const userChainEntriesPrefix = (userId: Bytes): Bytes => key('userLink', userId);
+export const userChainEntryKey = (userId: Bytes, seq: number): Bytes =>
   key('userLink', userId, uint32(seq));
 export const userHandleKey = (handle: Bytes): Bytes => key('userHandle', handle);
 export const paperKeyKey = (hash: Bytes): Bytes => key('paperKey', hash);
@@ -82,8 +82,8 @@ export const endedPassesKey = (userId: Bytes, device: Bytes): Bytes =>
   key('endedPasses', userId, device);
 export const accountKey = (userId: Bytes): Bytes => key('account', userId);
 export const poolStateKey = (poolId: Bytes): Bytes => key('poolState', poolId);
-export const poolLinksPrefix = (poolId: Bytes): Bytes => key('poolLink', poolId);
-export const poolLinkKey = (poolId: Bytes, seq: number): Bytes =>
+export const poolChainEntriesPrefix = (poolId: Bytes): Bytes => key('poolLink', poolId);
+export const poolChainEntryKey = (poolId: Bytes, seq: number): Bytes =>
   key('poolLink', poolId, uint32(seq));
 export const memberEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
   key('memberEvidence', poolId, userId);
@@ -91,11 +91,11 @@ export const branchEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
   key('branchEvidence', poolId, userId);
 export const outboxKey = (id: Bytes): Bytes => key('outbox', id);
 export const branchesKey = (chainId: Bytes): Bytes => key('branches', chainId);
-export const branchLinkKey = (chainId: Bytes, hash: Bytes): Bytes =>
+export const branchChainEntryKey = (chainId: Bytes, hash: Bytes): Bytes =>
   key('branchLink', chainId, hash);
 export const branchStateKey = (chainId: Bytes, hash: Bytes): Bytes =>
   key('branchState', chainId, hash);
-export const overruledLinkKey = (chainId: Bytes, hash: Bytes): Bytes =>
+export const overruledChainEntryKey = (chainId: Bytes, hash: Bytes): Bytes =>
   key('overruledLink', chainId, hash);
 export const GRACE_KEY = prefixOf('grace');
 export const FIRST_ADMIN_KEY = prefixOf('firstAdmin');

@@ -2,14 +2,14 @@
 // first.
 
 import {
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_PAGE_BYTES_MAX,
-  CHAIN_PAGE_LINKS_MAX,
+  CHAIN_PAGE_ENTRIES_MAX,
   equalRefs,
   type Head,
   type PoolState,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   slotOf,
   type UserState,
 } from '@rockpool/protocol';
@@ -24,22 +24,22 @@ import {
   pairingTriesKey,
   paperKeyKey,
   pendingAccountKey,
-  poolLinkKey,
-  poolLinksPrefix,
+  poolChainEntriesPrefix,
+  poolChainEntryKey,
   poolStateKey,
+  userChainEntriesPrefix,
+  userChainEntryKey,
   userHandleKey,
-  userLinkKey,
-  userLinksPrefix,
   userPoolsKey,
   userStateKey,
 } from './keys.ts';
 import { type Bytes, META_SLOT, type RowReader } from './ports.ts';
 import {
   adminsRow,
+  chainEntryRow,
   type FirstAdminRow,
   firstAdminRow,
   handleRow,
-  linkRow,
   membershipChangesRow,
   type PairingTriesRow,
   type PendingAccountRow,
@@ -54,7 +54,7 @@ import {
 export type ChainName = 'user' | 'pool';
 
 export interface ChainPage {
-  readonly links: readonly StoredLink[];
+  readonly links: readonly StoredChainEntry[];
   /** There are more links after these. */
   readonly more: boolean;
   /** The newest link. Present if there are no links from the requested seq on. */
@@ -91,15 +91,18 @@ export async function userByPaperKey(
   return row && userState(reader, paperKeyRow.decode(row).user);
 }
 
-export async function chainLink(
+export async function chainEntry(
   reader: RowReader,
   chain: ChainName,
   [slot, id]: Ref,
   seq: number,
-): Promise<StoredLink | undefined> {
-  if (seq > CHAIN_LINKS_MAX) return undefined;
-  const row = await reader.get(slot, (chain === 'user' ? userLinkKey : poolLinkKey)(id, seq));
-  return row && linkRow.decode(row);
+): Promise<StoredChainEntry | undefined> {
+  if (seq > CHAIN_ENTRIES_MAX) return undefined;
+  const row = await reader.get(
+    slot,
+    (chain === 'user' ? userChainEntryKey : poolChainEntryKey)(id, seq),
+  );
+  return row && chainEntryRow.decode(row);
 }
 
 /**
@@ -113,23 +116,24 @@ export async function chainPage(
   from: number,
 ): Promise<ChainPage | undefined> {
   const [slot, id] = ref;
-  const prefix = chain === 'user' ? userLinksPrefix(id) : poolLinksPrefix(id);
-  const keyOf = chain === 'user' ? userLinkKey : poolLinkKey;
+  const prefix = chain === 'user' ? userChainEntriesPrefix(id) : poolChainEntriesPrefix(id);
+  const keyOf = chain === 'user' ? userChainEntryKey : poolChainEntryKey;
   const start = from === 0 ? {} : { after: keyOf(id, from - 1) };
   // One more than a page holds, to know whether there is another page.
-  const limit = CHAIN_PAGE_LINKS_MAX + 1;
-  const rows = from > CHAIN_LINKS_MAX ? [] : await reader.scan(slot, { prefix, ...start, limit });
-  const links: StoredLink[] = [];
+  const limit = CHAIN_PAGE_ENTRIES_MAX + 1;
+  const rows = from > CHAIN_ENTRIES_MAX ? [] : await reader.scan(slot, { prefix, ...start, limit });
+  const chainEntries: StoredChainEntry[] = [];
   let bytes = 0;
-  for (const { value } of rows.slice(0, CHAIN_PAGE_LINKS_MAX)) {
+  for (const { value } of rows.slice(0, CHAIN_PAGE_ENTRIES_MAX)) {
     if (value === null) break;
     bytes += value.length;
     if (bytes > CHAIN_PAGE_BYTES_MAX) break;
-    links.push(linkRow.decode(value));
+    chainEntries.push(chainEntryRow.decode(value));
   }
-  if (links.length > 0) return { links, more: links.length < rows.length };
+  if (chainEntries.length > 0)
+    return { links: chainEntries, more: chainEntries.length < rows.length };
   const state = await (chain === 'user' ? userState(reader, ref) : poolState(reader, ref));
-  return state && { links, more: false, head: [state.seq, state.head] };
+  return state && { links: chainEntries, more: false, head: [state.seq, state.head] };
 }
 
 /** The pools that the user is in, from the user's own shard. */
@@ -176,8 +180,8 @@ export async function memberEvidence(
 
 /** When the account was created, by log time. */
 export async function genesisTimeMs(reader: RowReader, user: Ref): Promise<number | undefined> {
-  const row = await reader.get(user[0], userLinkKey(user[1], 0));
-  return row && linkRow.decode(row).time;
+  const row = await reader.get(user[0], userChainEntryKey(user[1], 0));
+  return row && chainEntryRow.decode(row).time;
 }
 
 export async function account(reader: RowReader, user: Ref): Promise<AccountRow> {

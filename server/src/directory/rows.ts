@@ -19,8 +19,8 @@ import {
   type Shape,
   type ShapeType,
   STATE_ROW_BYTES_MAX,
-  type StoredLink,
-  storedLinkShape,
+  type StoredChainEntry,
+  storedChainEntryShape,
   tuple,
   USER_POOLS_MAX,
   type UserState,
@@ -85,8 +85,8 @@ export const userStateRow: RowCodec<UserState> = withRecentRows(
 export const poolStateRow: RowCodec<PoolState> = withRecentRows(
   codec(encodePoolState, decodePoolState),
 );
-export const linkRow: RowCodec<StoredLink> = codec(encodeCbor, (row) =>
-  decodeCbor(row, storedLinkShape, STATE_ROW_BYTES_MAX),
+export const chainEntryRow: RowCodec<StoredChainEntry> = codec(encodeCbor, (row) =>
+  decodeCbor(row, storedChainEntryShape, STATE_ROW_BYTES_MAX),
 );
 export const userPoolsRow = versioned(userPoolsShape);
 export const pendingAccountRow = versioned(pendingAccountShape);

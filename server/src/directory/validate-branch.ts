@@ -6,20 +6,20 @@ import {
   type Bytes,
   peekPoolStatement,
   peekUserStatement,
-  poolLinkSigners,
+  poolChainEntrySigners,
   type Result,
   revokedBy,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   type UserState,
-  userLinkSigners,
-  validatePoolLink,
-  validateUserLink,
+  userChainEntrySigners,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import type { BranchEntry, PoolBranchState } from './branch-rows.ts';
 import { advanceAuthor } from './evidence.ts';
-import { type GraceRow, lostLinkTime } from './grace.ts';
+import { type GraceRow, lostChainEntryTime } from './grace.ts';
 import { withinLevel } from './within-level.ts';
 
 export interface BranchContext {
@@ -33,7 +33,7 @@ export interface ValidatedBranch<State> {
   /** The state after the newest link. */
   readonly state: State;
   /** Present if the first link is the genesis of the chain. */
-  readonly genesis?: { readonly state: State; readonly link: StoredLink };
+  readonly genesis?: { readonly state: State; readonly link: StoredChainEntry };
   /** One entry for each link except the genesis, in order. */
   readonly entries: readonly BranchEntry[];
   readonly checks: readonly SignatureCheck[];
@@ -41,28 +41,35 @@ export interface ValidatedBranch<State> {
 
 export function validateUserBranch(
   base: UserState | undefined,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   { level, grace, nowMs }: BranchContext,
 ): Result<ValidatedBranch<UserState>> {
   let state = base;
   let genesis: ValidatedBranch<UserState>['genesis'];
   const entries: BranchEntry[] = [];
   const checks: SignatureCheck[] = [];
-  for (const { envelope, time: claimedMs } of links) {
+  for (const { envelope, time: claimedMs } of chainEntries) {
     const opened = peekUserStatement(envelope);
     if (!opened.ok) return opened;
-    const time = lostLinkTime(grace, claimedMs, nowMs);
-    const checked = withinLevel(validateUserLink(state, envelope, time), level);
+    const time = lostChainEntryTime(grace, claimedMs, nowMs);
+    const checked = withinLevel(validateUserChainEntry(state, envelope, time), level);
     if (!checked.ok) return checked;
     state = checked.value.state;
     checks.push(...checked.value.checks);
     const { statement, seq, hash } = checked.value;
-    const link = { envelope, time: state.timeMs };
-    if (statement.kind === 'user.genesis') genesis = { state, link };
+    const chainEntry = { envelope, time: state.timeMs };
+    if (statement.kind === 'user.genesis') genesis = { state, link: chainEntry };
     else {
-      const signers = userLinkSigners(opened.value);
+      const signers = userChainEntrySigners(opened.value);
       const { prev } = statement;
-      entries.push({ hash, prev, seq, time: link.time, signers, revokes: revokedBy(statement) });
+      entries.push({
+        hash,
+        prev,
+        seq,
+        time: chainEntry.time,
+        signers,
+        revokes: revokedBy(statement),
+      });
     }
   }
   if (state === undefined) throw new Error('an offer has no links');
@@ -74,12 +81,12 @@ export interface AuthorSources {
   readonly kept: (user: Bytes) => UserState | undefined;
   /** A newer state of the first link's author, to which pieces of evidence lead. */
   readonly first?: UserState | undefined;
-  readonly evidence: readonly StoredLink[];
+  readonly evidence: readonly StoredChainEntry[];
 }
 
 export function validatePoolBranch(
   base: PoolBranchState | undefined,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   from: AuthorSources,
   { level, grace, nowMs }: BranchContext,
 ): Result<ValidatedBranch<PoolBranchState>> {
@@ -90,7 +97,7 @@ export function validatePoolBranch(
   let genesis: ValidatedBranch<PoolBranchState>['genesis'];
   const entries: BranchEntry[] = [];
   const checks: SignatureCheck[] = [];
-  for (const { envelope, time: claimedMs } of links) {
+  for (const { envelope, time: claimedMs } of chainEntries) {
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) return opened;
     const { author: cited } = opened.value;
@@ -101,12 +108,12 @@ export function validatePoolBranch(
     const author = advanceAuthor(
       known,
       cited,
-      evidence.map(({ link }) => link),
+      evidence.map(({ link: chainEntry }) => chainEntry),
       level,
     );
     if (!author.ok) return author;
-    const linkTime = lostLinkTime(grace, claimedMs, nowMs);
-    const validated = validatePoolLink(state, envelope, linkTime, author.value.author);
+    const chainEntryTime = lostChainEntryTime(grace, claimedMs, nowMs);
+    const validated = validatePoolChainEntry(state, envelope, chainEntryTime, author.value.author);
     const checked = withinLevel(validated, level);
     if (!checked.ok) return checked;
     authors.set(user, author.value.author);
@@ -118,7 +125,7 @@ export function validatePoolBranch(
       genesis = { state: { state, authors: [...authors.values()] }, link: { envelope, time } };
       continue;
     }
-    const signers = poolLinkSigners(opened.value, level);
+    const signers = poolChainEntrySigners(opened.value, level);
     const joined = statement.kind === 'pool.join' ? { joined: cited.user[1] } : {};
     const entry = { hash, prev: statement.prev, seq, time, signers, revokes: revokedBy(statement) };
     entries.push({ ...entry, ...joined });
@@ -128,20 +135,22 @@ export function validatePoolBranch(
   return accept({ state: after, entries, checks, ...(genesis === undefined ? {} : { genesis }) });
 }
 
-interface AuthorLink {
+interface AuthorChainEntry {
   readonly seq: number;
-  readonly link: StoredLink;
+  readonly link: StoredChainEntry;
 }
 
 /** The evidence by author (user id in hex). Unreadable links are ignored; if one is needed, validation fails later. */
-function byUser(evidence: readonly StoredLink[]): ReadonlyMap<string, readonly AuthorLink[]> {
-  const users = new Map<string, AuthorLink[]>();
-  for (const link of evidence) {
-    const opened = peekUserStatement(link.envelope);
+function byUser(
+  evidence: readonly StoredChainEntry[],
+): ReadonlyMap<string, readonly AuthorChainEntry[]> {
+  const users = new Map<string, AuthorChainEntry[]>();
+  for (const chainEntry of evidence) {
+    const opened = peekUserStatement(chainEntry.envelope);
     if (!opened.ok) continue;
     const { user, seq } = opened.value;
     const before = users.get(toHex(user[1])) ?? [];
-    users.set(toHex(user[1]), [...before, { seq, link }]);
+    users.set(toHex(user[1]), [...before, { seq, link: chainEntry }]);
   }
   return users;
 }

@@ -8,7 +8,7 @@ import {
   refuse,
   type UserState,
   type UserStatement,
-  type ValidatedLink,
+  type ValidatedChainEntry,
 } from '@rockpool/protocol';
 
 /** The first level at which nodes keep the end of a chain free for links that take something back. */
@@ -16,10 +16,10 @@ const RESERVING_LEVEL = 2;
 /** The first level with version 2 of `pool.end`. Version 1 leaves a removed member the ends that they have named themselves. */
 const PLAIN_END_LEVEL = 4;
 
-export function withinLevel<Link extends { readonly level: number }>(
-  checked: Result<Link>,
+export function withinLevel<ChainEntry extends { readonly level: number }>(
+  checked: Result<ChainEntry>,
   level: number,
-): Result<Link> {
+): Result<ChainEntry> {
   return checked.ok && checked.value.level > level
     ? refuse('CHAIN_LEVEL', `the cluster has level ${level}, and the link ${checked.value.level}`)
     : checked;
@@ -27,8 +27,8 @@ export function withinLevel<Link extends { readonly level: number }>(
 
 /** Whether a new link may be appended. Links that exist already need only `withinLevel`. */
 export function mayAppend<
-  Link extends ValidatedLink<UserState | PoolState, UserStatement | PoolStatement>,
->(checked: Result<Link>, level: number): Result<Link> {
+  ChainEntry extends ValidatedChainEntry<UserState | PoolState, UserStatement | PoolStatement>,
+>(checked: Result<ChainEntry>, level: number): Result<ChainEntry> {
   const within = withinLevel(checked, level);
   if (!within.ok || level < RESERVING_LEVEL) return within;
   const { kind, v } = within.value.statement;

@@ -19,9 +19,9 @@ export interface LostStatus {
   readonly needsRestore: boolean;
 }
 
-export type LostLink = Omit<LostStatus, 'chains'>;
+export type LostChainEntry = Omit<LostStatus, 'chains'>;
 
-interface LostChain extends LostLink {
+interface LostChain extends LostChainEntry {
   readonly toldMs: number;
   readonly isDismissed: boolean;
 }
@@ -47,10 +47,10 @@ export class LostChanges {
   }
 
   /** A client of this node has shown the link. */
-  note(chain: Bytes, link: LostLink): void {
-    if (!this.#add(chain, link)) return;
-    const restore = link.needsRestore ? 1 : 0;
-    this.#tellPeers({ v: 1, type: 'lost', chain, since: link.sinceMs, restore });
+  note(chain: Bytes, chainEntry: LostChainEntry): void {
+    if (!this.#add(chain, chainEntry)) return;
+    const restore = chainEntry.needsRestore ? 1 : 0;
+    this.#tellPeers({ v: 1, type: 'lost', chain, since: chainEntry.sinceMs, restore });
   }
 
   /** Ignores the chains that were shown so far, until a grace period or a restart. */
@@ -73,14 +73,14 @@ export class LostChanges {
   }
 
   /** Whether the other nodes should hear of it. */
-  #add(chain: Bytes, link: LostLink): boolean {
+  #add(chain: Bytes, chainEntry: LostChainEntry): boolean {
     const before = this.#chains.get(toHex(chain));
     if (before === undefined ? this.#chains.size >= CHAINS_MAX : before.isDismissed) return false;
-    const needsRestore = link.needsRestore || before?.needsRestore === true;
+    const needsRestore = chainEntry.needsRestore || before?.needsRestore === true;
     const isNews = needsRestore !== before?.needsRestore;
     const toldMs = performance.now();
     if (!isNews && toldMs - before.toldMs < REPEAT_PAUSE_MS) return false;
-    const sinceMs = Math.min(link.sinceMs, before?.sinceMs ?? link.sinceMs);
+    const sinceMs = Math.min(chainEntry.sinceMs, before?.sinceMs ?? chainEntry.sinceMs);
     this.#chains.set(toHex(chain), { sinceMs, needsRestore, toldMs, isDismissed: false });
     if (isNews) {
       const message = 'devices have changes that the cluster has lost: run rockpool status';

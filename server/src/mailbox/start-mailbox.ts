@@ -20,7 +20,7 @@ import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
 import { askingNodes } from './standby/ask-nodes.ts';
 import { SYSTEM_CLOCK } from './standby/clock.ts';
-import { isFromPeer, listenForPeers, PeerLink } from './standby/peer-link.ts';
+import { isFromPeer, listenForPeers, PeerTransport } from './standby/peer-transport.ts';
 import { Role } from './standby/role.ts';
 import {
   noteServingAlone,
@@ -63,7 +63,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   const metrics = new MailboxMetrics();
   const waits = new Waits();
   const roleFile = peer ? openRoleFile(dataDir, peer.address) : noteServingAlone(dataDir);
-  let role: Role<PeerLink> | undefined;
+  let role: Role<PeerTransport> | undefined;
   let wasDamaged = false;
   const keeper = await StoreKeeper.open({
     ...{ dataDir, log, nowMs, freeMin: options.freeMin },
@@ -141,14 +141,14 @@ function makeRole(
     health(): MailboxHealth;
   },
   file: RoleFile,
-): Role<PeerLink> {
+): Role<PeerTransport> {
   const { keeper, backups } = deps;
   return new Role(
     {
       ...{ ...deps, address, clock: { ...SYSTEM_CLOCK, dateMs: nowMs } },
       count: () => keeper.total.items + (backups?.journal ? backups.usage.of('items') : 0),
       save: (changed) => writeRoleFile(dataDir, changed),
-      connect: (other) => new PeerLink(secret, other),
+      connect: (other) => new PeerTransport(secret, other),
       askNodes: askingNodes(nodes, secret),
     },
     file,

@@ -20,8 +20,8 @@ import { PacedQueue } from '../limits/paced-queue.ts';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import { AnchorOffers } from './anchor-offers.ts';
+import { type ChainReader, pushChainNews } from './chain-news.ts';
 import type { HubSocket } from './hub-socket.ts';
-import { type ChainReader, pushLinkNews } from './link-news.ts';
 import { type OnlineDevice, OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
 import { Visits } from './visits.ts';
@@ -175,8 +175,8 @@ export class SignalingHub {
     // Former members too: they learn from the link that their membership has ended.
     const audience = pool.sockets();
     await this.membersChanged(ref);
-    const link = { chain: 'pool', ref, head, joined } as const;
-    await pushLinkNews(this.#ports.directory, link, audience);
+    const chainEntry = { chain: 'pool', ref, head, joined } as const;
+    await pushChainNews(this.#ports.directory, chainEntry, audience);
     // A new member may have come online at another node before this node applied the join.
     this.#schedulePush(pool);
   }
@@ -203,7 +203,7 @@ export class SignalingHub {
       }
     }
     if (head === undefined) return;
-    await pushLinkNews(this.#ports.directory, { chain: 'user', ref, head }, audience);
+    await pushChainNews(this.#ports.directory, { chain: 'user', ref, head }, audience);
   }
 
   /** [CMD-11] */

@@ -126,8 +126,8 @@ t.test('[DIR-32] an account stays deleted when its lost links come back', async 
   cluster.apply(anna.ref[0], { kind: 'deleteAccount', user: anna.ref });
   anna.append(anna.deviceAdd({ nowMs: RESTORED_MS + 60_000 }).envelope, RESTORED_MS + 60_000);
   cluster.startGracePeriod();
-  t.same(cluster.offerUserLinks(anna, -1), ['CHAIN_CONFLICT'], 'it cannot begin anew');
-  t.same(cluster.offerUserLinks(anna, 0), ['ok']);
+  t.same(cluster.offerUserChainEntries(anna, -1), ['CHAIN_CONFLICT'], 'it cannot begin anew');
+  t.same(cluster.offerUserChainEntries(anna, 0), ['ok']);
   cluster.endGracePeriod();
   await cluster.settle(anna.ref);
   t.match(await userState(cluster, anna.ref), { seq: 1 });

@@ -1,4 +1,8 @@
-import { BRANCH_BYTES_MAX, BRANCH_LINKS_MAX, BRANCH_SIGNER_LINKS_MAX } from '@rockpool/protocol';
+import {
+  BRANCH_BYTES_MAX,
+  BRANCH_ENTRIES_MAX,
+  BRANCH_SIGNER_ENTRIES_MAX,
+} from '@rockpool/protocol';
 import t from 'tap';
 import { type BranchesRow, branchesRow } from '../../src/directory/branch-rows.ts';
 import { collect, type Offer } from '../../src/directory/collected.ts';
@@ -15,9 +19,9 @@ function siblings(signer: number, from: number, count: number, size = 10): Offer
     const hash = number(from + at);
     return { hash, prev: CHAIN, seq: 1, time: NOW, signers: [number(signer)], revokes: [] };
   });
-  const links = entries.map(() => ({ envelope: new Uint8Array(size), time: NOW }));
+  const chainEntries = entries.map(() => ({ envelope: new Uint8Array(size), time: NOW }));
   const state = new Uint8Array(size);
-  return { chain: 'user', id: CHAIN, entries, links, state, isStateKept: false };
+  return { chain: 'user', id: CHAIN, entries, links: chainEntries, state, isStateKept: false };
 }
 
 /** An offer of one link that follows the link `prev`. */
@@ -34,13 +38,13 @@ function rowAfter(before: BranchesRow | undefined, offer: Offer): BranchesRow | 
 }
 
 t.test('[DIR-22] links by one signer are limited, so that others still have space', (t) => {
-  const full = rowAfter(undefined, siblings(1, 1, BRANCH_SIGNER_LINKS_MAX));
+  const full = rowAfter(undefined, siblings(1, 1, BRANCH_SIGNER_ENTRIES_MAX));
   if (typeof full === 'string') throw new Error(full);
   t.equal(rowAfter(full, siblings(1, 1_000, 1)), 'CHAIN_QUOTA');
   t.type(rowAfter(full, siblings(1, 1, 5)), 'object', 'known links take no space');
-  const more = rowAfter(full, siblings(2, 2_000, BRANCH_LINKS_MAX - BRANCH_SIGNER_LINKS_MAX));
+  const more = rowAfter(full, siblings(2, 2_000, BRANCH_ENTRIES_MAX - BRANCH_SIGNER_ENTRIES_MAX));
   if (typeof more === 'string') throw new Error(more);
-  t.equal(more.links.length, BRANCH_LINKS_MAX);
+  t.equal(more.links.length, BRANCH_ENTRIES_MAX);
   t.equal(rowAfter(more, siblings(3, 3_000, 1)), 'CHAIN_QUOTA', 'the limit for all signers');
   const state = BRANCH_BYTES_MAX / 8;
   let forks: BranchesRow | undefined;

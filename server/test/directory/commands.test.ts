@@ -9,7 +9,7 @@ import {
   encodeCommand,
 } from '../../src/directory/commands.ts';
 import { decodeEvent, encodeEvent } from '../../src/directory/events.ts';
-import { KEY_PREFIXES, prefixOf, userLinkKey } from '../../src/directory/keys.ts';
+import { KEY_PREFIXES, prefixOf, userChainEntryKey } from '../../src/directory/keys.ts';
 import { META_SLOT } from '../../src/directory/ports.ts';
 import { decodeReply, encodeReply, type Reply } from '../../src/directory/replies.ts';
 import type { RowCodec } from '../../src/directory/row-codec.ts';
@@ -130,9 +130,13 @@ t.test('[DIR-1] real commands with flipped bits never throw and never write anot
 });
 
 t.test('[DIR-1] too much evidence, an unknown field, kind or version is refused', (t) => {
-  const link = { envelope: new Uint8Array(8192), time: 1 };
-  const fits = { kind: 'putPoolGenesis', envelope: new Uint8Array(9), evidence: [link] } as const;
-  const tooMuch = { ...fits, evidence: Array(EVIDENCE_BYTES_MAX / 8192 + 1).fill(link) };
+  const chainEntry = { envelope: new Uint8Array(8192), time: 1 };
+  const fits = {
+    kind: 'putPoolGenesis',
+    envelope: new Uint8Array(9),
+    evidence: [chainEntry],
+  } as const;
+  const tooMuch = { ...fits, evidence: Array(EVIDENCE_BYTES_MAX / 8192 + 1).fill(chainEntry) };
   t.equal(decodeCommand(encodeCommand(fits)).ok, true);
   t.match(decodeCommand(encodeCommand(tooMuch)), { ok: false, code: 'PROTOCOL_TOO_LARGE' });
   const tooLarge = new Uint8Array(COMMAND_BYTES_MAX + 1);
@@ -193,7 +197,7 @@ t.test('rows can be encoded and decoded; invalid rows stop the node', (t) => {
     ),
     codecOf(rowCodecs.adminsRow, fc.record({ users: fc.array(ref, { maxLength: 5 }) })),
     codecOf(rowCodecs.handleRow, fc.record({ id: bytes32 })),
-    codecOf(rowCodecs.linkRow, fc.record({ envelope, time })),
+    codecOf(rowCodecs.chainEntryRow, fc.record({ envelope, time })),
   ];
   for (const { written, newer, again } of rows) {
     fc.assert(fc.property(written, (bytes) => equalBytes(again(bytes), bytes)));
@@ -227,7 +231,10 @@ t.test('row keys have different first bytes and are sorted by seq', (t) => {
   t.equal(new Set(prefixes).size, prefixes.length);
   t.same(prefixOf('userState'), new TextEncoder().encode('u'));
   const id = new Uint8Array(32).fill(9);
-  const [low, high] = [Buffer.from(userLinkKey(id, 255)), Buffer.from(userLinkKey(id, 256))];
+  const [low, high] = [
+    Buffer.from(userChainEntryKey(id, 255)),
+    Buffer.from(userChainEntryKey(id, 256)),
+  ];
   t.equal(Buffer.compare(low, high), -1);
   t.end();
 });

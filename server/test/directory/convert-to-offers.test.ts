@@ -34,16 +34,20 @@ function forkOf(anna: TestPerson, length: number): TestPerson {
 }
 
 /** The log entries that append the links from seq `from` on. */
-function userEntries({ ref, links }: TestPerson, from: number): TailEntry[] {
-  return links.slice(from).map(({ envelope, time }) => ({
+function userEntries({ ref, links: chainEntries }: TestPerson, from: number): TailEntry[] {
+  return chainEntries.slice(from).map(({ envelope, time }) => ({
     slot: ref[0],
     command: { kind: 'appendUserLink', ref, envelope },
     timeMs: time,
   }));
 }
 
-function poolEntries({ ref, links }: TestPool, from: number, author: TestPerson): TailEntry[] {
-  return links.slice(from).map(({ envelope, time }) => ({
+function poolEntries(
+  { ref, links: chainEntries }: TestPool,
+  from: number,
+  author: TestPerson,
+): TailEntry[] {
+  return chainEntries.slice(from).map(({ envelope, time }) => ({
     slot: ref[0],
     command: { kind: 'appendPoolLink', ref, envelope, evidence: author.links },
     timeMs: time,
@@ -64,7 +68,7 @@ t.test(
       { lostFrom: NOW },
       'the lost links are newer than the committed ones',
     );
-    t.same(cluster.offerUserLinks(acknowledged, 0), ['ok']);
+    t.same(cluster.offerUserChainEntries(acknowledged, 0), ['ok']);
     cluster.endGracePeriod();
     t.equal(await cluster.settle(anna.ref), 'ok');
     t.same(await userState(cluster, anna.ref), acknowledged.state);
@@ -73,7 +77,7 @@ t.test(
     const other = new RestoredCluster();
     other.loadUser(anna);
     other.recoverLog(userEntries(deposed, 1));
-    other.offerUserLinks(equal, 0);
+    other.offerUserChainEntries(equal, 0);
     other.endGracePeriod();
     t.equal(await other.settle(anna.ref), 'ok');
     t.equal((await branchesOf(other, anna.ref))?.open?.length, 2, 'the operator has to choose');
@@ -94,7 +98,7 @@ t.test(
     const cluster = new RestoredCluster();
     cluster.loadUser(anna);
     t.same(cluster.recoverLog(userEntries(deposed, 2)), Array(5).fill('ok'));
-    t.same(cluster.offerUserLinks(removal, 1), ['ok']);
+    t.same(cluster.offerUserChainEntries(removal, 1), ['ok']);
     cluster.endGracePeriod();
     t.equal(await cluster.settle(anna.ref), 'ok');
     t.same((await userState(cluster, anna.ref))?.head, removal.head[1]);
@@ -189,7 +193,7 @@ t.test('an uncommitted command that ends an earlier grace period has no effect',
   cluster.loadUser(anna);
   cluster.apply(0, { kind: 'openGrace', grace: former, lengthMs: GRACE_MS });
   cluster.apply(0, { kind: 'beginGrace', grace: former });
-  t.same(cluster.offerUserLinks(one, 0), ['ok']);
+  t.same(cluster.offerUserChainEntries(one, 0), ['ok']);
   const branches = await branchesOf(cluster, anna.ref);
   const ended = NOW + 2 * MINUTE_MS;
   const replies = cluster.recoverLog([
@@ -201,7 +205,11 @@ t.test('an uncommitted command that ends an earlier grace period has no effect',
     },
   ]);
   t.same(replies, ['CHAIN_LATE', 'CHAIN_GRACE']);
-  t.same(cluster.offerUserLinks(two, 0), ['ok'], 'the majority may have had more to choose from');
+  t.same(
+    cluster.offerUserChainEntries(two, 0),
+    ['ok'],
+    'the majority may have had more to choose from',
+  );
   cluster.endGracePeriod();
   t.equal(await cluster.settle(anna.ref), 'ok');
   t.same(await userState(cluster, anna.ref), two.state);

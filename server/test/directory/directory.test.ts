@@ -76,10 +76,10 @@ function append(
 function wronglySigned(person: TestPerson): Uint8Array {
   const opened = peekUserStatement(person.genesis);
   if (!opened.ok) throw new Error(opened.code);
-  const { link } = opened.value.envelope;
-  const sig = createTestDevice().sign(signInput('stmt', link));
+  const { link: chainEntry } = opened.value.envelope;
+  const sig = createTestDevice().sign(signInput('stmt', chainEntry));
   const { id } = person.device;
-  return encodeEnvelope({ v: 1, link, sigs: [{ by: 'device', device: id, sig }] });
+  return encodeEnvelope({ v: 1, link: chainEntry, sigs: [{ by: 'device', device: id, sig }] });
 }
 
 t.test('a user genesis begins a chain that a passkey finds by its handle', async (t) => {
@@ -155,16 +155,16 @@ t.test('a user link for nobody, for another user, or a genesis as a link is refu
   const person = registered(cluster);
   const stranger = createTestPerson({ nowMs: NOW });
   const { envelope } = stranger.deviceAdd();
-  const link = (ref: Ref, bytes: Uint8Array) =>
+  const chainEntry = (ref: Ref, bytes: Uint8Array) =>
     codeOf(cluster.apply(ref[0], { kind: 'appendUserLink', ref, envelope: bytes }));
   const before = cluster.dump();
-  t.equal(link(stranger.ref, envelope), 'CHAIN_UNKNOWN');
-  t.equal(link(person.ref, envelope), 'CHAIN_MALFORMED');
-  t.equal(link(stranger.ref, stranger.genesis), 'CHAIN_UNKNOWN');
-  t.equal(link(person.ref, new Uint8Array(9)), 'CHAIN_MALFORMED');
+  t.equal(chainEntry(stranger.ref, envelope), 'CHAIN_UNKNOWN');
+  t.equal(chainEntry(person.ref, envelope), 'CHAIN_MALFORMED');
+  t.equal(chainEntry(stranger.ref, stranger.genesis), 'CHAIN_UNKNOWN');
+  t.equal(chainEntry(person.ref, new Uint8Array(9)), 'CHAIN_MALFORMED');
   const gap = createTestPerson({ nowMs: NOW });
   gap.append(gap.deviceAdd().envelope);
-  t.equal(link(gap.ref, gap.deviceAdd().envelope), 'CHAIN_UNKNOWN');
+  t.equal(chainEntry(gap.ref, gap.deviceAdd().envelope), 'CHAIN_UNKNOWN');
   t.same(cluster.dump(), before);
   t.end();
 });
@@ -186,8 +186,12 @@ t.test('[DIR-6] a handle belongs to one user', (t) => {
   const opened = peekUserStatement(person.genesis);
   if (!opened.ok) throw new Error(opened.code);
   const { credential } = createTestPerson({ nowMs: NOW }).passkey;
-  const link = encodeCbor({ ...opened.value.statement, credential });
-  const envelope = encodeEnvelope({ v: 1, link, sigs: [deviceSignature(person.device, link)] });
+  const chainEntry = encodeCbor({ ...opened.value.statement, credential });
+  const envelope = encodeEnvelope({
+    v: 1,
+    link: chainEntry,
+    sigs: [deviceSignature(person.device, chainEntry)],
+  });
   const before = cluster.dump();
   const twin = { kind: 'putUserGenesis', envelope, admittedBy: ADMIN } as const;
   t.equal(codeOf(cluster.apply(person.ref[0], twin)), 'CHAIN_USED');

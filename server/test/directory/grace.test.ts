@@ -2,7 +2,7 @@ import {
   DEVICE_LIFE_MAX_MS,
   ENROLMENT_LIFE_MAX_MS,
   peekUserStatement,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import {
   createTestDevice,
@@ -34,7 +34,7 @@ import {
 
 const MINUTE_MS = 60_000;
 const person = (): TestPerson => createTestPerson({ nowMs: NOW });
-const stored = (envelope: Uint8Array, time = NOW): StoredLink => ({ envelope, time });
+const stored = (envelope: Uint8Array, time = NOW): StoredChainEntry => ({ envelope, time });
 
 /** Adds a device after the backup, with the passkey. */
 function addedSince(anna: TestPerson, afterMs = MINUTE_MS) {
@@ -56,7 +56,7 @@ t.test('[DIR-18] links are collected in the grace period and appended afterwards
     envelope: fresh,
   });
   t.equal(codeOf(refused), 'CHAIN_GRACE');
-  t.same(cluster.offerUserLinks(anna, 0), ['ok']);
+  t.same(cluster.offerUserChainEntries(anna, 0), ['ok']);
   t.same((await userState(cluster, anna.ref))?.seq, 0, 'read as it was restored');
   t.equal(await cluster.settle(anna.ref), 'CHAIN_GRACE', 'the log decides when it is over');
   cluster.endGracePeriod();
@@ -145,7 +145,7 @@ t.test('[DIR-16] offers in another order lead to the same chain', async (t) => {
     const cluster = new RestoredCluster();
     cluster.loadUser(anna, 1);
     cluster.startGracePeriod();
-    for (const fork of order) t.same(cluster.offerUserLinks(fork, 0), ['ok']);
+    for (const fork of order) t.same(cluster.offerUserChainEntries(fork, 0), ['ok']);
     cluster.endGracePeriod();
     t.equal(await cluster.settle(anna.ref), 'ok');
     t.same(await userState(cluster, anna.ref), long.state);
@@ -191,8 +191,8 @@ t.test(
     const [one, two] = [forkOf(anna, 1), forkOf(anna, 1)];
     cluster.loadUser(anna, 1);
     cluster.startGracePeriod();
-    cluster.offerUserLinks(one, 0);
-    cluster.offerUserLinks(two, 0);
+    cluster.offerUserChainEntries(one, 0);
+    cluster.offerUserChainEntries(two, 0);
     cluster.endGracePeriod();
     t.equal(await cluster.settle(anna.ref), 'ok');
     t.equal((await branchesOf(cluster, anna.ref))?.open?.length, 2);
@@ -240,7 +240,7 @@ t.test('[DIR-23] the operator ends a grace, and only the one that is meant', asy
   cluster.timeMs += 10 * GRACE_MS;
   addedSince(anna);
   t.same(
-    cluster.offerUserLinks(anna, 0),
+    cluster.offerUserChainEntries(anna, 0),
     ['ok'],
     'the grace period does not pass without a leader',
   );
@@ -278,14 +278,14 @@ t.test(
     pool.admit(cleo, anna);
     cluster.startGracePeriod();
     const people = [anna, ben, cleo];
-    t.same(cluster.offerPoolLinks(pool, 0, people), ['ok']);
+    t.same(cluster.offerPoolChainEntries(pool, 0, people), ['ok']);
     t.same((await poolState(cluster, pool.ref))?.members.length, 1);
     t.same(
-      cluster.offerUserLinks(ben, -1),
+      cluster.offerUserChainEntries(ben, -1),
       ['AUTH_ADMISSION'],
       'a lost account needs a pool that vouches',
     );
-    t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['ok']);
+    t.same(cluster.offerUserChainEntries(ben, -1, pool.ref), ['ok']);
     t.same(await userState(cluster, ben.ref), ben.state, 'the genesis is applied at once');
     cluster.endGracePeriod();
     const dropped = cluster.apply(ben.ref[0], { kind: 'dropPending', user: ben.ref });
@@ -323,15 +323,15 @@ t.test(
     cluster.loadUser(anna);
     pool.admit(ben, anna);
     cluster.startGracePeriod();
-    t.same(cluster.offerPoolLinks(pool, -1, [anna, ben]), ['ok']);
+    t.same(cluster.offerPoolChainEntries(pool, -1, [anna, ben]), ['ok']);
     t.equal((await poolState(cluster, pool.ref))?.seq, 0);
     t.match(cluster.events.slice(-3), [
       { event: 'poolChanged' },
       { event: 'outboxAdded' },
       { event: 'authorityCollected' },
     ]);
-    t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['ok']);
-    t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['CHAIN_CONFLICT'], 'it has begun');
+    t.same(cluster.offerUserChainEntries(ben, -1, pool.ref), ['ok']);
+    t.same(cluster.offerUserChainEntries(ben, -1, pool.ref), ['CHAIN_CONFLICT'], 'it has begun');
     const register = {
       kind: 'putUserGenesis',
       envelope: person().genesis,
@@ -366,7 +366,7 @@ t.test('dropping an account also deletes its collected links', async (t) => {
   ben.append(first.envelope, NOW);
   const [one, two] = [forkOf(ben, 1), forkOf(ben, 1)];
   cluster.startGracePeriod();
-  for (const fork of [one, two]) t.same(cluster.offerUserLinks(fork, 1), ['ok']);
+  for (const fork of [one, two]) t.same(cluster.offerUserChainEntries(fork, 1), ['ok']);
   cluster.endGracePeriod();
   t.equal(await cluster.settle(ben.ref), 'ok');
   const branches = await branchesOf(cluster, ben.ref);
@@ -390,22 +390,22 @@ t.test('a settlement that does not name the newest links is refused', async (t) 
   addedSince(anna);
   addedSince(anna, 2 * MINUTE_MS);
   cluster.startGracePeriod();
-  t.same(cluster.offerUserLinks(anna, 0), ['ok']);
+  t.same(cluster.offerUserChainEntries(anna, 0), ['ok']);
   cluster.endGracePeriod();
-  const { links = [], chain = 'user' } = (await branchesOf(cluster, anna.ref)) ?? {};
-  const [first] = links.map(({ hash }) => hash);
+  const { links: chainEntries = [], chain = 'user' } = (await branchesOf(cluster, anna.ref)) ?? {};
+  const [first] = chainEntries.map(({ hash }) => hash);
   const named = {
     kind: 'settleChain',
     chain,
     ref: anna.ref,
-    links: links.map(({ hash }) => hash),
+    links: chainEntries.map(({ hash }) => hash),
   } as const;
   t.equal(codeOf(cluster.apply(anna.ref[0], { ...named, tips: [first!] })), 'CHAIN_CONFLICT');
   t.equal(await cluster.settle(anna.ref), 'ok');
 });
 
-function opened(link: StoredLink) {
-  const peeked = peekUserStatement(link.envelope);
+function opened(chainEntry: StoredChainEntry) {
+  const peeked = peekUserStatement(chainEntry.envelope);
   if (!peeked.ok) throw new Error(peeked.detail);
   return peeked.value;
 }

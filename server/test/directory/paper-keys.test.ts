@@ -129,7 +129,7 @@ t.test('[DIR-31] a paper key that a restore has lost comes back with its link', 
   cluster.loadUser(anna, 2);
   t.same(await ownerOf(cluster, older), anna.ref);
   cluster.startGracePeriod();
-  t.same(cluster.offerUserLinks(anna, 1), ['ok']);
+  t.same(cluster.offerUserChainEntries(anna, 1), ['ok']);
   t.equal(await recover(cluster, older), 'AUTH_PAPER_KEY', 'replaced at once');
   cluster.endGracePeriod();
   t.equal(await cluster.settle(anna.ref), 'ok');

@@ -1,13 +1,13 @@
 // A cluster after a restore or recovery, and the lost links that clients bring back.
 
 import {
-  BRANCH_LINKS_MAX,
+  BRANCH_ENTRIES_MAX,
   type Bytes,
-  OFFER_LINKS_MAX,
+  OFFER_ENTRIES_MAX,
   peekPoolStatement,
   peekUserStatement,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import { type TestPerson, type TestPool, verifyChecks } from '@rockpool/protocol/testing';
 import { encodeSettleChain } from '../../src/background/create-grace-keeper.ts';
@@ -51,11 +51,11 @@ export class RestoredCluster extends MemoryCluster {
   loadPool(pool: TestPool, people: readonly TestPerson[], count = pool.links.length): void {
     for (const [seq, { envelope, time }] of pool.links.slice(0, count).entries()) {
       this.timeMs = Math.max(this.timeMs, time);
-      const link = { envelope, evidence: evidenceOf([{ envelope, time }], people) };
+      const chainEntry = { envelope, evidence: evidenceOf([{ envelope, time }], people) };
       this.#must(
         seq === 0
-          ? this.apply(pool.ref[0], { kind: 'putPoolGenesis', ...link })
-          : this.apply(pool.ref[0], { kind: 'appendPoolLink', ref: pool.ref, ...link }),
+          ? this.apply(pool.ref[0], { kind: 'putPoolGenesis', ...chainEntry })
+          : this.apply(pool.ref[0], { kind: 'appendPoolLink', ref: pool.ref, ...chainEntry }),
       );
     }
   }
@@ -89,33 +89,57 @@ export class RestoredCluster extends MemoryCluster {
     this.timeMs += GRACE_MS;
   }
 
-  offerUser(ref: Ref, parent: Bytes | undefined, links: readonly StoredLink[], pool?: Ref): Reply {
-    const command = { kind: 'collectUserLinks', ref, links, ...from(parent) } as const;
+  offerUser(
+    ref: Ref,
+    parent: Bytes | undefined,
+    chainEntries: readonly StoredChainEntry[],
+    pool?: Ref,
+  ): Reply {
+    const command = {
+      kind: 'collectUserLinks',
+      ref,
+      links: chainEntries,
+      ...from(parent),
+    } as const;
     return this.apply(ref[0], pool === undefined ? command : { ...command, pool });
   }
 
   offerPool(
     ref: Ref,
     parent: Bytes | undefined,
-    links: readonly StoredLink[],
+    chainEntries: readonly StoredChainEntry[],
     people: readonly TestPerson[],
   ): Reply {
-    const evidence = evidenceOf(links, people);
-    return this.apply(ref[0], { kind: 'collectPoolLinks', ref, links, evidence, ...from(parent) });
-  }
-
-  /** Offers all links after link `seq`, as a client does. */
-  offerUserLinks(person: TestPerson, seq: number, pool?: Ref): readonly string[] {
-    return batches(person.links.slice(seq + 1)).map(({ at, links }) => {
-      const before = person.links[seq + at];
-      return codeOf(this.offerUser(person.ref, before && userHash(before.envelope), links, pool));
+    const evidence = evidenceOf(chainEntries, people);
+    return this.apply(ref[0], {
+      kind: 'collectPoolLinks',
+      ref,
+      links: chainEntries,
+      evidence,
+      ...from(parent),
     });
   }
 
-  offerPoolLinks(pool: TestPool, seq: number, people: readonly TestPerson[]): readonly string[] {
-    return batches(pool.links.slice(seq + 1)).map(({ at, links }) => {
+  /** Offers all links after link `seq`, as a client does. */
+  offerUserChainEntries(person: TestPerson, seq: number, pool?: Ref): readonly string[] {
+    return batches(person.links.slice(seq + 1)).map(({ at, links: chainEntries }) => {
+      const before = person.links[seq + at];
+      return codeOf(
+        this.offerUser(person.ref, before && userHash(before.envelope), chainEntries, pool),
+      );
+    });
+  }
+
+  offerPoolChainEntries(
+    pool: TestPool,
+    seq: number,
+    people: readonly TestPerson[],
+  ): readonly string[] {
+    return batches(pool.links.slice(seq + 1)).map(({ at, links: chainEntries }) => {
       const before = pool.links[seq + at];
-      return codeOf(this.offerPool(pool.ref, before && poolHash(before.envelope), links, people));
+      return codeOf(
+        this.offerPool(pool.ref, before && poolHash(before.envelope), chainEntries, people),
+      );
     });
   }
 
@@ -148,9 +172,12 @@ export function poolHash(envelope: Bytes): Bytes {
 }
 
 /** The complete chains of all authors. The shard ignores links that it has. */
-function evidenceOf(links: readonly StoredLink[], people: readonly TestPerson[]): StoredLink[] {
+function evidenceOf(
+  chainEntries: readonly StoredChainEntry[],
+  people: readonly TestPerson[],
+): StoredChainEntry[] {
   const authors = new Set<TestPerson>();
-  for (const { envelope } of links) {
+  for (const { envelope } of chainEntries) {
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) continue;
     const [slot, id] = opened.value.author.user;
@@ -162,10 +189,10 @@ function evidenceOf(links: readonly StoredLink[], people: readonly TestPerson[])
 
 const from = (parent: Bytes | undefined) => (parent === undefined ? {} : { parent });
 
-function batches(links: readonly StoredLink[]) {
-  const count = Math.min(BRANCH_LINKS_MAX, links.length);
-  return Array.from({ length: Math.ceil(count / OFFER_LINKS_MAX) }, (_, at) => {
-    const first = at * OFFER_LINKS_MAX;
-    return { at: first, links: links.slice(first, first + OFFER_LINKS_MAX) };
+function batches(chainEntries: readonly StoredChainEntry[]) {
+  const count = Math.min(BRANCH_ENTRIES_MAX, chainEntries.length);
+  return Array.from({ length: Math.ceil(count / OFFER_ENTRIES_MAX) }, (_, at) => {
+    const first = at * OFFER_ENTRIES_MAX;
+    return { at: first, links: chainEntries.slice(first, first + OFFER_ENTRIES_MAX) };
   });
 }

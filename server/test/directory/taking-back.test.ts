@@ -17,7 +17,7 @@ import {
 } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
 import t from 'tap';
-import { appendLink } from '../../src/commands/append-link.ts';
+import { appendChainEntry } from '../../src/commands/append-chain-entry.ts';
 import type { CommandContext } from '../../src/commands/command-context.ts';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { readChain } from '../../src/commands/read-chain.ts';
@@ -68,7 +68,7 @@ async function submit(
   ref: Ref,
   envelope: Bytes,
 ) {
-  const result = await appendLink(context, by.ref, {
+  const result = await appendChainEntry(context, by.ref, {
     type: 'statement',
     re: 1,
     chain,
@@ -129,7 +129,7 @@ t.test(
     const [seq] = pool.head;
     pool.append(pool.change(anna, early), anna);
     cluster.startGracePeriod();
-    t.same(cluster.offerPoolLinks(pool, seq, [anna, ben]), ['ok']);
+    t.same(cluster.offerPoolChainEntries(pool, seq, [anna, ben]), ['ok']);
     cluster.endGracePeriod();
     t.equal(await cluster.settle(pool.ref), 'ok');
     t.equal((await poolState(cluster, pool.ref))?.members.length, 1);
@@ -254,7 +254,7 @@ t.test('[DIR-29] during the grace period a stolen device is shut out at once', a
   const { envelope, device: phone } = anna.deviceAdd();
   anna.append(envelope);
   const paper = createTestKey();
-  anna.append(anna.change({ paper: paper }));
+  anna.append(anna.change({ paper }));
   const [ben, mallory] = [person(), person()];
   const { cluster, pool } = clusterWithPool(anna, ben, mallory);
   cluster.startGracePeriod();

@@ -1,7 +1,7 @@
 // The data directories of all nodes are copied, and later put back, as the snapshot of a hosting provider does.
 
 import { cp, rename, rm } from 'node:fs/promises';
-import type { Bytes, Ref, StoredLink } from '@rockpool/protocol';
+import type { Bytes, Ref, StoredChainEntry } from '@rockpool/protocol';
 import { accountId } from '@rockpool/protocol';
 import {
   createTestDevice,
@@ -23,7 +23,8 @@ const end = ({ ref: user }: TestPerson): MemberChange => ({
   user,
   logs: [],
 });
-const envelopes = (links: readonly StoredLink[]) => links.map(({ envelope }) => envelope);
+const envelopes = (chainEntries: readonly StoredChainEntry[]) =>
+  chainEntries.map(({ envelope }) => envelope);
 
 /** Anna, who has a phone too, owns a pool with Ben. The data directories are copied in that state. */
 async function copied(test: Test, nodes: 1 | 3) {
@@ -68,24 +69,32 @@ async function copied(test: Test, nodes: 1 | 3) {
   const offer = async (
     chain: 'user' | 'pool',
     ref: Ref,
-    links: readonly StoredLink[],
-    more: { evidence?: readonly StoredLink[]; parent?: Bytes; pool?: Ref } = {},
+    chainEntries: readonly StoredChainEntry[],
+    more: { evidence?: readonly StoredChainEntry[]; parent?: Bytes; pool?: Ref } = {},
   ) => {
-    const frame = { type: 'offer', chain, ref, links, evidence: [], ...more } as const;
+    const frame = {
+      type: 'offer',
+      chain,
+      ref,
+      links: chainEntries,
+      evidence: [],
+      ...more,
+    } as const;
     const answer = await (await cluster.client('1')).request(frame);
     return answer.type === 'error' ? answer.code : answer.type;
   };
-  const poolLinks = async () => {
+  const poolChainEntries = async () => {
     const client = await cluster.client('1');
     await client.auth(anna);
     const page = await client.fetch('pool', pool.ref, 1);
     return page.type === 'chain' ? envelopes(page.links) : [];
   };
-  return { cluster, anna, phone, ben, pool, submit, admit, putBack, offer, poolLinks };
+  return { cluster, anna, phone, ben, pool, submit, admit, putBack, offer, poolChainEntries };
 }
 
 t.test('[GW-28] nodes that went back in time append lost removals, and nothing else', async (t) => {
-  const { cluster, anna, phone, ben, pool, submit, putBack, offer, poolLinks } = await copied(t, 1);
+  const { cluster, anna, phone, ben, pool, submit, putBack, offer, poolChainEntries } =
+    await copied(t, 1);
   await submit(anna, 'user', anna.change({ devices: [phone.id] }));
   await submit(anna, 'pool', pool.change(anna, end(ben)));
   await submit(anna, 'pool', pool.invite(anna).envelope);
@@ -97,15 +106,19 @@ t.test('[GW-28] nodes that went back in time append lost removals, and nothing e
   t.match(await (await cluster.client('1')).auth(anna, phone), { code: 'AUTH_DEVICE_UNKNOWN' });
   t.equal(await offer('user', anna.ref, anna.links), 'CHAIN_LATE', 'nothing is missing now');
   t.equal(await offer('pool', pool.ref, pool.links), 'CHAIN_UNKNOWN');
-  t.same(await poolLinks(), envelopes(pool.links.slice(0, -1)), 'the removal, but no invite');
+  t.same(
+    await poolChainEntries(),
+    envelopes(pool.links.slice(0, -1)),
+    'the removal, but no invite',
+  );
   t.match(await removed.request({ type: 'tickets', pools: [pool.ref] }), {
     tickets: [{ length: 0 }],
   });
 });
 
 t.test('[GW-28] a removal that could not be submitted is not appended as lost', async (t) => {
-  const { cluster, anna, phone, ben, pool, submit, offer, poolLinks } = await copied(t, 1);
-  const before = await poolLinks();
+  const { cluster, anna, phone, ben, pool, submit, offer, poolChainEntries } = await copied(t, 1);
+  const before = await poolChainEntries();
   const offered = (envelope: Bytes) => offer('pool', pool.ref, [{ envelope, time: Date.now() }]);
   const [byThief, byOwner] = [pool.change(anna, end(ben), phone), pool.change(anna, end(ben))];
   const forged = pool.change(anna, end(ben), { ...createTestDevice(), id: anna.device.id });
@@ -113,26 +126,24 @@ t.test('[GW-28] a removal that could not be submitted is not appended as lost', 
   t.equal(await offered(forged), 'CHAIN_UNKNOWN');
   t.equal(await offered(pool.change(ben, end(anna))), 'CHAIN_UNKNOWN', 'he is no owner');
   const stranger = createTestPerson(HERE);
-  const { ref, links } = createTestPool(stranger);
+  const { ref, links: chainEntries } = createTestPool(stranger);
   t.equal(await offer('user', stranger.ref, stranger.links), 'CHAIN_UNKNOWN');
-  t.equal(await offer('pool', ref, links, { evidence: stranger.links }), 'CHAIN_UNKNOWN');
+  t.equal(await offer('pool', ref, chainEntries, { evidence: stranger.links }), 'CHAIN_UNKNOWN');
   t.equal((await askStatus(cluster.dataDir('1'))).lost, undefined, '[GW-29] nobody is alerted');
   t.equal(await offered(byThief), 'CHAIN_UNKNOWN', 'it cites the account as it was');
   const account = [accountId(anna.ref), '--data', cluster.dataDir('1')];
   t.match(await run('accounts', 'suspend', ...account), { code: 0 });
   t.equal(await offered(byOwner), 'CHAIN_UNKNOWN', 'she is suspended');
   await run('accounts', 'resume', ...account);
-  t.same(await poolLinks(), before);
+  t.same(await poolChainEntries(), before);
   t.equal(await offered(byOwner), 'ok');
 });
 
 t.test(
   '[GW-29] [GW-30] the operator is told at each node, and begins a grace period',
   async (t) => {
-    const { cluster, anna, ben, pool, submit, admit, putBack, offer, poolLinks } = await copied(
-      t,
-      3,
-    );
+    const { cluster, anna, ben, pool, submit, admit, putBack, offer, poolChainEntries } =
+      await copied(t, 3);
     const [kept, [, parent]] = [pool.links.length, pool.head];
     const cleo = createTestPerson(HERE);
     await admit(cleo);
@@ -145,7 +156,7 @@ t.test(
     const lost = pool.links.slice(kept);
     const offerPool = () => offer('pool', pool.ref, lost, { parent, evidence: cleo.links });
     t.equal(await offerPool(), 'CHAIN_UNKNOWN');
-    t.equal((await poolLinks()).length, kept);
+    t.equal((await poolChainEntries()).length, kept);
     const data = cluster.dataDir('2');
     await until('another node knows', async () => (await askStatus(data)).lost !== undefined);
     t.same((await askStatus(data)).lost, {
@@ -178,7 +189,7 @@ t.test(
     t.equal(await offer('user', cleo.ref, cleo.links, { pool: pool.ref }), 'ok');
     await run('grace', '--end', '--data', data);
     await until('all is settled', async () => (await askStatus(data)).grace === undefined);
-    t.same(await poolLinks(), envelopes(pool.links));
+    t.same(await poolChainEntries(), envelopes(pool.links));
     t.match(await (await cluster.client('2')).auth(cleo), { type: 'ok' });
   },
 );

@@ -7,7 +7,7 @@ import {
   encodeCbor,
   peekPoolStatement,
   peekUserStatement,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import { createTestPerson, createTestPool, type TestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
@@ -53,20 +53,20 @@ function offer(
   client: TestClient,
   chain: 'user' | 'pool',
   of: TestPerson | ReturnType<typeof createTestPool>,
-  more: { after?: number; evidence?: readonly StoredLink[]; pool?: TestPerson['ref'] } = {},
+  more: { after?: number; evidence?: readonly StoredChainEntry[]; pool?: TestPerson['ref'] } = {},
 ) {
   const { after = 0, evidence = [], pool } = more;
   const before = of.links[after]?.envelope;
   const peek = chain === 'user' ? peekUserStatement : peekPoolStatement;
   const opened = before && peek(before);
   const parent = opened?.ok ? { parent: opened.value.hash } : {};
-  const links = of.links.slice(after + 1);
+  const chainEntries = of.links.slice(after + 1);
   const admits = pool === undefined ? {} : { pool };
   return client.request({
     type: 'offer',
     chain,
     ref: of.ref,
-    links,
+    links: chainEntries,
     evidence,
     ...parent,
     ...admits,

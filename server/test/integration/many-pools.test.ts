@@ -32,7 +32,7 @@ async function compare(
 ) {
   const answer = await client.request({ type: 'chains', chains });
   if (answer.type !== 'chains') return 'code' in answer ? answer.code : answer.type;
-  const sent = new Map(answer.differing.map(([at, links]) => [at, links.length]));
+  const sent = new Map(answer.differing.map(([at, chainEntries]) => [at, chainEntries.length]));
   return Array.from({ length: answer.count }, (_, at) => sent.get(at) ?? 'same');
 }
 

@@ -42,13 +42,19 @@ t.test(
       'the uncommitted link is not in the chain',
     );
     t.match(await askStatus(dataDir), { grace: { chains: 1 } }, 'it is one of the branches');
-    const [, ...links] = anna.links;
-    const brought = { type: 'offer', chain: 'user', ref: anna.ref, links, evidence: [] } as const;
+    const [, ...chainEntries] = anna.links;
+    const brought = {
+      type: 'offer',
+      chain: 'user',
+      ref: anna.ref,
+      links: chainEntries,
+      evidence: [],
+    } as const;
     t.match(await again.request({ ...brought, parent: anna.ref[1] }), { type: 'ok' });
     t.match(await run('grace', '--end', '--data', dataDir), { code: 0 });
     await until('it is settled', async () => (await askStatus(dataDir)).grace === undefined);
     t.match(await again.fetch('user', anna.ref), {
-      links: anna.links.map((link) => ({ envelope: link.envelope })),
+      links: anna.links.map((chainEntry) => ({ envelope: chainEntry.envelope })),
     });
     t.match(await run('branches', '--data', dataDir), {
       out: /evidence: 1 link of histories/,

@@ -4,7 +4,7 @@ import {
   decodeServerFrame,
   type Ref,
   type ServerFrame,
-  type StoredLink,
+  type StoredChainEntry,
   slotOf,
   toHex,
 } from '@rockpool/protocol';
@@ -80,7 +80,7 @@ export class HubNetwork {
     [toHex(id(23)), BELA],
   ]);
   /** By id (hex) of a pool or user. */
-  readonly chains = new Map<string, readonly StoredLink[]>();
+  readonly chains = new Map<string, readonly StoredChainEntry[]>();
   readonly refused: string[] = [];
   readonly relayed: string[] = [];
   readonly hubs = new Map<string, NodeHub>();
@@ -127,8 +127,8 @@ export class HubNetwork {
       deviceActive: async (user, device) => this.devices.get(toHex(device))?.[1] === user[1],
       catchUp: async () => void (await this.caughtUp()),
       page: async (_chain, [, chain], from) => {
-        const links = this.chains.get(toHex(chain));
-        return links && { links: links.slice(from), more: false };
+        const chainEntries = this.chains.get(toHex(chain));
+        return chainEntries && { links: chainEntries.slice(from), more: false };
       },
     };
     const hub: SignalingHub = new SignalingHub(

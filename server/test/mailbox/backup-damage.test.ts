@@ -10,8 +10,8 @@ import { Mirror } from '../../src/mailbox/backup/mirror.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
 import { BackupCopy } from '../../src/mailbox/standby/backup-copy.ts';
 import { SYSTEM_CLOCK } from '../../src/mailbox/standby/clock.ts';
-import { NotUnderstood } from '../../src/mailbox/standby/link.ts';
 import { Replica } from '../../src/mailbox/standby/replica.ts';
+import { NotUnderstood } from '../../src/mailbox/standby/transport.ts';
 import { item } from './backup-kit.ts';
 import { DAY_MS, id, needing, part } from './kit.ts';
 import { MemoryDisk } from './sim/memory-disk.ts';
@@ -147,7 +147,7 @@ t.test('beside 0.5.0, a standby counts damage and keeps refused notes', async (t
     return Buffer.from(path.startsWith('pools/') ? JSON.stringify(listed) : 'xx');
   };
   const copy = new BackupCopy({
-    link: { ask, closed: new AbortController().signal, close() {} },
+    transport: { ask, closed: new AbortController().signal, close() {} },
     replica: await Replica.open({ ...new MemoryDisk(), deleted() {}, discard: async () => {} }),
     ...{ objects: it.backups.journal!, clock: SYSTEM_CLOCK, log },
     ...{ isOutdated: () => false, isFull() {} },

@@ -18,7 +18,7 @@ import t, { type Test } from 'tap';
 import { freeTcpPort } from '../../src/launcher/free-ports.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
 import { KEYS_PER_PAGE } from '../../src/mailbox/standby/changes.ts';
-import { PeerLink } from '../../src/mailbox/standby/peer-link.ts';
+import { PeerTransport } from '../../src/mailbox/standby/peer-transport.ts';
 import { openRoleFile } from '../../src/mailbox/standby/role-file.ts';
 import { type RunningMailbox, startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { deviceOf, item as kept } from './backup-kit.ts';
@@ -368,7 +368,10 @@ t.test('[STBY-3] only holders of the secret reach what mailboxes ask each other'
     /^HTTP.1.1 200/,
     'a header that cannot be sent on is left out',
   );
-  const [right, wrong] = [new PeerLink(secret, a.address), new PeerLink('other', a.address)];
+  const [right, wrong] = [
+    new PeerTransport(secret, a.address),
+    new PeerTransport('other', a.address),
+  ];
   t.teardown(() => right.close());
   t.match(String(await right.ask('pools', 60_000)), /^\["6464/);
   await t.rejects(wrong.ask('pools', 60_000), { code: /EPROTO|ERR_SSL/ });

@@ -311,8 +311,8 @@ t.test('[DIR-24] an account of an undecided pool is kept until a branch is chose
   cluster.loadPool(pool, [anna]);
   cluster.startGracePeriod();
   const offers = (parent: Bytes, envelope: Bytes) => {
-    const links = [{ envelope, time: NOW }];
-    const reply = cluster.offerPool(pool.ref, parent, links, [anna, ben]);
+    const chainEntries = [{ envelope, time: NOW }];
+    const reply = cluster.offerPool(pool.ref, parent, chainEntries, [anna, ben]);
     if (!reply.ok) throw new Error(`${reply.code}: ${reply.detail}`);
   };
   const invite = pool.invite(anna);
@@ -321,7 +321,7 @@ t.test('[DIR-24] an account of an undecided pool is kept until a branch is chose
   const other = pool.invite(anna);
   offers(invite.hash, pool.join(ben, invite));
   offers(invite.hash, other.envelope);
-  t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['ok']);
+  t.same(cluster.offerUserChainEntries(ben, -1, pool.ref), ['ok']);
   cluster.endGracePeriod();
   t.equal(await cluster.settle(pool.ref), 'ok');
   cluster.timeMs += 2 * PENDING_ACCOUNT_DROP_MS;

@@ -39,7 +39,7 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
       ...(addedById === undefined ? {} : { addedById }),
       kind: entry.keys.kind,
       isThis,
-      addedMs: chain.links[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
+      addedMs: chain.entries[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
       expiryMs: entry.expiry,
       online,
       ...(isExpired ? { isExpired } : {}),
@@ -113,10 +113,10 @@ export function accountPaperKey(
   const arrived = arrivedSeq.get(toHex(account.device)) ?? Infinity;
   const usesMs = paperKeyUses
     .filter((seq) => seq > arrived)
-    .map((it) => chain.links[it]?.time ?? 0);
+    .map((it) => chain.entries[it]?.time ?? 0);
   const [paperKeyUsedMs, paperKeyUsedBeforeMs] = usesMs.toReversed();
   return {
-    ...(recoverySeq === undefined ? {} : { paperKeyMs: chain.links[recoverySeq]?.time ?? 0 }),
+    ...(recoverySeq === undefined ? {} : { paperKeyMs: chain.entries[recoverySeq]?.time ?? 0 }),
     ...(isPaperKeyEnough(chain) ? { isPaperKeyEnough: true } : {}),
     ...(passkeysMayBeLost && passkeysOf(chain).length > 0 ? { passkeysMayBeLost } : {}),
     ...(paperKeyUsedMs === undefined ? {} : { paperKeyUsedMs }),

@@ -10,7 +10,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
-import { type FirstPages, readEach } from '../identity/chains/fetch-links.ts';
+import { type FirstPages, readEach } from '../identity/chains/fetch-chain-entries.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
@@ -18,7 +18,7 @@ import type { Ask } from '../net/session/node-request.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX, POOLS_OPENING_MAX } from './limits.ts';
-import { LostLinks } from './lost-links.ts';
+import { LostChainEntries } from './lost-chain-entries.ts';
 import type { Retries, Tried } from './retries.ts';
 import type { SignedIn, SignedInDeps } from './signed-in.ts';
 import { say } from './texts.ts';
@@ -33,11 +33,11 @@ const POOLS_PER_TURN = 20;
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
-  readonly lost: LostLinks;
+  readonly lost: LostChainEntries;
   readonly #engine: SignedInDeps;
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
-  #linksAnnounced: number | undefined;
+  #chainEntriesAnnounced: number | undefined;
   /** What the last `readAll` has learned about the chains of members. */
   #memberPages: FirstPages = new Map();
   /** By user id (hex): when the chain was last read because a device seemed to have expired. */
@@ -52,7 +52,7 @@ export class ChainFollower {
   constructor(engine: SignedInDeps, retries: Retries) {
     this.#engine = engine;
     this.#retries = retries;
-    this.lost = new LostLinks(engine, retries);
+    this.lost = new LostChainEntries(engine, retries);
   }
 
   /**
@@ -245,13 +245,13 @@ export class ChainFollower {
     return reading.then(() => this.lost.onChanged(changed.ref));
   }
 
-  async #readChanged({ chain, ref, link, evidence }: Changed): Promise<void> {
+  async #readChanged({ chain, ref, link: chainEntry, evidence }: Changed): Promise<void> {
     const me = this.#engine.account()?.user;
     const isMine = me !== undefined && equalRefs(ref, me);
     const { chains } = this.#engine;
     const isFollowed = chain === 'pool' ? this.#isKnown(ref) : !isMine;
-    if (link !== undefined && isFollowed) {
-      if (await chains.addPushedLink(chain, ref, link, evidence)) return;
+    if (chainEntry !== undefined && isFollowed) {
+      if (await chains.addPushedChainEntry(chain, ref, chainEntry, evidence)) return;
     }
     if (chain === 'pool') await this.#readPool(ref);
     else if (isMine) await this.#readOwnChain();
@@ -267,14 +267,14 @@ export class ChainFollower {
     const { chains } = this.#engine;
     const account = this.#engine.account();
     if (account === undefined) return undefined;
-    this.#linksAnnounced ??= chains.user(account.user)?.links.length;
+    this.#chainEntriesAnnounced ??= chains.user(account.user)?.entries.length;
     const refreshed = await chains.refreshUser(account.user, undefined, take(pages, account.user));
     const chain = chains.user(account.user);
     if (chain === undefined) return refreshed;
     // Other code extends this chain too, so compare with what was announced, not with the length before this
     // refresh.
-    const from = this.#linksAnnounced ?? chain.links.length;
-    this.#linksAnnounced = chain.links.length;
+    const from = this.#chainEntriesAnnounced ?? chain.entries.length;
+    this.#chainEntriesAnnounced = chain.entries.length;
     for (const news of addedDeviceNotices(chain, from, account.device))
       this.#engine.notify('info', news);
     return refreshed;

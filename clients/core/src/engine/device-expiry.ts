@@ -25,7 +25,11 @@ import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
 import { loadRetiredKeys, retireKeys } from '../identity/retired-keys.ts';
 import { expiryOf } from '../identity/stored-account.ts';
-import { type Submitted, signStatement, submitUserLink } from '../identity/submit-link.ts';
+import {
+  type Submitted,
+  signStatement,
+  submitUserChainEntry,
+} from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { EngineContext } from './context.ts';
 import {
@@ -113,7 +117,7 @@ export class DeviceExpiry {
     const chain = chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
     if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
-    const addedMs = chain?.links[entry.addedSeq]?.time ?? 0;
+    const addedMs = chain?.entries[entry.addedSeq]?.time ?? 0;
     if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
     // Keys that replace extended ones need not wait for a later day, which may come only after a long rest.
     const former = await loadRetiredKeys(platform.store);
@@ -154,10 +158,10 @@ export class DeviceExpiry {
       const time = this.#deps.session.nowMs();
       const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;
       const place = { v: 1, kind: 'device.extend', user, seq: seq + 1, prev, time };
-      const link = encodeCbor({ ...place, device: account.device, expiry });
-      return { ok: true, value: await signStatement(this.#deps, link) };
+      const chainEntry = encodeCbor({ ...place, device: account.device, expiry });
+      return { ok: true, value: await signStatement(this.#deps, chainEntry) };
     };
     // Waiting for the level would hold up each catch-up. Nodes ask for a new connection when it has risen.
-    return submitUserLink(this.#deps, build, 'CHAIN_LEVEL');
+    return submitUserChainEntry(this.#deps, build, 'CHAIN_LEVEL');
   }
 }

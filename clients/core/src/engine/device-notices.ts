@@ -11,7 +11,7 @@ import { say } from './texts.ts';
  * known devices.
  */
 export function addedDeviceNotices(chain: UserChain, from: number, self: Bytes): readonly Text[] {
-  return chain.links.slice(from).flatMap(({ envelope: bytes }, at) => {
+  return chain.entries.slice(from).flatMap(({ envelope: bytes }, at) => {
     if (renewedBy(chain, from + at) !== undefined) return [];
     const peeked = peekUserStatement(bytes);
     if (!peeked.ok || peeked.value.statement.kind !== 'device.add') return [];

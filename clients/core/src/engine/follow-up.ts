@@ -5,7 +5,7 @@ import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/
 import { backoffMs } from '../base/backoff.ts';
 import type { Scope } from '../base/scope.ts';
 import { Turns } from '../base/turns.ts';
-import { changePool, type PoolChange } from '../identity/submit-link.ts';
+import { changePool, type PoolChange } from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
 import { isPassing } from '../net/session/next-try.ts';
@@ -157,9 +157,9 @@ function withdrawal(
   const isOpen = members.openInvites(engine.session.nowMs()).some((it) => it.id === id);
   if (!isOpen || openPool.members.all().get(userId)?.entry.role !== 'owner') return undefined;
   const chain = engine.chains.pool(openPool.ref);
-  const link = chain?.links[chain.states.findLastIndex(({ head }) => toHex(head) === id)];
-  const peeked = link && peekPoolStatement(link.envelope);
-  if (link === undefined || !peeked?.ok) return undefined;
+  const chainEntry = chain?.entries[chain.states.findLastIndex(({ head }) => toHex(head) === id)];
+  const peeked = chainEntry && peekPoolStatement(chainEntry.envelope);
+  if (chainEntry === undefined || !peeked?.ok) return undefined;
   const { author, hash: invite } = peeked.value;
   const knewIt = ({ user, device, ending }: PoolDevice, ownerSinceMs: number) => {
     if (ending?.isShutOut !== true) return false;
@@ -167,12 +167,12 @@ function withdrawal(
     // The clocks of two chains may differ a little, so the author's own chain is compared by seq.
     return toHex(user[1]) === toHex(author.user[1])
       ? author.head[0] < ending.seq
-      : Math.max(link.time, ownerSinceMs) <=
-          (engine.chains.user(user)?.links[ending.seq]?.time ?? 0);
+      : Math.max(chainEntry.time, ownerSinceMs) <=
+          (engine.chains.user(user)?.entries[ending.seq]?.time ?? 0);
   };
   const owners = [...openPool.members.all().values()].filter(({ entry }) => entry.role === 'owner');
   const isKnown = owners.some(({ entry, devices }) => {
-    const ownerSinceMs = chain?.links[entry.ownerSeq ?? entry.joinedSeq]?.time ?? 0;
+    const ownerSinceMs = chain?.entries[entry.ownerSeq ?? entry.joinedSeq]?.time ?? 0;
     return [...devices.values()].some((it) => knewIt(it, ownerSinceMs));
   });
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;

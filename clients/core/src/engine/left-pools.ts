@@ -21,7 +21,7 @@ export function leftAtMs({ deps, ref, self, userId, members, isMember }: OpenPoo
   if (isMember || chain === undefined || deps.chains.isForked('pool', ref)) return undefined;
   const seq = findFormerMember(members.state, self.user)?.endedSeq;
   const end = seq === undefined ? undefined : membershipChange(chain, seq);
-  return end && toHex(end.author) === userId ? chain.links[end.seq]?.time : undefined;
+  return end && toHex(end.author) === userId ? chain.entries[end.seq]?.time : undefined;
 }
 
 export function isErasingDue(openPool: PoolInstance): boolean {

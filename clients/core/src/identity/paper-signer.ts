@@ -38,6 +38,9 @@ export function ownPaperKey(
   return equalBytes(paperKeyHash(paper.point), recovery) ? paper : undefined;
 }
 
-export async function signByPaperKey({ point, sign }: PaperKey, link: Bytes): Promise<Signature> {
-  return { by: 'recovery', key: point, sig: await sign(signInput('stmt', link)) };
+export async function signByPaperKey(
+  { point, sign }: PaperKey,
+  chainEntry: Bytes,
+): Promise<Signature> {
+  return { by: 'recovery', key: point, sig: await sign(signInput('stmt', chainEntry)) };
 }

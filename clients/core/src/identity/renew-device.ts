@@ -21,7 +21,7 @@ import type { Account } from './account.ts';
 import { newestState } from './chains/held-chain.ts';
 import type { AccountContext } from './context.ts';
 import { encodeDeviceAdd } from './pairing/device-add-statement.ts';
-import { type Submitted, submitUserLink } from './submit-link.ts';
+import { type Submitted, submitUserChainEntry } from './submit-chain-entry.ts';
 
 const renewalShape = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
@@ -45,14 +45,14 @@ export async function renewDevice(
   if (points === undefined) throw new Error('the new keys of this device are missing');
   const added = { ...points, kind: platform.deviceKind };
   const device = deviceId(points.sign);
-  const submitted = await submitUserLink(context, async (state) => {
-    const link = encodeDeviceAdd(state, added, context.session.nowMs());
-    const message = signInput('stmt', link);
+  const submitted = await submitUserChainEntry(context, async (state) => {
+    const chainEntry = encodeDeviceAdd(state, added, context.session.nowMs());
+    const message = signInput('stmt', chainEntry);
     const own = await platform.keys.sign(keys, message);
     const sigs = [
       { by: 'device' as const, device: account.device, sig: await context.sign(message) },
     ];
-    return { ok: true, value: encodeEnvelope({ v: 1, link, own, sigs }) };
+    return { ok: true, value: encodeEnvelope({ v: 1, link: chainEntry, own, sigs }) };
   });
   if (isFinal(submitted)) return submitted;
   await context.chains.refreshUser(account.user);

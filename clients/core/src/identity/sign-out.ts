@@ -13,7 +13,7 @@ import { succeeded } from '../base/result.ts';
 import type { Account } from './account.ts';
 import type { AccountContext } from './context.ts';
 import { loadRetiredKeys } from './retired-keys.ts';
-import { resultOf, type Submitted, submitUserLink } from './submit-link.ts';
+import { resultOf, type Submitted, submitUserChainEntry } from './submit-chain-entry.ts';
 
 type Keys = Pick<Account, 'keys' | 'device'>;
 
@@ -44,16 +44,16 @@ export async function endRetiredKeys(context: AccountContext): Promise<Submitted
 /** Ends keys with a link that they sign. No node or device accepts them afterwards. Succeeds if they have ended already. */
 export async function endKeys(context: AccountContext, { keys, device }: Keys): Promise<Submitted> {
   const { platform, session } = context;
-  const submitted = await submitUserLink(context, async (state) => {
+  const submitted = await submitUserChainEntry(context, async (state) => {
     const entry = findDevice(state, device);
     if (entry === undefined || !isDeviceActive(entry, session.nowMs()))
       return refuse('CHAIN_USED', 'the keys have ended already');
     const { ref: user, seq, head: prev } = state;
     const place = { v: 1, user, seq: seq + 1, prev, time: session.nowMs() };
-    const link = encodeCbor({ ...place, kind: 'user.change', devices: [device] });
-    const sig = await platform.keys.sign(keys, signInput('stmt', link));
+    const chainEntry = encodeCbor({ ...place, kind: 'user.change', devices: [device] });
+    const sig = await platform.keys.sign(keys, signInput('stmt', chainEntry));
     const sigs = [{ by: 'device' as const, device, sig }];
-    return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
+    return { ok: true, value: encodeEnvelope({ v: 1, link: chainEntry, sigs }) };
   });
   const hasEnded = submitted !== 'offline' && !submitted.ok && submitted.code === 'CHAIN_USED';
   return hasEnded ? { ok: true, value: undefined } : submitted;

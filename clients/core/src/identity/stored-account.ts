@@ -32,7 +32,7 @@ export async function hasExpired(platform: Platform, device: SessionDevice, expi
     const hello = connection?.hello;
     if (connection === undefined || hello === undefined || expiry > hello.time) return false;
     const { origin } = platform.sockets;
-    const options = { origin, nowMs: () => hello.time, restoreLinks: undefined };
+    const options = { origin, nowMs: () => hello.time, restoreChainEntries: undefined };
     const answer = await authenticateDevice(connection, hello, device, options);
     return answer !== 'closed' && !answer.ok && refusedAs(answer, hello) !== undefined;
   } finally {

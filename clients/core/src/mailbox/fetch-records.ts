@@ -4,7 +4,7 @@ import {
   decodeAnyRecord,
   equalBytes,
   isOfSecondLog,
-  recordLink,
+  recordHash,
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -83,7 +83,7 @@ export class RecordFetcher {
     if (signed?.ok) {
       const [held] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
       // All of the stream is read, so that the logs are parted at the first record that differs.
-      if (held === undefined || !equalBytes(held.id, recordLink(signed.value.headerBytes))) {
+      if (held === undefined || !equalBytes(held.id, recordHash(signed.value.headerBytes))) {
         for await (const [, items] of this.#box.readAll([stream])) {
           await this.#receive(answer.slice, (await this.#open({ ...answer, items })).records);
         }
@@ -309,7 +309,7 @@ export class RecordFetcher {
     const bare = all
       .filter(({ body }) => body === undefined)
       .map(({ record }) => decodeAnyRecord(record));
-    const ids = bare.flatMap((signed) => (signed.ok ? [recordLink(signed.value.headerBytes)] : []));
+    const ids = bare.flatMap((signed) => (signed.ok ? [recordHash(signed.value.headerBytes)] : []));
     logs.missingBodies.giveUp(ids, (key) => key === logKey);
   }
 }

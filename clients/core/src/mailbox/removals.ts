@@ -54,7 +54,7 @@ export class Removals {
     for (const [key] of await deps.platform.store.list(prefix)) {
       const user = key.slice(prefix.length);
       const ended = members.state.former?.findLast((it) => toHex(it.user[1]) === user);
-      const endedMs = ended && deps.chains.pool(ref)?.links[ended.endedSeq]?.time;
+      const endedMs = ended && deps.chains.pool(ref)?.entries[ended.endedSeq]?.time;
       const isOld = deps.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
       // A member's listing may belong to a removal that is under way.
       if (isOld && !members.all().has(user)) deps.writer.putUnawaited(key, undefined);

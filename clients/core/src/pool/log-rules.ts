@@ -37,7 +37,7 @@ export function logRules(openPool: PoolWithChains) {
         return members.mayWrite(id) || (!chainEnds.names(id) && members.wroteInTime(id, timeMs));
       },
     }),
-    readChainEnds: () => chainEnds.read(chains.pool(pool)?.links ?? []),
+    readChainEnds: () => chainEnds.read(chains.pool(pool)?.entries ?? []),
     chainEndOf: (logKey) => chainEnds.endOf(logKey),
     removalOf: (logKey) => chainEnds.removalOf(logKey),
     mayRule: (ruling, logKey) => mayRule(openPool, ruling, logKey),

@@ -285,7 +285,7 @@ export class PoolInstance {
       [peers.deliveries, known, keeping, entries.holders, unread].map((it) => it.load()),
     );
     const chain = this.deps.chains.pool(this.ref);
-    if (chain !== undefined) this.entries.addChainLinks(chain, true);
+    if (chain !== undefined) this.entries.addChainEntries(chain, true);
     await this.history.load();
     this.keeping.start(this.allEntries());
     void this.allEntries().then(() => {
@@ -412,7 +412,7 @@ export class PoolInstance {
     if (chain === undefined) return;
     const before = this.members.state;
     const members = this.members.poolChanged(newestState(chain));
-    this.entries.addChainLinks(chain, this.#state === 'loading');
+    this.entries.addChainEntries(chain, this.#state === 'loading');
     // Who may write and confirm depends on the roles.
     if (this.rules.current !== DEFAULT_RULES && !this.authors.hasSameOwnersSince(before))
       this.entries.marks.outdateAll();

@@ -10,7 +10,7 @@ import {
   FRAME_BYTES_MAX,
   type OpenPoolEnvelope,
   peekPoolStatement,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import {
@@ -77,37 +77,56 @@ t.test('an invalid frame from a server closes its socket, and nothing else', asy
 });
 
 /** The link with a changed statement and its original signatures. */
-function changedLink(link: StoredLink, change: (opened: OpenPoolEnvelope) => object): StoredLink {
-  const opened = peekPoolStatement(link.envelope);
+function changedChainEntry(
+  chainEntry: StoredChainEntry,
+  change: (opened: OpenPoolEnvelope) => object,
+): StoredChainEntry {
+  const opened = peekPoolStatement(chainEntry.envelope);
   if (!opened.ok) throw new Error(opened.detail);
   const { envelope } = opened.value;
   const statement = encodeCbor({ ...opened.value.statement, ...change(opened.value) });
-  return { ...link, envelope: encodeEnvelope({ ...envelope, link: statement }) };
+  return { ...chainEntry, envelope: encodeEnvelope({ ...envelope, link: statement }) };
 }
 
-function unsigned(link: StoredLink): StoredLink {
-  const opened = peekPoolStatement(link.envelope);
+function unsigned(chainEntry: StoredChainEntry): StoredChainEntry {
+  const opened = peekPoolStatement(chainEntry.envelope);
   if (!opened.ok) throw new Error(opened.detail);
   const { envelope } = opened.value;
   const sigs = envelope.sigs.map((sig) => ({ ...sig, sig: new Uint8Array(64).fill(1) }));
-  return { ...link, envelope: encodeEnvelope({ ...envelope, sigs }) };
+  return { ...chainEntry, envelope: encodeEnvelope({ ...envelope, sigs }) };
 }
 
-const BAD_LINKS: readonly (readonly [string, (link: StoredLink) => StoredLink, string])[] = [
+const BAD_CHAIN_ENTRIES: readonly (readonly [
+  string,
+  (chainEntry: StoredChainEntry) => StoredChainEntry,
+  string,
+])[] = [
   [
     'a wrong previous hash',
-    (link) => changedLink(link, () => ({ prev: random(32) })),
+    (chainEntry) => changedChainEntry(chainEntry, () => ({ prev: random(32) })),
     'CHAIN_CONFLICT',
   ],
-  ['a gap', (link) => changedLink(link, ({ seq }) => ({ seq: seq + 1 })), 'CHAIN_CONFLICT'],
-  ['an unknown field', (link) => changedLink(link, () => ({ more: 1 })), 'CHAIN_UNKNOWN_KIND'],
+  [
+    'a gap',
+    (chainEntry) => changedChainEntry(chainEntry, ({ seq }) => ({ seq: seq + 1 })),
+    'CHAIN_CONFLICT',
+  ],
+  [
+    'an unknown field',
+    (chainEntry) => changedChainEntry(chainEntry, () => ({ more: 1 })),
+    'CHAIN_UNKNOWN_KIND',
+  ],
   [
     'an unknown kind',
-    (link) => changedLink(link, () => ({ kind: 'pool.own' })),
+    (chainEntry) => changedChainEntry(chainEntry, () => ({ kind: 'pool.own' })),
     'CHAIN_UNKNOWN_KIND',
   ],
   ['a bad signature', unsigned, 'CHAIN_SIGNATURE'],
-  ['half of it', (link) => ({ ...link, envelope: link.envelope.slice(0, 90) }), 'CHAIN_MALFORMED'],
+  [
+    'half of it',
+    (chainEntry) => ({ ...chainEntry, envelope: chainEntry.envelope.slice(0, 90) }),
+    'CHAIN_MALFORMED',
+  ],
 ];
 
 t.test('an invalid link is refused with a code, and the chain stays unchanged', async (t) => {
@@ -118,19 +137,19 @@ t.test('an invalid link is refused with a code, and the chain stays unchanged', 
   const find = authorsAmong(owner);
   const authorAt = async (...[user, head]: Parameters<typeof find>) => find(user, head);
   const verify = async (...[checks]: Parameters<typeof verifyChecks>) => verifyChecks(checks);
-  const chain: PoolChain = { ref: pool.ref, links: [], states: [] };
+  const chain: PoolChain = { ref: pool.ref, entries: [], states: [] };
   t.match(await extendPool(chain, [genesis!], verify, authorAt), { ok: true });
-  for (const [name, spoil, code] of BAD_LINKS) {
+  for (const [name, spoil, code] of BAD_CHAIN_ENTRIES) {
     const refused = await extendPool(chain, [spoil(invite!)], verify, authorAt);
     t.match(refused, { ok: false, code }, name);
-    t.equal(chain.links.length + chain.states.length, 2, name);
+    t.equal(chain.entries.length + chain.states.length, 2, name);
   }
   t.match(await extendPool(chain, [invite!], verify, authorAt), { ok: true });
 });
 
 t.test('invalid links from a server add no member', async (t) => {
   const { world, a, b } = await twoInAPool();
-  let spoil: (link: StoredLink) => StoredLink = unsigned;
+  let spoil: (chainEntry: StoredChainEntry) => StoredChainEntry = unsigned;
   world.cluster.tamper = (frame, to) => {
     if (to !== socketOf(world, b)) return frame;
     // The links are: genesis, invite and join of the second person, invite of the third person, and this one,
@@ -150,7 +169,7 @@ t.test('invalid links from a server add no member', async (t) => {
   await world.time.until('said', () =>
     b.view.notices.some(({ text }) => /invalid history/.test(text)),
   );
-  for (const [name, spoilAs] of BAD_LINKS) {
+  for (const [name, spoilAs] of BAD_CHAIN_ENTRIES) {
     spoil = spoilAs;
     socketOf(world, b)?.break();
     await world.time.until('online', () => socketOf(world, b) !== undefined);

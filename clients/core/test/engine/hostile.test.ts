@@ -36,8 +36,8 @@ const subtle = globalThis.crypto.subtle as unknown as Parameters<typeof createWe
 const crypto = createWebCrypto(subtle);
 
 function shown(person: ReturnType<typeof createTestPerson>): ServerFrame {
-  const { ref, links } = person;
-  return { type: 'chain', re: 1, chain: 'user', ref, from: 0, links, more: 0 };
+  const { ref, links: chainEntries } = person;
+  return { type: 'chain', re: 1, chain: 'user', ref, from: 0, links: chainEntries, more: 0 };
 }
 
 t.test('[CLI-5] a chain that a server forged around the credential is refused', async (t) => {
@@ -78,8 +78,8 @@ function forgeGenesis(
   const peeked = peekUserStatement(envelope);
   if (!peeked.ok) throw new Error(peeked.detail);
   const { user: ref } = peeked.value;
-  const links = [{ envelope, time: nowMs }];
-  return { type: 'chain', re: 1, chain: 'user', ref, from: 0, links, more: 0 };
+  const chainEntries = [{ envelope, time: nowMs }];
+  return { type: 'chain', re: 1, chain: 'user', ref, from: 0, links: chainEntries, more: 0 };
 }
 
 t.test(
@@ -232,12 +232,12 @@ t.test(
     const liar = new Engine(world.device().platform(await a.inviteFragment(), {}));
     const within = <T>(work: Promise<T>) => world.time.settled(work);
     await within(liar.start([]));
-    const link = await within(liar.session.connection('hello'));
+    const connection = await within(liar.session.connection('hello'));
     const arrival = liar.arrival.secret;
-    if (link === undefined || arrival.kind !== 'invite') throw new Error('no link');
+    if (connection === undefined || arrival.kind !== 'invite') throw new Error('no link');
     const { invite } = arrival;
     const choices = { name: '', isRestorable: false };
-    t.match(await within(createAccount(liar, link, { by: 'invite', invite }, choices)), {
+    t.match(await within(createAccount(liar, connection, { by: 'invite', invite }, choices)), {
       ok: true,
     });
     t.match(await within(joinPool(liar, invite)), { ok: true });
@@ -270,8 +270,8 @@ t.test('a server cannot cause connections by listing a pool of strangers', async
     const chain = shown.length === 0 ? theirs : stranger;
     const name = shown.length === 0 ? 'pool' : 'user';
     shown.push('chain');
-    const { ref, links } = chain;
-    return { type: 'chain', re: frame.re, chain: name, ref, from: 0, links, more: 0 };
+    const { ref, links: chainEntries } = chain;
+    return { type: 'chain', re: frame.re, chain: name, ref, from: 0, links: chainEntries, more: 0 };
   };
   const again = placeA.open();
   await world.time.until('read', () => shown.length >= 2 && again.connectedDevices === 1);
@@ -297,12 +297,12 @@ t.test('a server cannot cause connections by listing a pool of strangers', async
 t.test('[USR-17] a shortened chain from a server does not replace the stored one', async (t) => {
   const { world, a, b } = await twoInAPool();
   const chain = [...world.cluster.pools.values()][0]!;
-  const [links, states] = [chain.links.splice(2), chain.states.splice(2)];
+  const [chainEntries, states] = [chain.links.splice(2), chain.states.splice(2)];
   world.cluster.stop(a.view.server.node ?? '');
   await world.time.until('moved', () => a.view.server.status === 'online');
   await world.time.pass(5_000);
   t.equal(a.pool.members.length, 2, 'who is known to be a member stays one');
-  chain.links.push(...links);
+  chain.links.push(...chainEntries);
   chain.states.push(...states);
   await a.stop();
   await b.stop();

@@ -61,14 +61,14 @@ for (const chain of ['pool', 'user']) {
   t.test(`an unknown statement in the chain of a ${chain} holds back sending`, async (t) => {
     const { world, a, b, placeA } = await twoInAPool();
     await stopAll(a, b);
-    const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+    const chainEntry = { envelope: encodeCbor({ v: 2 }), time: 1 };
     world.cluster.tamper = (frame) => {
       if (frame.type === 'chains') {
         const differing = Array.from({ length: frame.count }, (_, at) => [at, [], 0] as const);
         return { ...frame, differing };
       }
       const isChosen = frame.type === 'chain' && frame.chain === chain;
-      return isChosen ? { ...frame, links: [...frame.links, link] } : frame;
+      return isChosen ? { ...frame, links: [...frame.links, chainEntry] } : frame;
     };
     const again = placeA.open();
     await again.until('warned', () => again.view.pools[0]?.alarm?.needsUpdate === true);

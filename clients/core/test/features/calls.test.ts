@@ -45,10 +45,10 @@ t.test('[CALL-2] signals pass between the current sessions, also without servers
   t.same(ben.seen.signals, [OFFER]);
   t.has(ben.seen.state.others, [{ userId: userOf(a), hasCamera: true }]);
 
-  const linkBefore = ada.link();
+  const chainEntryBefore = ada.link();
   const again = await enter(b);
   t.equal(ben.seen.state.end, 'left');
-  t.not(ada.link(), linkBefore);
+  t.not(ada.link(), chainEntryBefore);
   for (const frame of frames) if (frame.type === 'live') connectionTo(a, b).send(frame);
   await world.time.pass(1_000);
   t.same(again.seen.signals, [], 'a signal for the former session is ignored');

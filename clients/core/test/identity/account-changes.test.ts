@@ -57,8 +57,8 @@ t.test('a lost device is shut out with one prompt', async (t) => {
   await second.sendText('written afterwards');
   await world.time.pass(10_000);
   t.same(b.texts, ['from the lost device']);
-  const links = b.engine.chains.pool(b.openPool.ref)?.links ?? [];
-  const [end] = links.slice(-1).map(({ envelope }) => peekPoolStatement(envelope));
+  const chainEntries = b.engine.chains.pool(b.openPool.ref)?.entries ?? [];
+  const [end] = chainEntries.slice(-1).map(({ envelope }) => peekPoolStatement(envelope));
   t.match(end, { ok: true, value: { statement: { kind: 'pool.end', logs: [[{}, {}, 1]] } } });
   await second.stop();
   const thief = laptop.open();

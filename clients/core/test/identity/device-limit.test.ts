@@ -1,7 +1,7 @@
 // A rightful sign-in at the limit of devices goes on from its refusal.
 
 import {
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   EVIDENCE_BYTES_MAX,
   isDeviceActive,
   USER_DEVICES_MAX,
@@ -200,7 +200,7 @@ t.test('after months of daily sign-ins a person still makes pools, and writes', 
   await time.until('the pool is offered', () => cluster.recovery!.offers.length > 0);
   t.same(
     cluster.recovery!.offers[0]?.evidence.at(-1),
-    today.engine.chains.user(user)!.links.at(-1),
+    today.engine.chains.user(user)!.entries.at(-1),
     '[CLI-13] with the newest links of the account, which may be lost too',
   );
   cluster.endGrace();
@@ -235,7 +235,7 @@ t.test('an account whose chain is full is told to make a new one', async (t) => 
     const user = engine.account()!.user;
     const state = engine.chains.user(user)!.states.at(-1)!;
     const { seq } = state;
-    Object.assign(state, { seq: CHAIN_LINKS_MAX });
+    Object.assign(state, { seq: CHAIN_ENTRIES_MAX });
     t.match(limitFailure(engine, user).error, { code: 'CHAIN_QUOTA', remedy: /new account/ });
     Object.assign(state, { seq });
   });

@@ -188,10 +188,10 @@ t.test(
   },
 );
 
-function chainOf({ ref, links }: TestPerson): UserChain {
-  const replayed = replayUser(links);
+function chainOf({ ref, links: chainEntries }: TestPerson): UserChain {
+  const replayed = replayUser(chainEntries);
   if (!replayed.ok) throw new Error(replayed.detail);
-  return { ref, links: [...links], states: [...replayed.value.states] };
+  return { ref, entries: [...chainEntries], states: [...replayed.value.states] };
 }
 
 t.test(

@@ -2,7 +2,7 @@
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { ownAuthor, signStatement } from '../../src/identity/submit-link.ts';
+import { ownAuthor, signStatement } from '../../src/identity/submit-chain-entry.ts';
 import { FakeRecoveryWindow } from '../../testing/fake-recovery-window.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../testing/test-client.ts';
 import { withAccount } from '../../testing/two-devices.ts';
@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 /** Returns the function that puts back the chains as they are now. */
 function copyOf({ cluster }: TestWorld): () => void {
   const chains = () => [...cluster.users, ...cluster.pools];
-  const copy = new Map(chains().map(([id, { links }]) => [id, links.length]));
+  const copy = new Map(chains().map(([id, { links: chainEntries }]) => [id, chainEntries.length]));
   return () => {
     cluster.restore(new Map(chains().map(([id]) => [id, copy.get(id) ?? 0])), 0);
     cluster.recovery = undefined;
@@ -60,11 +60,11 @@ t.test('[CLI-30] a device gives the servers the lost end of another member’s p
   await phone.until('it is refused', () => phone.view.server.isDeviceUnknown === true);
   await world.time.pass(60_000);
   await stopped(a, phone);
-  const { links } = world.cluster.users.get(a.view.me!.userId)!;
-  const { length } = links;
+  const { links: chainEntries } = world.cluster.users.get(a.view.me!.userId)!;
+  const { length } = chainEntries;
   putBack();
-  t.equal(links.length, length - 1);
-  await world.time.until('the phone has ended again', () => links.length === length);
+  t.equal(chainEntries.length, length - 1);
+  await world.time.until('the phone has ended again', () => chainEntries.length === length);
   await stopped(b);
 });
 
@@ -166,8 +166,8 @@ t.test('[CLI-30] nodes of an earlier release are seen to be behind too', async (
 t.test('[CLI-13] a device that has seen two histories brings back its own', async (t) => {
   const { world, a, b } = await twoInAPool();
   const { cluster } = world;
-  const { ref, links } = cluster.pools.get(a.pool.id)!;
-  const [putBack, kept] = [copyOf(world), links.length];
+  const { ref, links: chainEntries } = cluster.pools.get(a.pool.id)!;
+  const [putBack, kept] = [copyOf(world), chainEntries.length];
   await a.succeeds(a.rockpool.setRole(a.pool.id, b.view.me!.userId, 'owner'));
   const change = { kind: 'pool.role', user: b.engine.account()!.user, role: 'owner' };
   await stopped(b);
@@ -175,7 +175,7 @@ t.test('[CLI-13] a device that has seen two histories brings back its own', asyn
   const time = world.time.nowMs() + 1;
   const rival = encodeCbor({ v: 1, ...place, time, author: ownAuthor(a.engine), ...change });
   const envelope = await signStatement(a.engine, rival);
-  const own = links.at(-1)!.envelope;
+  const own = chainEntries.at(-1)!.envelope;
   putBack();
   t.ok(cluster.appendPool(envelope).ok);
   const offers = offersOf(world);

@@ -17,7 +17,11 @@ t.test(
       'both brought it back',
       () => (cluster.recovery?.offers.length ?? 0) >= 2,
     );
-    t.ok(cluster.recovery!.offers.every(({ links }) => links.length === before - 1));
+    t.ok(
+      cluster.recovery!.offers.every(
+        ({ links: chainEntries }) => chainEntries.length === before - 1,
+      ),
+    );
     const [byMember] = cluster.recovery!.offers.filter(({ evidence }) => evidence.length > 0);
     t.ok(byMember, 'with the joiner, whom the pool has not seen');
     t.equal(await a.failureOf(a.rockpool.invite(a.pool.id)), 'CHAIN_GRACE');

@@ -1,4 +1,4 @@
-import { CHAIN_PAGE_LINKS_MAX, decodeClientFrame } from '@rockpool/protocol';
+import { CHAIN_PAGE_ENTRIES_MAX, decodeClientFrame } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { TestWorld } from '../../testing/index.ts';
@@ -19,7 +19,7 @@ function requestsTo({ cluster }: TestWorld): readonly string[] {
 /** A new device of a person who shares a pool with each of `count` friends. */
 async function withFriends(count: number) {
   const world = new TestWorld();
-  world.cluster.pageLinks = CHAIN_PAGE_LINKS_MAX;
+  world.cluster.pageLinks = CHAIN_PAGE_ENTRIES_MAX;
   const person = () => createTestPerson({ nowMs: world.time.nowMs() });
   const [me, friends] = [person(), Array.from({ length: count }, person)];
   for (const friend of friends) writtenPool(world, [friend, me]);
@@ -47,7 +47,7 @@ t.test(
     const friend = friends[30]!;
     world.cluster.appendUser(friend.deviceAdd({ nowMs: world.time.nowMs() }).envelope);
     const { chains, requests } = await visit();
-    t.equal(chains.user(friend.ref)?.links.length, 2);
+    t.equal(chains.user(friend.ref)?.entries.length, 2);
     t.same(requests, opening);
   },
 );

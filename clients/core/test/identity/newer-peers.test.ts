@@ -43,9 +43,9 @@ for (const [step, reader] of Object.entries(PAIRING_READERS)) {
 
 t.test('a new device signs no newer statement, and asks for an update', async (t) => {
   const place = await withAccount();
-  const newer = (link: Bytes) => {
-    const read = decodeDeviceAdd(link);
-    return read.ok ? encodeCbor({ ...read.value, quota: 1 }) : link;
+  const newer = (chainEntry: Bytes) => {
+    const read = decodeDeviceAdd(chainEntry);
+    return read.ok ? encodeCbor({ ...read.value, quota: 1 }) : chainEntry;
   };
   const steps: string[] = [];
   rewriteBodies(place.world, (body) => {
@@ -60,10 +60,10 @@ t.test('a new device asks for an update if the account has a newer statement', a
   const place = await withAccount();
   const { cluster } = place.world;
   const fresh = [...cluster.sockets].find(({ device }) => device === undefined);
-  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+  const chainEntry = { envelope: encodeCbor({ v: 2 }), time: 1 };
   cluster.tamper = (frame, to) =>
     to === fresh && frame.type === 'chain'
-      ? { ...frame, links: frame.links.toSpliced(1, 0, link) }
+      ? { ...frame, links: frame.links.toSpliced(1, 0, chainEntry) }
       : frame;
   t.match((await pair(place)).joining, UPDATE);
 });
@@ -71,9 +71,9 @@ t.test('a new device asks for an update if the account has a newer statement', a
 t.test('a device that cannot read its account asks for an update, and adds none', async (t) => {
   const place = await withAccount();
   const { world, a, n } = place;
-  const link = { envelope: encodeCbor({ v: 2 }), time: 1 };
+  const chainEntry = { envelope: encodeCbor({ v: 2 }), time: 1 };
   world.cluster.tamper = (frame) =>
-    frame.type === 'chain' ? { ...frame, links: [...frame.links, link] } : frame;
+    frame.type === 'chain' ? { ...frame, links: [...frame.links, chainEntry] } : frame;
   void n.rockpool.linkThisDevice();
   const { code } = await waitForCode(place, n);
   t.match(await world.time.settled(a.rockpool.addDevice(code)), UPDATE);

@@ -2,9 +2,9 @@
 
 import {
   type Bytes,
+  chainEntryHash,
   encodeCbor,
   encodeEnvelope,
-  linkHash,
   paperPrivateKey,
   peekUserStatement,
   readPaperText,
@@ -257,10 +257,23 @@ async function signAgain({ world, b, place, pairs }: Awaited<ReturnType<typeof j
   if (state === undefined || pairs[0] === undefined) throw new Error('there is no account');
   const { ref: user, seq, head: prev, credentials } = state;
   const add = { ...credentials[0], id: Uint8Array.of(1) };
-  const link = encodeCbor({ v: 1, kind: 'user.change', user, seq: seq + 1, prev, time: 0, add });
+  const chainEntry = encodeCbor({
+    v: 1,
+    kind: 'user.change',
+    user,
+    seq: seq + 1,
+    prev,
+    time: 0,
+    add,
+  });
   const party = { rpId: FAKE_RP_ID, origin: FAKE_ORIGIN };
-  const sig = await signAsPlaceholder(place.platform().crypto, party, pairs[0], linkHash(link));
-  return world.cluster.appendUser(encodeEnvelope({ v: 1, link, sigs: [sig] }));
+  const sig = await signAsPlaceholder(
+    place.platform().crypto,
+    party,
+    pairs[0],
+    chainEntryHash(chainEntry),
+  );
+  return world.cluster.appendUser(encodeEnvelope({ v: 1, link: chainEntry, sigs: [sig] }));
 }
 
 t.test('[CLI-45] a placeholder that signs again is listed as a passkey', async (t) => {

@@ -4,7 +4,7 @@ import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changeAccount, remaining } from '../../src/features/account/change-account.ts';
 import { endKeys } from '../../src/identity/sign-out.ts';
-import { ownAuthor, signStatement } from '../../src/identity/submit-link.ts';
+import { ownAuthor, signStatement } from '../../src/identity/submit-chain-entry.ts';
 import { join, say, threeInAPool, userOf } from '../../testing/conversation.ts';
 import {
   fileOf,
@@ -223,8 +223,8 @@ async function passOnRemoval(signer: TestClient, of: TestClient, to: TestClient)
   const { ref: pool, head } = signer.openPool;
   const place = { v: 1, pool, seq: head[0] + 1, prev: head[1], time: 0 };
   const change = { v: 2, kind: 'pool.end', user: of.engine.account()!.user, logs: [] };
-  const link = encodeCbor({ ...place, author: ownAuthor(signer.engine), ...change });
-  const envelope = await signer.world.time.settled(signStatement(signer.engine, link));
+  const chainEntry = encodeCbor({ ...place, author: ownAuthor(signer.engine), ...change });
+  const envelope = await signer.world.time.settled(signStatement(signer.engine, chainEntry));
   const connection = signer.engine.mesh.connections().find(({ device }) => device === idOf(to));
   t.ok(connection?.send({ type: 'removal', envelope }));
   await signer.world.time.pass(10_000);

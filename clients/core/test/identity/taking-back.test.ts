@@ -1,7 +1,7 @@
 // What other devices make of links that take something back.
 
 import t from 'tap';
-import { changePool } from '../../src/identity/submit-link.ts';
+import { changePool } from '../../src/identity/submit-chain-entry.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { reopen, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 

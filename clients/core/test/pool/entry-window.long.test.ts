@@ -4,7 +4,7 @@ import { queryObjects } from 'node:v8';
 import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
-import { changePool } from '../../src/identity/submit-link.ts';
+import { changePool } from '../../src/identity/submit-chain-entry.ts';
 import { RECORDS_PER_READ } from '../../src/records/limits.ts';
 import { countReads } from '../../testing/count-reads.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { NO_RECORD } from '@rockpool/protocol';
 import t from 'tap';
-import { changePool } from '../../src/identity/submit-link.ts';
+import { changePool } from '../../src/identity/submit-chain-entry.ts';
 import { mixedName } from '../../src/pool/removal/end-names.ts';
 import { logIdOf } from '../../src/records/logs/device-log.ts';
 import { type End, entryOf } from '../../src/records/logs/log-ends.ts';

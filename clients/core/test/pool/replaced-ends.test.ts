@@ -8,7 +8,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { changePool } from '../../src/identity/submit-link.ts';
+import { changePool } from '../../src/identity/submit-chain-entry.ts';
 import { composeRecords } from '../../src/records/logs/compose-records.ts';
 import { type DeviceLog, logIdOf, logKeyOf } from '../../src/records/logs/device-log.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';

@@ -52,8 +52,10 @@ function offlineDevice() {
     };
   };
   const chains = {
-    user: chainOf(people, ({ links }) => replayUser(links)),
-    pool: chainOf(pools, ({ links }) => replayPool(links, authorsAmong(...people))),
+    user: chainOf(people, ({ links: chainEntries }) => replayUser(chainEntries)),
+    pool: chainOf(pools, ({ links: chainEntries }) =>
+      replayPool(chainEntries, authorsAmong(...people)),
+    ),
     verify: async (checks) => verifyChecks(checks),
   } as SuspensionsDeps['chains'];
   const store = new MemoryStore();

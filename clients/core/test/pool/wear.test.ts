@@ -1,6 +1,6 @@
 // The warnings before time alone has filled a pool.
 
-import { CHAIN_BYTES_MAX, CHAIN_LINKS_MAX } from '@rockpool/protocol';
+import { CHAIN_BYTES_MAX, CHAIN_ENTRIES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { RECORD_LOGS_MAX } from '../../src/records/limits.ts';
 import { stopAll } from '../../testing/own-devices.ts';
@@ -21,7 +21,7 @@ t.test('owners are warned while their pool still has room', async (t) => {
     return alarm?.message;
   };
   const all = (client: TestClient, share: number) => [
-    alarmWith(client, { seq: Math.round(share * CHAIN_LINKS_MAX) }),
+    alarmWith(client, { seq: Math.round(share * CHAIN_ENTRIES_MAX) }),
     alarmWith(client, { chainBytes: share * CHAIN_BYTES_MAX }),
     alarmWith(client, {}, Math.round((share + 0.1) * RECORD_LOGS_MAX)),
   ];

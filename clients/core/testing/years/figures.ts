@@ -3,9 +3,9 @@
 import { toHex } from '@rockpool/protocol';
 import {
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
   MAILBOX_STREAMS_MAX,
 } from '@rockpool/protocol/limits';
 import type { SearchResult } from '../../src/index.ts';
@@ -56,9 +56,9 @@ function streamsOf(items: readonly StoredItem[] = []): number {
 
 /** In percent of the links or bytes that ordinary statements may use. */
 function fullestOf(chains: readonly StoredChain<unknown>[], bytesMax: number): number {
-  const shares = chains.flatMap(({ links }) => [
-    links.length / (CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS),
-    links.reduce((sum, it) => sum + it.envelope.length, 0) / bytesMax,
+  const shares = chains.flatMap(({ links: chainEntries }) => [
+    chainEntries.length / (CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES),
+    chainEntries.reduce((sum, it) => sum + it.envelope.length, 0) / bytesMax,
   ]);
   return 100 * Math.max(...shares);
 }

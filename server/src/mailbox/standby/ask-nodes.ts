@@ -7,13 +7,16 @@ import {
   mailboxToken,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
-import type { Link } from './link.ts';
 import { ASK_TIMEOUT_MS, type RoleDeps } from './role.ts';
+import type { Transport } from './transport.ts';
 
 /** How a proxy answers that leads nowhere, and a node of 0.5.0 whose cluster has not reached level 3. */
 const NOT_CHOOSING = [400, 404];
 
-export function askingNodes(nodes: readonly string[], secret: string): RoleDeps<Link>['askNodes'] {
+export function askingNodes(
+  nodes: readonly string[],
+  secret: string,
+): RoleDeps<Transport>['askNodes'] {
   const headers = { authorization: mailboxToken(secret), 'content-type': CBOR_TYPE };
   return (beat, mayNotChoose) => {
     const post = {

@@ -7,15 +7,15 @@ import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
 import { deletedShape, isIntact } from '../backup/notes.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
-import { type Link, NoSpace, NotUnderstood } from './link.ts';
 import type { Replica } from './replica.ts';
+import { NoSpace, NotUnderstood, type Transport } from './transport.ts';
 
 const TIMEOUT_MS = 120_000;
 const FETCHED_AT_ONCE = 8;
 const SET_ASIDE = 'set-aside/';
 
 interface Deps {
-  readonly link: Link;
+  readonly transport: Transport;
   readonly replica: Replica;
   readonly objects: Journal;
   readonly clock: Clock;
@@ -95,20 +95,21 @@ export class BackupCopy {
 
   /** Erasures come last, since what is given may replace them. False unless the active mailbox has taken all. */
   async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
-    const { link, log } = this.#deps;
+    const { transport, log } = this.#deps;
     if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
     this.#given.add(pool);
     let isTaken = false;
     try {
       isTaken = await this.#upload(names);
-      for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
+      for (const name of erased)
+        await transport.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
     } catch (error) {
       // Mail may still fit there, and needs its copy.
       if (!(error instanceof NoSpace)) throw error;
       log.warn({}, 'the active mailbox has no room for objects that only this one has');
       [isTaken, this.hasSurplus] = [false, true];
     }
-    await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
+    await transport.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
     this.#given.delete(pool);
     return isTaken;
   }
@@ -121,7 +122,7 @@ export class BackupCopy {
       if (!(error instanceof NotUnderstood)) throw error;
       isTaken = false;
     };
-    const { link, replica, objects } = this.#deps;
+    const { transport, replica, objects } = this.#deps;
     const orders = new Set(names.map((name) => parseName(name)?.facts?.order));
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
@@ -133,7 +134,7 @@ export class BackupCopy {
       const deleted = isInDoubt ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))
         await objects.remove(name);
-      else await link.ask(`objects/${name}`, TIMEOUT_MS, data).catch(keep);
+      else await transport.ask(`objects/${name}`, TIMEOUT_MS, data).catch(keep);
     }
     return isTaken;
   }
@@ -143,7 +144,7 @@ export class BackupCopy {
   }
 
   #ask(path: string): Promise<Uint8Array | undefined> {
-    return this.#deps.link.ask(path, TIMEOUT_MS);
+    return this.#deps.transport.ask(path, TIMEOUT_MS);
   }
 }
 

@@ -17,8 +17,8 @@ import {
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { handOver } from './hand-over.ts';
-import { type Link, NoSpace, unlessUnknown } from './link.ts';
 import { COMPARED, type Replica } from './replica.ts';
+import { NoSpace, type Transport, unlessUnknown } from './transport.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
 const FULL_PAUSE_MS = 120_000;
@@ -29,7 +29,7 @@ const FAILING_AFTER_MS = 8_000;
 export interface FollowerDeps {
   readonly id: string;
   readonly term: number;
-  readonly link: Link;
+  readonly transport: Transport;
   readonly replica: Replica;
   readonly objects: Journal | undefined;
   readonly clock: Clock;
@@ -101,13 +101,13 @@ export class Follower {
   }
 
   stop(): void {
-    this.#deps.link.close();
+    this.#deps.transport.close();
     this.#pause.wake();
   }
 
   async #run(): Promise<void> {
-    const { link, clock, log } = this.#deps;
-    for (let hasWarned = false; !link.closed.aborted; ) {
+    const { transport, clock, log } = this.#deps;
+    for (let hasWarned = false; !transport.closed.aborted; ) {
       try {
         [this.#answer, this.#compared] = [undefined, 0];
         await this.#step();
@@ -119,12 +119,13 @@ export class Follower {
         hasWarned &&= this.#failingSinceMs !== undefined;
         [this.isWhole, this.isSettled] = [false, false];
         this.#failingSinceMs ??= clock.nowMs();
-        if (this.isFailing && !hasWarned && !link.closed.aborted) {
+        if (this.isFailing && !hasWarned && !transport.closed.aborted) {
           log.warn({ cause: withoutNames(error) }, 'mail and backups cannot be copied');
           hasWarned = true;
         }
       }
-      if (!link.closed.aborted) await this.#pause.wait(RETRY_AFTER_MS * (this.isFailing ? 8 : 1));
+      if (!transport.closed.aborted)
+        await this.#pause.wait(RETRY_AFTER_MS * (this.isFailing ? 8 : 1));
     }
   }
 
@@ -156,7 +157,7 @@ export class Follower {
 
   async #compare(): Promise<void> {
     this.#mustCompare = false;
-    const pools = await this.#deps.link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
+    const pools = await this.#deps.transport.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
     if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
     await this.#compareMail();
     if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
@@ -180,12 +181,12 @@ export class Follower {
   }
 
   async #handOver(surplus: readonly (readonly Uint8Array[])[]): Promise<void> {
-    const { link, replica, log } = this.#deps;
+    const { transport, replica, log } = this.#deps;
     const prune = async (keys: readonly Uint8Array[]) =>
       replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
     let hasSurplus = false;
     for (const keys of surplus)
-      await handOver({ link, replica, prune, progress: () => this.#progress(0) }, keys).catch(
+      await handOver({ transport, replica, prune, progress: () => this.#progress(0) }, keys).catch(
         (error: unknown) => {
           if (!(error instanceof NoSpace)) throw error;
           hasSurplus = true;
@@ -210,12 +211,12 @@ export class Follower {
   }
 
   async #step(page?: Page): Promise<FollowAnswer> {
-    const { id, term, link, replica } = this.#deps;
+    const { id, term, transport, replica } = this.#deps;
     const session = this.#answer?.session;
     this.isWhole &&= session !== undefined;
     const asked = { id, term, position: replica.position, isWhole: Number(this.isWhole) };
     const more = { session, page, isComparing: this.isInDoubt ? 1 : undefined };
-    const body = await link.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, ...more }));
+    const body = await transport.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, ...more }));
     const read = decodeKnownFields(body ?? Buffer.of(), followAnswerShape, Infinity);
     if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
     this.#answer = read.value;

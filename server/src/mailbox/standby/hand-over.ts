@@ -3,13 +3,13 @@
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { asBuffer } from '../rows.ts';
 import { ANSWER_BYTES, bytesOfRow, offerAnswerShape, type StoredRow } from './changes.ts';
-import { type Link, UnknownRequest } from './link.ts';
 import type { Replica } from './replica.ts';
+import { type Transport, UnknownRequest } from './transport.ts';
 
 const TIMEOUT_MS = 120_000;
 
 interface Deps {
-  readonly link: Link;
+  readonly transport: Transport;
   readonly replica: Replica;
   /** Must be called before any further change of the active mailbox is repeated. */
   prune(keys: readonly Uint8Array[]): Promise<void>;
@@ -32,9 +32,9 @@ export async function handOver(deps: Deps, keys: readonly Uint8Array[]): Promise
 }
 
 /** Resolves to the keys of the items whose bytes are wanted. */
-async function offer({ link, prune, progress }: Deps, rows: readonly StoredRow[]) {
+async function offer({ transport, prune, progress }: Deps, rows: readonly StoredRow[]) {
   if (rows.length === 0) return [];
-  const body = await link.ask('mail', TIMEOUT_MS, encodeCbor(rows)).catch((error: unknown) => {
+  const body = await transport.ask('mail', TIMEOUT_MS, encodeCbor(rows)).catch((error: unknown) => {
     // [STBY-8] A mailbox of 0.5.0 takes no mail.
     if (!(error instanceof UnknownRequest)) throw error;
     return encodeCbor({ wanted: [], unwanted: rows.map(({ key }) => key) });

@@ -22,9 +22,9 @@ import { offerShape } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { Feed } from './feed.ts';
 import { Follower } from './follower.ts';
-import { type Link, PortClosed } from './link.ts';
 import { ERASURES_KEPT_MS, type Replica } from './replica.ts';
 import type { RoleFile } from './role-file.ts';
+import { PortClosed, type Transport } from './transport.ts';
 
 /** An active mailbox that no node has confirmed for this long may have been replaced. */
 const LEASE_MS = 8_000;
@@ -36,7 +36,7 @@ const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
 
-export interface RoleDeps<L extends Link> {
+export interface RoleDeps<L extends Transport> {
   readonly address: string;
   readonly keeper: Pick<
     StoreKeeper,
@@ -54,14 +54,14 @@ export interface RoleDeps<L extends Link> {
   askNodes(beat: Uint8Array, mayNotChoose: boolean): Promise<Uint8Array | undefined>;
 }
 
-export class Role<L extends Link> {
+export class Role<L extends Transport> {
   readonly #deps: RoleDeps<L>;
   readonly #pause: Waiters;
   readonly #requests: Waiters;
   #file: RoleFile;
   #savedChoice: Choice | undefined;
   /** Undefined until the nodes have answered, and while the role changes. It ends when its store is opened anew. */
-  #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; link?: L } | undefined;
+  #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; transport?: L } | undefined;
   /** The id under which it has taken that role. */
   #followed: string | undefined;
   #isReached = false;
@@ -96,7 +96,7 @@ export class Role<L extends Link> {
 
   /** Where requests go. */
   get target(): 'here' | L | undefined {
-    if (this.#role?.link) return this.#isReached ? this.#role.link : undefined;
+    if (this.#role?.transport) return this.#isReached ? this.#role.transport : undefined;
     const hasLease = this.#deps.clock.nowMs() - this.#confirmedMs < LEASE_MS;
     return this.#feed && (this.#others.length === 0 || hasLease) ? 'here' : undefined;
   }
@@ -152,10 +152,10 @@ export class Role<L extends Link> {
 
   /** Finds out whether the active mailbox answers. */
   async probe(): Promise<void> {
-    const link = this.#role?.link;
-    if (link === undefined) return;
-    const [asked] = await Promise.allSettled([link.ask('active', ASK_TIMEOUT_MS)]);
-    if (link !== this.#role?.link) return;
+    const transport = this.#role?.transport;
+    if (transport === undefined) return;
+    const [asked] = await Promise.allSettled([transport.ask('active', ASK_TIMEOUT_MS)]);
+    if (transport !== this.#role?.transport) return;
     const [wasReached, wasRefused] = [this.#isReached, this.#isRefused];
     this.#isReached = asked.status === 'fulfilled';
     this.#isRefused = asked.status === 'rejected' && asked.reason instanceof PortClosed;
@@ -246,7 +246,7 @@ export class Role<L extends Link> {
     if (!this.#cannotFollow && (this.#changing || !keeper.hasFailed))
       this.#workedMs = clock.nowMs();
     if (clock.nowMs() - this.#workedMs > BROKEN_AFTER_MS) return 'broken';
-    if (this.#role?.link && !this.#isReached) return 'cutOff';
+    if (this.#role?.transport && !this.#isReached) return 'cutOff';
     return this.#role?.follower?.isFailing ? 'behind' : 'well';
   }
 
@@ -290,8 +290,8 @@ export class Role<L extends Link> {
       copy,
     });
     const askPeer = (peer: string) => {
-      const link = connect(peer);
-      return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());
+      const transport = connect(peer);
+      return transport.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => transport.close());
     };
     const body = await this.#askNodes(beat).catch((error) =>
       Promise.any(this.#others.map(askPeer)).catch(() => Promise.reject(error)),
@@ -341,9 +341,9 @@ export class Role<L extends Link> {
 
   async #standBy({ term, address }: Choice): Promise<void> {
     const { keeper, backups, clock, connect, log } = this.#deps;
-    const [replica, link] = [await keeper.standBy(), connect(address)];
+    const [replica, transport] = [await keeper.standBy(), connect(address)];
     const follower = new Follower({
-      ...{ id: this.#file.id, term, link, replica, objects: backups?.journal, clock, log },
+      ...{ id: this.#file.id, term, transport, replica, objects: backups?.journal, clock, log },
       failed: () => void this.probe(),
       compared: () => keeper.forgetLosses(),
       hasSpace: () => this.#deps.health().trouble === undefined,
@@ -351,7 +351,7 @@ export class Role<L extends Link> {
       isOutdated: () =>
         clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,
     });
-    this.#role = { replica, follower, link };
+    this.#role = { replica, follower, transport };
     log.info({ term, active: address }, 'this mailbox is a standby');
     await this.probe();
   }

@@ -8,14 +8,14 @@ import { OBJECT_BYTES_MAX } from '../backup/names.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from '../refusal.ts';
 import { refuse } from '../routes.ts';
 import { asBuffer } from '../rows.ts';
-import { isFromPeer, type PeerLink } from './peer-link.ts';
+import { isFromPeer, type PeerTransport } from './peer-transport.ts';
 import type { Role } from './role.ts';
 
 /** Others, such as Trailer, can make the proxy throw where nothing catches it. */
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
 /** Returns a hook, after which only the active mailbox goes on with a request. */
-export function passOn(role: Role<PeerLink>, visitorOf: (request: FastifyRequest) => string) {
+export function passOn(role: Role<PeerTransport>, visitorOf: (request: FastifyRequest) => string) {
   const proxy = createProxyServer();
   // These headers are about one hop. With those of the active mailbox, a front door would reuse a connection that is closing.
   proxy.on('proxyRes', ({ headers }, _request, response) => {
@@ -50,7 +50,7 @@ export function passOn(role: Role<PeerLink>, visitorOf: (request: FastifyRequest
 
 export async function peerRoutes(
   app: FastifyInstance,
-  { role }: { readonly role: Role<PeerLink> },
+  { role }: { readonly role: Role<PeerTransport> },
 ): Promise<void> {
   acceptOnlyCbor(app);
   app.setErrorHandler(refuse);

@@ -1,10 +1,10 @@
 // Frames that append links, return lost ones, and read chains and the user's list of pools.
 
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
-import { appendLink } from '../../commands/append-link.ts';
+import { appendChainEntry } from '../../commands/append-chain-entry.ts';
 import { compareChains } from '../../commands/compare-chains.ts';
 import { lateOffer } from '../../commands/late-offer.ts';
-import { offerLinks } from '../../commands/offer-links.ts';
+import { offerChainEntries } from '../../commands/offer-chain-entries.ts';
 import { readChain } from '../../commands/read-chain.ts';
 import { graceEndMs, isCollecting } from '../../directory/grace.ts';
 import type { ChainName, ChainPage } from '../../directory/queries.ts';
@@ -23,7 +23,7 @@ export async function handleStatement(
   const user = userOf(session.state);
   if (user === undefined)
     return refuse('AUTH_REQUIRED', 'no user has authenticated on this socket');
-  const appended = await appendLink(commands, user, frame);
+  const appended = await appendChainEntry(commands, user, frame);
   if (!appended.ok) return withGraceRetry(commands, frame.ref, appended);
   if (frame.chain === 'pool') {
     commands.view.poolChanged(frame.ref);
@@ -49,8 +49,8 @@ export async function handleOffer(
 ): Handled {
   const isInGrace = isCollecting(await commands.view.grace(frame.ref), commands.nowMs());
   const taken = await (isInGrace
-    ? offerLinks(commands, frame)
-    : lateOffer(commands, frame, (link) => lost.note(frame.ref[1], link)));
+    ? offerChainEntries(commands, frame)
+    : lateOffer(commands, frame, (chainEntry) => lost.note(frame.ref[1], chainEntry)));
   return taken.ok ? { type: 'ok' } : taken;
 }
 
@@ -88,7 +88,7 @@ export function chainAnswer(
 ): Answer | RefusedAnswer {
   if (page === undefined)
     return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
-  const { links, more, head, deleted } = page;
+  const { links: chainEntries, more, head, deleted } = page;
   const optional = { ...(head && { head }), ...(deleted && { deleted }) };
-  return { type: 'chain', chain, ref, from, links, more: more ? 1 : 0, ...optional };
+  return { type: 'chain', chain, ref, from, links: chainEntries, more: more ? 1 : 0, ...optional };
 }

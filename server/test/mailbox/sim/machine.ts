@@ -7,9 +7,9 @@ import { Refusal } from '../../../src/mailbox/refusal.ts';
 import { COUNTS_MAX } from '../../../src/mailbox/requests.ts';
 import { dataKeyIn, idIn } from '../../../src/mailbox/rows.ts';
 import type { StoredRow } from '../../../src/mailbox/standby/changes.ts';
-import { type Link, PortClosed } from '../../../src/mailbox/standby/link.ts';
 import { ASK_TIMEOUT_MS, Role } from '../../../src/mailbox/standby/role.ts';
 import type { RoleFile } from '../../../src/mailbox/standby/role-file.ts';
+import { PortClosed, type Transport } from '../../../src/mailbox/standby/transport.ts';
 import { Store } from '../../../src/mailbox/store.ts';
 import { heartbeatShape } from '../../../src/node-messages/mailbox-heartbeat.ts';
 import type { MailboxHealth } from '../../../src/observability/service-health.ts';
@@ -32,7 +32,7 @@ export interface World {
 
 export interface Mailbox {
   readonly process: Process;
-  readonly role: Role<Link>;
+  readonly role: Role<Transport>;
   readonly journal: Journal;
   readonly keeper: { store: Store };
   /** As in `Backups`, a change of the role waits for these changes of objects. */
@@ -145,7 +145,7 @@ export class Machine {
         adopt: (_: string, write: () => Promise<void>) => inTurn(turns, write()),
         pause: async () => void (await Promise.allSettled(turns)),
       };
-      const role = new Role<Link>(
+      const role = new Role<Transport>(
         {
           ...{ address: this.address, keeper, backups, clock: process, count: () => 100 },
           log: { info: say, warn: say },
@@ -177,9 +177,9 @@ export class Machine {
     });
   }
 
-  #connect(process: Process, address: string): Link {
+  #connect(process: Process, address: string): Transport {
     const [closed, open] = [new AbortController(), new Set<(words: string) => void>()];
-    const ask: Link['ask'] = (path, timeoutMs, body) => {
+    const ask: Transport['ask'] = (path, timeoutMs, body) => {
       const { promise, resolve, reject } = Promise.withResolvers<Uint8Array | undefined>();
       const other = this.#world.machines.find((it) => it.address === address);
       let gone: (() => void) | undefined;

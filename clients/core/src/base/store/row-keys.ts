@@ -122,7 +122,8 @@ export const rowKeys = {
   deviceName: 'deviceName',
   settings: 'settings',
   chains: (name: ChainName) => `chain/${name}/`,
-  link: (name: ChainName, id: Bytes, seq: number) => `chain/${name}/${toHex(id)}/${digits(seq)}`,
+  chainEntry: (name: ChainName, id: Bytes, seq: number) =>
+    `chain/${name}/${toHex(id)}/${digits(seq)}`,
   /** Prefix that is followed by the hash of a removal that only other devices have shown. */
   suspensions: 'suspension/',
   /** Prefix that is followed by the id of a user whose account a node has called deleted. */

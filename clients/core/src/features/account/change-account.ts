@@ -2,12 +2,12 @@
 
 import {
   type Bytes,
+  chainEntryHash,
   encodeCbor,
   encodeEnvelope,
   equalBytes,
   friendlyName,
   fromHex,
-  linkHash,
   NO_PAPER_KEY,
   refuse,
   type Signature,
@@ -21,7 +21,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
-import { submitUserLink } from '../../identity/submit-link.ts';
+import { submitUserChainEntry } from '../../identity/submit-chain-entry.ts';
 import type { Id } from '../../view/entries.ts';
 import { trialsOf, tryNewPasskey } from '../restore/trials.ts';
 import type { NewPasskey } from './api.ts';
@@ -32,7 +32,7 @@ export interface AccountChange {
   /** The passkeys of which one signs. */
   readonly signers: readonly Bytes[];
   /** A new paper key signs too. */
-  readonly paperKeySigns?: (link: Bytes) => Promise<Signature>;
+  readonly paperKeySigns?: (chainEntry: Bytes) => Promise<Signature>;
   /** What must be done before the link is submitted. It runs after the prompt, so that cancelling changes nothing. */
   readonly onceSigned?: () => Promise<ActionResult>;
 }
@@ -108,13 +108,13 @@ export async function changeAccount(
   // The person is not asked for a passkey in vain.
   if (engine.session.hello === undefined) return failed('OFFLINE');
   let failure: ActionResult | undefined;
-  const submitted = await submitUserLink(engine, async (state) => {
+  const submitted = await submitUserChainEntry(engine, async (state) => {
     const { ref: user, seq, head: prev } = state;
     const wanted = changeOf(state);
     const { change, paperKeySigns, onceSigned } = wanted;
     const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev };
-    const link = encodeCbor({ ...place, time: engine.session.nowMs(), ...change });
-    const signed = await authorize(engine, link, wanted, paperKey);
+    const chainEntry = encodeCbor({ ...place, time: engine.session.nowMs(), ...change });
+    const signed = await authorize(engine, chainEntry, wanted, paperKey);
     if (!signed.ok) {
       failure = signed;
       return refuse('AUTH_PASSKEY', 'nobody has signed');
@@ -124,8 +124,8 @@ export async function changeAccount(
       failure = prepared;
       return refuse('CHAIN_AUTHORITY', 'the change was not prepared');
     }
-    const sigs = [signed.value, ...(paperKeySigns ? [await paperKeySigns(link)] : [])];
-    return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
+    const sigs = [signed.value, ...(paperKeySigns ? [await paperKeySigns(chainEntry)] : [])];
+    return { ok: true, value: encodeEnvelope({ v: 1, link: chainEntry, sigs }) };
   });
   if (failure !== undefined) return failure;
   if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
@@ -135,7 +135,7 @@ export async function changeAccount(
 /** [CLI-45] Returns the first signature of the link. A placeholder cannot sign, and is no way into the account. */
 async function authorize(
   engine: FeatureContext,
-  link: Bytes,
+  chainEntry: Bytes,
   { change, signers }: AccountChange,
   paperKey: string | undefined,
 ): Promise<ActionResult<Signature>> {
@@ -155,10 +155,14 @@ async function authorize(
     // Its library for elliptic curves would otherwise be part of the first load.
     const { ownPaperKey, signByPaperKey } = await import('../../identity/paper-signer.ts');
     const paper = ownPaperKey(crypto, state, paperKey);
-    return paper ? succeeded(await signByPaperKey(paper, link)) : failed('PAPER_KEY_WRONG');
+    return paper ? succeeded(await signByPaperKey(paper, chainEntry)) : failed('PAPER_KEY_WRONG');
   }
   const rpId = engine.session.hello?.rpId ?? '';
-  const signed = await passkeys.authenticate({ rpId, challenge: linkHash(link), allow });
+  const signed = await passkeys.authenticate({
+    rpId,
+    challenge: chainEntryHash(chainEntry),
+    allow,
+  });
   if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
   const { credential, authData, clientData, sig } = signed;
   return succeeded({ by: 'passkey', credential, authData, clientData, sig });

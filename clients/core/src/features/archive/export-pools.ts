@@ -116,12 +116,12 @@ async function* historyOf(
   const chain = chains.pool(pool);
   if (chain === undefined) throw new Error('the chain of this pool is not stored here');
   for (const ref of usersOf(chain)) {
-    for (const links of pagesOf(chains.user(ref)?.links ?? [])) {
-      yield encodePart({ kind: 'links', chain: 'user', ref, links });
+    for (const chainEntries of pagesOf(chains.user(ref)?.entries ?? [])) {
+      yield encodePart({ kind: 'links', chain: 'user', ref, links: chainEntries });
     }
   }
-  for (const links of pagesOf(chain.links)) {
-    yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links });
+  for (const chainEntries of pagesOf(chain.entries)) {
+    yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links: chainEntries });
   }
   const records: WireRecord[] = [];
   // Expired notes may still wait for their deletion.

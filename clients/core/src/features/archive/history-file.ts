@@ -12,7 +12,7 @@ import {
   RECORDS_PER_FRAME_MAX,
   refShape,
   type ShapeType,
-  storedLinkShape,
+  storedChainEntryShape,
   union,
   wireRecordShape,
 } from '@rockpool/protocol';
@@ -29,7 +29,7 @@ const partShape = union('kind', {
     kind: oneOf('links'),
     chain: oneOf('user', 'pool'),
     ref: refShape,
-    links: array(storedLinkShape, PART_ITEMS_MAX, 1),
+    links: array(storedChainEntryShape, PART_ITEMS_MAX, 1),
   }),
   records: map({
     kind: oneOf('records'),

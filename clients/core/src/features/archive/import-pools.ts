@@ -5,7 +5,7 @@ import {
   type AnyHeader,
   decodeAnyRecord,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -16,7 +16,7 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
 import { readPart } from './history-file.ts';
-import { IMPORT_BATCH_BYTES, IMPORTED_LINK_BYTES_MAX } from './limits.ts';
+import { IMPORT_BATCH_BYTES, IMPORTED_CHAIN_ENTRY_BYTES_MAX } from './limits.ts';
 import { usersOf } from './users-of.ts';
 
 const HISTORY = 'history.rockpool';
@@ -97,12 +97,12 @@ async function importParts(
   file: ArchiveReader,
   counts: Counts,
 ): Promise<boolean> {
-  const links = new ArchivedLinks();
+  const chainEntries = new ArchivedChainEntries();
   let part = await readKnownPart(file, counts);
   for (; part?.kind === 'links'; part = await readKnownPart(file, counts))
-    if (!links.add(part.ref, part.links)) return false;
+    if (!chainEntries.add(part.ref, part.links)) return false;
   if (part === undefined || part.kind === 'pool') return false;
-  await readChains(engine, openPool.ref, links);
+  await readChains(engine, openPool.ref, chainEntries);
   while (part?.kind === 'records') {
     const batch: WireRecord[] = [];
     for (let bytes = 0; part?.kind === 'records' && bytes < IMPORT_BATCH_BYTES; ) {
@@ -131,27 +131,30 @@ function isHeldText({ logs }: OpenPool, wire: WireRecord): boolean {
 }
 
 /** The chains of an archive. `ask` answers requests for their links as a node would. */
-class ArchivedLinks {
-  readonly #links = new Map<string, StoredLink[]>();
+class ArchivedChainEntries {
+  readonly #chainEntries = new Map<string, StoredChainEntry[]>();
   #bytes = 0;
 
   /** False if there are too many. */
-  add([, id]: Ref, links: readonly StoredLink[]): boolean {
-    const held = this.#links.get(toHex(id)) ?? [];
-    this.#links.set(toHex(id), held);
-    for (const link of links) {
-      held.push(link);
-      this.#bytes += link.envelope.length;
+  add([, id]: Ref, chainEntries: readonly StoredChainEntry[]): boolean {
+    const held = this.#chainEntries.get(toHex(id)) ?? [];
+    this.#chainEntries.set(toHex(id), held);
+    for (const chainEntry of chainEntries) {
+      held.push(chainEntry);
+      this.#bytes += chainEntry.envelope.length;
     }
-    return this.#bytes <= IMPORTED_LINK_BYTES_MAX;
+    return this.#bytes <= IMPORTED_CHAIN_ENTRY_BYTES_MAX;
   }
 
   readonly ask: Ask = async (request) => {
-    const held = request.type === 'fetch' && this.#links.get(toHex(request.ref[1]));
+    const held = request.type === 'fetch' && this.#chainEntries.get(toHex(request.ref[1]));
     if (!held) return 'offline';
     const { chain, ref, from } = request;
-    const links = held.slice(from);
-    return { ok: true, value: { type: 'chain', re: 0, chain, ref, from, links, more: 0 } };
+    const chainEntries = held.slice(from);
+    return {
+      ok: true,
+      value: { type: 'chain', re: 0, chain, ref, from, links: chainEntries, more: 0 },
+    };
   };
 }
 
@@ -159,7 +162,7 @@ class ArchivedLinks {
 async function readChains(
   engine: FeatureContext,
   pool: Ref,
-  { ask }: ArchivedLinks,
+  { ask }: ArchivedChainEntries,
 ): Promise<void> {
   await engine.chains.refreshPool(pool, ask);
   const chain = engine.chains.pool(pool);

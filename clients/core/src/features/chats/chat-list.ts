@@ -88,7 +88,7 @@ export class ChatList {
     const pool = members.length === 1 ? this.pool(id) : undefined;
     if (pool === undefined || pool.partner !== undefined || entries.some(isTextOrFile))
       return false;
-    return chatIn(this.#engine.chains.pool(pool.openPool.ref)?.links ?? [])?.people.length === 1;
+    return chatIn(this.#engine.chains.pool(pool.openPool.ref)?.entries ?? [])?.people.length === 1;
   }
 
   /** A pool is known as a chat only once it has opened, so this opens those that may be one with this person. */

@@ -5,7 +5,7 @@ import {
   equalBytes,
   POOL_NAME_BYTES_MAX,
   peekPoolStatement,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
@@ -126,14 +126,14 @@ export async function followInvite(
 
 /** Whether this user has made the invite, for one person unless it is a request. Whoever merely has a pool's link must not put others into it. */
 function isOwnInvite(
-  pool: { links: readonly StoredLink[]; invite: Bytes },
+  pool: { links: readonly StoredChainEntry[]; invite: Bytes },
   userId: Id,
   isRequest: boolean,
 ): boolean {
   return pool.links.some(({ envelope }) => {
-    const link = peekPoolStatement(envelope);
-    if (!link.ok || !equalBytes(link.value.hash, pool.invite)) return false;
-    const { statement, author } = link.value;
+    const chainEntry = peekPoolStatement(envelope);
+    if (!chainEntry.ok || !equalBytes(chainEntry.value.hash, pool.invite)) return false;
+    const { statement, author } = chainEntry.value;
     return (
       statement.kind === 'pool.invite' &&
       (isRequest || statement.uses === 1) &&
@@ -167,7 +167,7 @@ export function exposedId(
   if (!made || !chain) return undefined;
   const { ended, newestSeq } = deviceEndings(chain);
   const seqs = [newestSeq, ...[...ended.values()].map(({ seq }) => seq)];
-  const timesMs = seqs.map((seq) => chain.links[seq]?.time ?? 0);
+  const timesMs = seqs.map((seq) => chain.entries[seq]?.time ?? 0);
   const hasEnded = timesMs.some((ms) => whisper.timeMs < ms && ms < session.nowMs());
   return hasEnded ? view.invites.find(({ id }) => id === toHex(made.hash))?.id : undefined;
 }

@@ -101,7 +101,7 @@ export class PoolChats implements ChatPool {
     const { deps, ref, members, userId, isMember } = this.openPool;
     const absent = isMember ? this.partner : userId;
     const end = absent && members.state.former?.findLast(({ user }) => toHex(user[1]) === absent);
-    return (end && deps.chains.pool(ref)?.links[end.endedSeq]?.time) || 0;
+    return (end && deps.chains.pool(ref)?.entries[end.endedSeq]?.time) || 0;
   }
 
   get waiting(): ChatMemo['waiting'] {

@@ -61,12 +61,12 @@ function ownInvitesLastMs({ deps, ref, members, userId }: OpenPool): number {
   const open = new Map(members.openInvites(nowMs).map(({ id, expiryMs }) => [id, expiryMs]));
   let lastMs = 0;
   for (const { envelope } of open.size > 0
-    ? (deps.chains.pool(ref)?.links.toReversed() ?? [])
+    ? (deps.chains.pool(ref)?.entries.toReversed() ?? [])
     : []) {
-    const link = peekPoolStatement(envelope);
-    if (!link.ok) continue;
-    const id = toHex(link.value.hash);
-    if (toHex(link.value.author.user[1]) === userId)
+    const chainEntry = peekPoolStatement(envelope);
+    if (!chainEntry.ok) continue;
+    const id = toHex(chainEntry.value.hash);
+    if (toHex(chainEntry.value.author.user[1]) === userId)
       lastMs = Math.max(lastMs, (open.get(id) ?? nowMs) - nowMs);
     if (open.delete(id) && open.size === 0) break;
   }

@@ -143,7 +143,7 @@ export async function pushToSelf(
 }
 
 export function isChat({ deps, ref, isOwn }: OpenPool): boolean {
-  const chat = chatIn(deps.chains.pool(ref)?.links ?? []);
+  const chat = chatIn(deps.chains.pool(ref)?.entries ?? []);
   return !isOwn && chat !== undefined && !chat.opened;
 }
 

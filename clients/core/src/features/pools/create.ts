@@ -1,6 +1,7 @@
 // Creates pools and invites.
 
 import {
+  chainEntryHash,
   DISPLAY_NAME_BYTES_MAX,
   EXPIRY_MARGIN_MS,
   encodeCbor,
@@ -9,7 +10,6 @@ import {
   INVITE_DAYS_MAX,
   INVITE_LIFE_DEFAULT_MS,
   type InviteLink,
-  linkHash,
   PERSONAL_INVITE_LIFE_MAX_MS,
   poolRef,
   toHex,
@@ -20,7 +20,11 @@ import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
-import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
+import {
+  ownAuthor,
+  signStatement,
+  submitPoolChainEntry,
+} from '../../identity/submit-chain-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import type { Id } from '../../view/entries.ts';
@@ -40,7 +44,7 @@ export async function createPool(
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(engine) });
     const envelope = await signStatement(engine, statement);
-    const pool = poolRef(linkHash(statement));
+    const pool = poolRef(chainEntryHash(statement));
     const poolId = toHex(pool[1]);
     if (name !== '') naming.set(poolId, name);
     const request = { type: 'statement' as const, chain: 'pool' as const, ref: pool, envelope };
@@ -49,7 +53,7 @@ export async function createPool(
     if (answer.ok) {
       const time = 'time' in answer.value ? answer.value.time : undefined;
       const logTime = time ?? engine.session.nowMs();
-      await engine.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
+      await engine.chains.addAcceptedChainEntry('pool', pool, { envelope, time: logTime });
       const openPool = await engine.openPool(pool);
       if (name !== '') await openPool.write('pool', { v: 1, name });
       naming.delete(poolId);
@@ -90,7 +94,7 @@ export async function signInvite(
   if (terms === undefined) return failed('INVITE_DAYS_REFUSED');
   const { priv, pub } = await engine.platform.crypto.createInviteKey();
   let [id, expiry] = ['', 0];
-  const submitted = await submitPoolLink(engine, openPool.ref, async (chain) => {
+  const submitted = await submitPoolChainEntry(engine, openPool.ref, async (chain) => {
     const state = newestState(chain);
     const time = engine.session.nowMs();
     expiry = time + terms.lifeMs - EXPIRY_MARGIN_MS;
@@ -109,7 +113,7 @@ export async function signInvite(
       approval: 0,
       ...(openPool.rules.current.history !== 'all' && { hides: 1 }),
     });
-    id = toHex(linkHash(statement));
+    id = toHex(chainEntryHash(statement));
     return { ok: true, value: await signStatement(engine, statement) };
   });
   if (submitted === 'offline') return failed('OFFLINE');

@@ -161,7 +161,7 @@ async function setKeptDaysHere(openPool: OpenPool, days: number): Acted {
 function changeByOther(engine: FeatureContext, openPool: OpenPool) {
   const [, user] = openPool.self.user;
   const chain = engine.chains.pool(openPool.ref);
-  const last = chain?.links
+  const last = chain?.entries
     .map((_, seq) => membershipChange(chain, seq))
     .findLast((change) => change !== undefined && equalBytes(change.user, user));
   if (last === undefined || equalBytes(last.author, user)) return undefined;
@@ -170,7 +170,7 @@ function changeByOther(engine: FeatureContext, openPool: OpenPool) {
     name,
     pool: openPool.view().name,
     seq: last.seq,
-    timeMs: chain?.links[last.seq]?.time ?? 0,
+    timeMs: chain?.entries[last.seq]?.time ?? 0,
   };
 }
 

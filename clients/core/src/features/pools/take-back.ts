@@ -4,7 +4,7 @@ import { fromHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
+import { changePool, resultOf, type Submitted } from '../../identity/submit-chain-entry.ts';
 import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';

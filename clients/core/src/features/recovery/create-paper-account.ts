@@ -3,11 +3,11 @@
 
 import {
   type Bytes,
+  chainEntryHash,
   encodeCbor,
   encodeEnvelope,
   equalBytes,
   friendlyName,
-  linkHash,
   paperKeyHash,
   readPaperText,
   registrationChallenge,
@@ -112,12 +112,12 @@ async function signAccount(
   const { user } = account;
   const place = { v: 1, kind: 'user.change', user, seq: 1, prev: user[1] };
   const recovery = paperKeyHash(paper.point);
-  const link = encodeCbor({ ...place, time: engine.session.nowMs(), recovery });
+  const chainEntry = encodeCbor({ ...place, time: engine.session.nowMs(), recovery });
   const sigs = [
-    await signAsPlaceholder(crypto, party, pair, linkHash(link)),
-    await signByPaperKey(paper, link),
+    await signAsPlaceholder(crypto, party, pair, chainEntryHash(chainEntry)),
+    await signByPaperKey(paper, chainEntry),
   ];
   const handle = userHandle(draft.points.sign, draft.salt);
-  const change = encodeEnvelope({ v: 1, link, sigs });
+  const change = encodeEnvelope({ v: 1, link: chainEntry, sigs });
   return { paperPoint: paper.point, coseKey, handle, account, genesis, change };
 }

@@ -50,7 +50,7 @@ export async function addPaperKey(
     return {
       change,
       signers: ids.filter((id) => !change.passkeys?.some((it) => equalBytes(it, id))),
-      paperKeySigns: (link) => signByPaperKey(paper, link),
+      paperKeySigns: (chainEntry) => signByPaperKey(paper, chainEntry),
     };
   };
   const done = await changeAccount(engine, changeOf, former);

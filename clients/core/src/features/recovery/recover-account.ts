@@ -32,7 +32,7 @@ import type { Id } from '../../view/entries.ts';
 import type { NewPasskey } from '../account/api.ts';
 import { registerPasskey } from '../account/change-account.ts';
 import { tryNewPasskey } from '../restore/trials.ts';
-import { limitFailure, removalLink, storeChain } from '../sign-in/device-limit.ts';
+import { limitFailure, removalChainEntry, storeChain } from '../sign-in/device-limit.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
 import { failed } from './api.ts';
 import { say } from './texts.ts';
@@ -64,7 +64,7 @@ export async function recoverAccount(
     const made = await registerPasskey(engine, hello.rpId, found.value);
     if (!made.ok) return made;
     const added = await submit(engine, paper, (state) =>
-      passkeyLink(engine, paper, state, made.value),
+      passkeyChainEntry(engine, paper, state, made.value),
     );
     if (added === 'offline' || !added.ok) return refused(engine, paper, added);
     newTrials.set(engine, await tryNewPasskey(engine, made.value));
@@ -79,9 +79,13 @@ function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id
   return withAccount(engine, paper, async (ask, state) => {
     const read = await storeChain(engine, ask, state);
     if (read === 'offline' || !read.ok) return read;
-    const link = removalLink(engine, state, removedIds);
-    if (link === undefined) return { ok: true, value: state };
-    const envelope = encodeEnvelope({ v: 1, link, sigs: [await signByPaperKey(paper, link)] });
+    const chainEntry = removalChainEntry(engine, state, removedIds);
+    if (chainEntry === undefined) return { ok: true, value: state };
+    const envelope = encodeEnvelope({
+      v: 1,
+      link: chainEntry,
+      sigs: [await signByPaperKey(paper, chainEntry)],
+    });
     const answer = await ask({ type: 'statement', chain: 'user', ref: state.ref, envelope });
     return answer === 'offline' || !answer.ok ? answer : { ok: true, value: state };
   });
@@ -102,15 +106,19 @@ function mistyped({ detail }: Refusal): ActionResult {
   return reworded(failed('PAPER_KEY_MISTYPED'), { message: say('paperKeyMistyped', { detail }) });
 }
 
-async function passkeyLink(
+async function passkeyChainEntry(
   { session }: FeatureContext,
   paper: PaperKey,
   { ref: user, seq, head: prev }: UserState,
   add: NewPasskey,
 ): Promise<Bytes> {
   const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev, time: session.nowMs() };
-  const link = encodeCbor({ ...place, add });
-  return encodeEnvelope({ v: 1, link, sigs: [await signByPaperKey(paper, link)] });
+  const chainEntry = encodeCbor({ ...place, add });
+  return encodeEnvelope({
+    v: 1,
+    link: chainEntry,
+    sigs: [await signByPaperKey(paper, chainEntry)],
+  });
 }
 
 async function addThisDevice(
@@ -124,9 +132,14 @@ async function addThisDevice(
   const device = { ...points, kind: platform.deviceKind };
   const nowMs = session.nowMs();
   const added = await submit(engine, paper, async (state) => {
-    const link = encodeDeviceAdd(state, device, nowMs);
-    const own = await platform.keys.sign(keys, signInput('stmt', link));
-    return encodeEnvelope({ v: 1, link, own, sigs: [await signByPaperKey(paper, link)] });
+    const chainEntry = encodeDeviceAdd(state, device, nowMs);
+    const own = await platform.keys.sign(keys, signInput('stmt', chainEntry));
+    return encodeEnvelope({
+      v: 1,
+      link: chainEntry,
+      own,
+      sigs: [await signByPaperKey(paper, chainEntry)],
+    });
   });
   if (added === 'offline' || !added.ok) {
     await platform.keys.remove(keys);

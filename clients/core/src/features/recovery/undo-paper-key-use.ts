@@ -60,7 +60,7 @@ function usedAfter(engine: FeatureContext, state: UserState, afterMs: number) {
   const uses = readPaperKeyUses(chain);
   const isUsed = (id: string) => {
     const seq = uses.get(id) ?? 0;
-    return seq > arrived && (chain.links[seq]?.time ?? 0) > afterMs;
+    return seq > arrived && (chain.entries[seq]?.time ?? 0) > afterMs;
   };
   const isListed = ({ id }: { readonly id: Bytes }) => isUsed(toHex(id));
   // A device that signed itself out can still be shut out, so that nothing counts that it writes with old dates.

@@ -5,7 +5,7 @@ import {
   decodeAnyRecord,
   decodeRecordBody,
   equalBytes,
-  recordLink,
+  recordHash,
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -51,10 +51,10 @@ export async function readNewestMessage(
     .sort((a, b) => b.header.ms - a.header.ms || b.header.counter - a.header.counter);
   if (newest === undefined) return undefined;
   const { header, wire } = newest;
-  const link = recordLink(newest.headerBytes);
+  const chainEntry = recordHash(newest.headerBytes);
   const isRevised = records.some((it) => {
     const body = REVISIONS.includes(it.header.kind) && secondBodyOf(it);
-    return body && 'of' in body && body.of instanceof Uint8Array && equalBytes(body.of, link);
+    return body && 'of' in body && body.of instanceof Uint8Array && equalBytes(body.of, chainEntry);
   });
   const { keptMs = 0, beforeMs = 0 } = box.limit ?? {};
   const isExpired = header.ms < Math.max(beforeMs, keptMs && session.nowMs() - keptMs);

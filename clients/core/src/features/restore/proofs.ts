@@ -77,7 +77,7 @@ export async function isVouchedFor(
   const passkey = passkeyOf(opener, chain);
   if (passkey === undefined) return false;
   if (opener.assertion === undefined) {
-    const genesis = linkAt(chain, 0)?.statement;
+    const genesis = chainEntryAt(chain, 0)?.statement;
     return (
       genesis?.kind === 'user.genesis' &&
       equalBytes(genesis.credential.id, passkey.id) &&
@@ -91,11 +91,11 @@ export async function isVouchedFor(
 /** [USR-22] The paper key has signed last in the link that names it. */
 export function paperPoint(chain: UserChain): Bytes | undefined {
   const { recovery, recoverySeq = -1 } = newestState(chain);
-  const signature = recovery && linkAt(chain, recoverySeq)?.envelope.sigs.at(-1);
+  const signature = recovery && chainEntryAt(chain, recoverySeq)?.envelope.sigs.at(-1);
   return signature?.by === 'recovery' ? signature.key : undefined;
 }
 
-function linkAt({ links }: UserChain, seq: number) {
-  const peeked = links[seq] && peekUserStatement(links[seq].envelope);
+function chainEntryAt({ entries: chainEntries }: UserChain, seq: number) {
+  const peeked = chainEntries[seq] && peekUserStatement(chainEntries[seq].envelope);
   return peeked?.ok ? peeked.value : undefined;
 }

@@ -91,7 +91,7 @@ export class SavedValues {
     const { expiry = 0 } = findDevice(newestState(chain), saved.device) ?? {};
     // The person may have removed their only device before they could open what it had saved.
     if ((ending?.isShutOut || !outlastsEndings(chain, expiry)) && !isRestoring) return true;
-    const untilMs = ending ? (chain.links[ending.seq]?.time ?? 0) : Number.POSITIVE_INFINITY;
+    const untilMs = ending ? (chain.entries[ending.seq]?.time ?? 0) : Number.POSITIVE_INFINITY;
     await this.#signIn.values.receive(
       section,
       values.filter(([, version]) => version <= untilMs),

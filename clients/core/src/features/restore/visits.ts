@@ -171,11 +171,11 @@ export class Visits {
     if (this.#switch === false) await this.rings.forget('own');
     await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
-    const { length } = chain.links;
+    const { length } = chain.entries;
     const checkSealing = () => {
       const isSure =
         this.#mayWrite && !openPool.isSendingPaused && !new KeyRules(openPool).mayMissRemoval;
-      if (!isSure || chain.links.length !== length || openPool.scope.isClosed)
+      if (!isSure || chain.entries.length !== length || openPool.scope.isClosed)
         throw new NotNow('later');
     };
     const openPools = [...this.due].filter(({ isMember }) => isMember);

@@ -38,7 +38,7 @@ export {
   withCounter,
 } from './folder-index/version-vector.ts';
 export type { Computer } from './folder-records.ts';
-export { type ComputerLink, GuestIndex } from './guest/guest-index.ts';
+export { type ComputerConnection, GuestIndex } from './guest/guest-index.ts';
 export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, IN_BACKUP, MANIFEST_BYTES_MAX } from './limits.ts';
 export { LINE_BYTES, type ParcelContent, packedBytesOf } from './parcel-file.ts';
 export type { Parcel } from './parcels.ts';

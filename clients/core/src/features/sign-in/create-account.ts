@@ -4,6 +4,7 @@
 import {
   admitInput,
   type Bytes,
+  chainEntryHash,
   DEVICE_LIFE_MAX_MS,
   deviceId,
   EXPIRY_MARGIN_MS,
@@ -11,7 +12,6 @@ import {
   encodeEnvelope,
   friendlyName,
   type InviteLink,
-  linkHash,
   type Result,
   registrationChallenge,
   type ServerFrame,
@@ -121,7 +121,10 @@ export async function createAccount(
   }
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
   const logTime = time || session.nowMs();
-  await engine.chains.addAcceptedLink('user', account.user, { envelope: genesis, time: logTime });
+  await engine.chains.addAcceptedChainEntry('user', account.user, {
+    envelope: genesis,
+    time: logTime,
+  });
   // The authenticator lists the account under this name, so the account starts with it.
   await saveProfile(engine.writer, me);
   await engine.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
@@ -147,7 +150,7 @@ export async function signGenesis(
   const device = deviceId(points.sign);
   const sig = await platform.keys.sign(keys, signInput('stmt', statement));
   const genesis = encodeEnvelope({ v: 1, link: statement, sigs: [{ by: 'device', device, sig }] });
-  const user = userRef(userHandle(points.sign, salt), linkHash(statement));
+  const user = userRef(userHandle(points.sign, salt), chainEntryHash(statement));
   return { account: { realm, user, device, keys, expiry }, genesis };
 }
 

@@ -3,9 +3,9 @@
 import {
   type Bytes,
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
   type DeviceEntry,
   ENVELOPE_BYTES_MAX,
   encodeCbor,
@@ -52,7 +52,7 @@ export function limitFailure(engine: FeatureContext, user: Ref): Failure {
 
 function isFull({ seq, chainBytes }: UserState): boolean {
   return (
-    seq >= CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS ||
+    seq >= CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES ||
     chainBytes + ENVELOPE_BYTES_MAX > CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES
   );
 }
@@ -70,7 +70,7 @@ function removableDevices(
   // The operator's limit does not count borrowed computers.
   const counts = (it: DeviceEntry) => active.length >= USER_DEVICES_MAX || it.capability === 'full';
   const arrivalOf = ({ id, addedSeq }: DeviceEntry) => arrivedSeq.get(toHex(id)) ?? addedSeq;
-  const timeOf = (seq: number) => chain.links[seq]?.time ?? 0;
+  const timeOf = (seq: number) => chain.entries[seq]?.time ?? 0;
   const devices = active
     .filter(({ id }) => !activeIds.has(renewed.get(toHex(id)) ?? ''))
     .sort((a, b) => arrivalOf(a) - arrivalOf(b));
@@ -95,7 +95,7 @@ function removableDevices(
 }
 
 /** The link that shuts these devices out, by the stored chain. Undefined if an earlier attempt has done that. */
-export function removalLink(
+export function removalChainEntry(
   engine: FeatureContext,
   state: UserState,
   removedIds: readonly Id[],

@@ -15,7 +15,7 @@ export function keepsForgetting(engine: FeatureContext): boolean {
   if (!chain || own?.capability !== 'full' || !['browser', 'phone'].includes(own.keys.kind))
     return false;
   const { addedBy } = deviceEndings(chain);
-  const dayOf = (seq: number) => Math.floor((chain.links[seq]?.time ?? 0) / DAY_MS);
+  const dayOf = (seq: number) => Math.floor((chain.entries[seq]?.time ?? 0) / DAY_MS);
   const days = newestState(chain)
     .devices.filter((it) => it.keys.kind === own.keys.kind && it.capability === 'full')
     .filter(({ id, addedSeq }) => addedSeq > 0 && !addedBy.has(toHex(id)))

@@ -145,15 +145,15 @@ async function signStatements(
       const account = { realm, user: introduction.user, device, keys, expiry };
       return success({ account, introduction });
     }
-    const { link } = received.value;
-    const statement = decodeDeviceAdd(link);
+    const { link: chainEntry } = received.value;
+    const statement = decodeDeviceAdd(chainEntry);
     if (!statement.ok) return failure(statement.isNewer ? 'UPDATE_NEEDED' : 'LINK_ENDED');
     if (!addsThisDevice(engine, statement.value, announcement, introduction)) {
       return failure('LINK_ENDED');
     }
     attempt.show({ step: 'adding' });
     signed = statement.value;
-    const sig = await engine.platform.keys.sign(keys, signInput('stmt', link));
+    const sig = await engine.platform.keys.sign(keys, signInput('stmt', chainEntry));
     const sent = await attempt.send({ step: 'own', sig });
     if (!sent.ok) return sent;
   }

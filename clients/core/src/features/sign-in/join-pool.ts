@@ -12,7 +12,7 @@ import {
   type Result,
   refuse,
   SOCKET_PROOF_LIFE_MAX_MS,
-  type StoredLink,
+  type StoredChainEntry,
   signInput,
   toHex,
 } from '@rockpool/protocol';
@@ -23,8 +23,8 @@ import { textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { namesOfInvite } from '../../identity/arrival.ts';
-import { fetchLinks } from '../../identity/chains/fetch-links.ts';
-import { ownAuthor } from '../../identity/submit-link.ts';
+import { fetchChainEntries } from '../../identity/chains/fetch-chain-entries.ts';
+import { ownAuthor } from '../../identity/submit-chain-entry.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { keptLinksOf } from '../welcome/kept-links.ts';
 import { failed } from './api.ts';
@@ -38,7 +38,7 @@ export async function proveInvite(
   engine: FeatureContext,
   connection: NodeConnection,
   invite: InviteLink,
-): Promise<Result<InvitePreview & { readonly links: readonly StoredLink[] }> | 'offline'> {
+): Promise<Result<InvitePreview & { readonly links: readonly StoredChainEntry[] }> | 'offline'> {
   const { hello } = connection;
   if (hello === undefined) return 'offline';
   if (!equalBytes(hello.realm, invite.realm)) {
@@ -61,11 +61,13 @@ export async function proveInvite(
     const answer = await connection.request(request);
     return answer === 'closed' ? ('offline' as const) : answer;
   };
-  const links = await fetchLinks(ask, 'pool', pool, 0, shown.value);
-  if (links === 'offline' || !links.ok) return links;
+  const chainEntries = await fetchChainEntries(ask, 'pool', pool, 0, shown.value);
+  if (chainEntries === 'offline' || !chainEntries.ok) return chainEntries;
   const user = engine.account()?.user;
-  const preview = previewInvite(links.value, invite, user, engine.session.nowMs());
-  return preview.ok ? { ok: true, value: { ...preview.value, links: links.value } } : preview;
+  const preview = previewInvite(chainEntries.value, invite, user, engine.session.nowMs());
+  return preview.ok
+    ? { ok: true, value: { ...preview.value, links: chainEntries.value } }
+    : preview;
 }
 
 export async function joinPool(

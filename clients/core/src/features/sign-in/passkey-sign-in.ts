@@ -4,6 +4,7 @@
 
 import {
   type Bytes,
+  chainEntryHash,
   DEVICE_LIFE_MAX_MS,
   deviceId,
   ENROLMENT_LIFE_MAX_MS,
@@ -14,7 +15,6 @@ import {
   enrolmentChallenge,
   equalBytes,
   equalRefs,
-  linkHash,
   type Ref,
   type Result,
   refuse,
@@ -28,7 +28,7 @@ import type { PasskeyAssertion, PasskeyFailure } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { fetchLinks } from '../../identity/chains/fetch-links.ts';
+import { fetchChainEntries } from '../../identity/chains/fetch-chain-entries.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { PRF_INPUT } from '../../identity/person/opener.ts';
 import type { Ask } from '../../net/session/node-request.ts';
@@ -140,20 +140,20 @@ async function remove(
   rpId: string,
   removedIds: readonly Id[],
 ): Promise<ActionResult> {
-  const { removalLink, storeChain } = await import('./device-limit.ts');
+  const { removalChainEntry, storeChain } = await import('./device-limit.ts');
   const read = await withOwnChain(engine, attempt, (ask, state) => storeChain(engine, ask, state));
   if (read === 'offline' || !read.ok) return failedBy(read);
-  const link = removalLink(engine, read.value, removedIds);
-  if (link === undefined) return succeeded();
+  const chainEntry = removalChainEntry(engine, read.value, removedIds);
+  if (chainEntry === undefined) return succeeded();
   const signed = await engine.platform.passkeys.authenticate({
     rpId,
-    challenge: linkHash(link),
+    challenge: chainEntryHash(chainEntry),
     allow: [attempt.assertion.credential],
   });
   if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
   const { credential, authData, clientData, sig } = signed;
   const sigs = [{ by: 'passkey' as const, credential, authData, clientData, sig }];
-  const envelope = encodeEnvelope({ v: 1, link, sigs });
+  const envelope = encodeEnvelope({ v: 1, link: chainEntry, sigs });
   const answer = await withOwnChain(engine, attempt, (ask, { ref }) =>
     ask({ type: 'statement', chain: 'user', ref, envelope }),
   );
@@ -236,9 +236,9 @@ export async function readShownChain(
   if (shown.type !== 'chain' || shown.chain !== 'user') {
     return refuse('PROTOCOL_MALFORMED', "the response does not contain the user's chain");
   }
-  const links = await fetchLinks(ask, 'user', shown.ref, 0, shown);
-  if (links === 'offline' || !links.ok) return links;
-  const replay = replayUser(links.value);
+  const chainEntries = await fetchChainEntries(ask, 'user', shown.ref, 0, shown);
+  if (chainEntries === 'offline' || !chainEntries.ok) return chainEntries;
+  const replay = replayUser(chainEntries.value);
   if (!replay.ok) return replay;
   const { state, checks } = replay.value;
   const reason = equalRefs(state.ref, shown.ref)

@@ -12,7 +12,7 @@ import {
   type Ref,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 
 export interface InvitePreview {
@@ -23,7 +23,7 @@ export interface InvitePreview {
 }
 
 export function previewInvite(
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   { pool, pub }: InviteLink,
   self: Ref | undefined,
   nowMs: number,
@@ -31,7 +31,7 @@ export function previewInvite(
   let head: Head | undefined;
   let invite: { readonly hash: Bytes; readonly expiry: number; usesLeft: number } | undefined;
   let isMember = false;
-  for (const { envelope } of links) {
+  for (const { envelope } of chainEntries) {
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) return opened;
     const { statement, seq, hash, author } = opened.value;

@@ -61,12 +61,16 @@ export async function finishAccount(
   if (hello === undefined) return failedBy('offline');
   const { keys, sockets } = engine.platform;
   const device = { ...account, sign: (message: Bytes) => keys.sign(account.keys, message) };
-  const options = { origin: sockets.origin, nowMs: () => hello.time, restoreLinks: undefined };
+  const options = {
+    origin: sockets.origin,
+    nowMs: () => hello.time,
+    restoreChainEntries: undefined,
+  };
   const known = await authenticateDevice(connection, hello, device, options);
   if (known === 'closed' || !known.ok) return failedBy(known === 'closed' ? 'offline' : known);
   const { chains, session } = engine;
   await chains.refreshUser(account.user, askOver(connection));
-  const held = chains.user(account.user)?.links.length ?? 0;
+  const held = chains.user(account.user)?.entries.length ?? 0;
   if (held === 0) return failedBy('offline');
   if (held === 1) {
     const envelope = unfinished.change;
@@ -74,7 +78,7 @@ export async function finishAccount(
     const sent = await requestWithRetries(engine, connection, request);
     if (sent === 'closed' || !sent.ok) return failedBy(sent === 'closed' ? 'offline' : sent);
     const time = ('time' in sent.value && sent.value.time) || session.nowMs();
-    await chains.addAcceptedLink('user', account.user, { envelope, time });
+    await chains.addAcceptedChainEntry('user', account.user, { envelope, time });
   }
   await saveProfile(engine.writer, unfinished.profile);
   await engine.adoptAccount(account);

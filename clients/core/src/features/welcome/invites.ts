@@ -38,7 +38,7 @@ const readInvites = new WeakMap<object, Invite>();
 const statesOf = ({ deps, ref }: OpenPool) => deps.chains.pool(ref)?.states ?? [];
 
 export function inviteAt({ deps, ref }: OpenPool, seq: number): Invite | undefined {
-  const link = deps.chains.pool(ref)?.links[seq];
+  const link = deps.chains.pool(ref)?.entries[seq];
   if (link === undefined) return undefined;
   if (readInvites.has(link)) return readInvites.get(link);
   const peeked = peekPoolStatement(link.envelope);
@@ -130,7 +130,7 @@ function hasAnybodyEndedSince(openPool: OpenPool, invite: Invite): boolean {
   return people.some((user) => {
     const chain = deps.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
-    const link = chain?.links[seq];
+    const link = chain?.entries[seq];
     if (link === undefined || seq <= (findMember(then, user)?.userHead[0] ?? -1)) return false;
     const peeked = peekUserStatement(link.envelope);
     const statement = peeked.ok ? peeked.value.statement : undefined;

@@ -73,7 +73,7 @@ export class PersonGrants {
     if (author === userId) this.#written.add(toHex(body.tag));
     // What was written well after this device came has a slot for it. Trying would cost a key exchange for each of the person's keys.
     const chain = authors.chainOf(userId);
-    const cameMs = chain?.links[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
+    const cameMs = chain?.entries[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
     if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
     for (const pair of personKeys.pairs.values()) {
       const key = await deps.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));

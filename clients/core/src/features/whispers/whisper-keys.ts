@@ -247,13 +247,13 @@ export class WhisperKeys {
     const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
     const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
-    const links = authors.chainOf(other)?.links ?? [];
+    const chainEntries = authors.chainOf(other)?.entries ?? [];
     const writer = members.newestId(toHex(header.device));
     // A writer that has named its program sends the grants for the whispers that it stored under 0.2.0 by itself.
     const mayBeOldest =
       authors.userOf(writer) === userId &&
       (writer === deviceId || programs.view(writer).version === undefined);
-    const seqAt = (ms: number) => links.findLastIndex(({ time }) => time <= ms);
+    const seqAt = (ms: number) => chainEntries.findLastIndex(({ time }) => time <= ms);
     const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - UNHEARD_DEVICE_MS));
     return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };
   }

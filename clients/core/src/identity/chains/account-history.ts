@@ -41,7 +41,7 @@ const read = new WeakMap<
 
 /** Returns the same object until the chain grows. */
 export function accountHistory(chain: UserChain): AccountHistory {
-  const { length } = chain.links;
+  const { length } = chain.entries;
   const before = read.get(chain);
   if (before?.length === length) return before.history;
   const history = readHistory(chain);
@@ -61,7 +61,7 @@ function readHistory(chain: UserChain): AccountHistory {
   let passkeysMayBeLost = false;
   // Whoever comes back with the paper key makes a passkey first, and then adds the device.
   let made: { readonly id: Id; readonly seq: number; readonly time: number } | undefined;
-  for (const [seq, { envelope: bytes, time }] of chain.links.entries()) {
+  for (const [seq, { envelope: bytes, time }] of chain.entries.entries()) {
     const peeked = peekUserStatement(bytes);
     if (!peeked.ok) continue;
     const { statement, envelope } = peeked.value;

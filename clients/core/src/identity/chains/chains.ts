@@ -15,11 +15,11 @@ import {
   refuse,
   type ServerFrame,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   type UserState,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import type { CryptoPort, StorePort } from '../../base/ports.ts';
 import { type ChainName, rowKeys } from '../../base/store/row-keys.ts';
@@ -28,10 +28,10 @@ import type { Ask } from '../../net/session/node-request.ts';
 import {
   type Fetched,
   type FirstPages,
+  fetchChainEntries,
   fetchFirstPages,
-  fetchLinks,
   readEach,
-} from './fetch-links.ts';
+} from './fetch-chain-entries.ts';
 import {
   type AuthorAt,
   type Extension,
@@ -61,7 +61,7 @@ export type Refreshed = 'ok' | 'behind' | 'offline' | Refusal;
 export class Chains {
   readonly #deps: ChainsDeps;
   readonly #users = new StoredChains<UserState>(
-    (state, { envelope, time }) => validateUserLink(state, envelope, time),
+    (state, { envelope, time }) => validateUserChainEntry(state, envelope, time),
     (id) => this.#newer.add(`user/${id}`),
   );
   readonly #pools = new StoredChains<PoolState>(
@@ -71,7 +71,7 @@ export class Chains {
       const author = this.#stateAt(peeked.value.author.user, peeked.value.author.head);
       if (author === undefined)
         return refuse('CHAIN_STALE', "the author's chain is not stored here");
-      return validatePoolLink(state, envelope, time, author);
+      return validatePoolChainEntry(state, envelope, time, author);
     },
     (id) => this.#newer.add(`pool/${id}`),
   );
@@ -176,9 +176,9 @@ export class Chains {
   }
 
   /** Fetches together the chains that these links of pools cite. What fails here is asked for again by the link that needs it. */
-  async readAuthors(links: readonly StoredLink[]): Promise<void> {
+  async readAuthors(chainEntries: readonly StoredChainEntry[]): Promise<void> {
     const lacking = new Map<string, Ref>();
-    for (const { envelope } of links) {
+    for (const { envelope } of chainEntries) {
       const peeked = peekPoolStatement(envelope);
       if (!peeked.ok) continue;
       const { user, head } = peeked.value.author;
@@ -198,11 +198,11 @@ export class Chains {
   refreshUser(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     return this.#runInOrder(`user/${toHex(ref[1])}`, async () => {
       const held = this.user(ref);
-      const chain: UserChain = held ?? { ref, links: [], states: [] };
-      const fetched = await fetchLinks(ask, 'user', ref, refetchSeq(held), first);
+      const chain: UserChain = held ?? { ref, entries: [], states: [] };
+      const fetched = await fetchChainEntries(ask, 'user', ref, refetchSeq(held), first);
       this.#updateServerHead('user', ref, held, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
-      const before = chain.links.length;
+      const before = chain.entries.length;
       const extension = await extendUser(chain, fetched.value, this.verify);
       this.#users.keep(chain);
       const refreshed = await this.#persist('user', chain, before, extension);
@@ -217,8 +217,8 @@ export class Chains {
     if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
       const held = this.pool(ref);
-      const chain: PoolChain = held ?? { ref, links: [], states: [] };
-      const fetched = await fetchLinks(ask, 'pool', ref, refetchSeq(held), first);
+      const chain: PoolChain = held ?? { ref, entries: [], states: [] };
+      const fetched = await fetchChainEntries(ask, 'pool', ref, refetchSeq(held), first);
       this.#updateServerHead('pool', ref, held, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
       // Another source, such as an archive, answers only `fetch`.
@@ -227,7 +227,7 @@ export class Chains {
         if (this.#stateAt(user, head) === undefined) await this.refreshUser(user, ask);
         return this.#stateAt(user, head);
       };
-      const before = chain.links.length;
+      const before = chain.entries.length;
       const extension = await extendPool(chain, fetched.value, this.verify, authorAt);
       this.#pools.keep(chain);
       return this.#persist('pool', chain, before, extension);
@@ -238,45 +238,53 @@ export class Chains {
    * Adds a link that a node pushed, with the chain of a new member as evidence. Both are verified like
    * fetched links. False if the chain must be fetched, because it is not stored here or lacks earlier links.
    */
-  async addPushedLink(
+  async addPushedChainEntry(
     name: ChainName,
     ref: Ref,
-    link: StoredLink,
-    evidence: readonly StoredLink[] = [],
+    chainEntry: StoredChainEntry,
+    evidence: readonly StoredChainEntry[] = [],
   ): Promise<boolean> {
-    const page = (chain: ChainName, of: Ref, links: readonly StoredLink[]): ServerFrame => {
-      return { type: 'chain', re: 0, chain, ref: of, from: 0, links, more: 0 };
+    const page = (
+      chain: ChainName,
+      of: Ref,
+      chainEntries: readonly StoredChainEntry[],
+    ): ServerFrame => {
+      return { type: 'chain', re: 0, chain, ref: of, from: 0, links: chainEntries, more: 0 };
     };
     const { ask } = this.#deps;
     if (name === 'user') {
       if (this.user(ref) === undefined) return false;
-      return (await this.refreshUser(ref, ask, page(name, ref, [link]))) === 'ok';
+      return (await this.refreshUser(ref, ask, page(name, ref, [chainEntry]))) === 'ok';
     }
-    const opened = peekPoolStatement(link.envelope);
+    const opened = peekPoolStatement(chainEntry.envelope);
     if (!opened.ok || this.pool(ref) === undefined) return false;
     const { user } = opened.value.author;
     if (evidence.length > 0 && this.user(user) === undefined) {
       await this.refreshUser(user, ask, page('user', user, evidence));
     }
-    return (await this.refreshPool(ref, ask, page(name, ref, [link]))) === 'ok';
+    return (await this.refreshPool(ref, ask, page(name, ref, [chainEntry]))) === 'ok';
   }
 
   /** Adds a link that this device created and a node accepted, without fetching it. */
-  async addAcceptedLink(name: ChainName, ref: Ref, link: StoredLink): Promise<void> {
+  async addAcceptedChainEntry(
+    name: ChainName,
+    ref: Ref,
+    chainEntry: StoredChainEntry,
+  ): Promise<void> {
     await this.#runInOrder(`${name}/${toHex(ref[1])}`, async () => {
-      const own = { ref, links: [], states: [] };
+      const own = { ref, entries: [], states: [] };
       const skipVerification = async () => true;
       if (name === 'user') {
         const chain: UserChain = this.user(ref) ?? own;
-        const before = chain.links.length;
-        const extension = await extendUser(chain, [link], skipVerification);
+        const before = chain.entries.length;
+        const extension = await extendUser(chain, [chainEntry], skipVerification);
         this.#users.keep(chain);
         await this.#persist(name, chain, before, extension);
       } else {
         const chain: PoolChain = this.pool(ref) ?? own;
         const authorAt: AuthorAt = async (user, head) => this.#stateAt(user, head);
-        const before = chain.links.length;
-        const extension = await extendPool(chain, [link], skipVerification, authorAt);
+        const before = chain.entries.length;
+        const extension = await extendPool(chain, [chainEntry], skipVerification, authorAt);
         this.#pools.keep(chain);
         await this.#persist(name, chain, before, extension);
       }
@@ -321,9 +329,9 @@ export class Chains {
     before: number,
     extension: Result<Extension>,
   ): Promise<Refreshed> {
-    const writes = chain.links.slice(before).map((link, i) => {
-      const row = encodeCbor({ ref: chain.ref, ...link });
-      return this.#deps.writer.put(rowKeys.link(name, chain.ref[1], before + i), row);
+    const writes = chain.entries.slice(before).map((chainEntry, i) => {
+      const row = encodeCbor({ ref: chain.ref, ...chainEntry });
+      return this.#deps.writer.put(rowKeys.chainEntry(name, chain.ref[1], before + i), row);
     });
     await Promise.all(writes);
     const id = `${name}/${toHex(chain.ref[1])}`;

@@ -28,7 +28,7 @@ const read = new WeakMap<UserChain, DeviceEndings & { readonly length: number }>
 
 /** Returns the same object until the chain grows. */
 export function deviceEndings(chain: UserChain): DeviceEndings {
-  const { length } = chain.links;
+  const { length } = chain.entries;
   const before = read.get(chain);
   if (before?.length === length) return before;
   const endings = { ...readEndings(chain), length };
@@ -41,7 +41,7 @@ export function deviceEndings(chain: UserChain): DeviceEndings {
  * device, from before it signed in again.
  */
 export function outlastsEndings(chain: UserChain | undefined, expiry: number): boolean {
-  return chain !== undefined && expiry > (chain.links[deviceEndings(chain).newestSeq]?.time ?? 0);
+  return chain !== undefined && expiry > (chain.entries[deviceEndings(chain).newestSeq]?.time ?? 0);
 }
 
 /** The id and all former ids of its device, the newest first. */
@@ -56,8 +56,8 @@ function readEndings(chain: UserChain): DeviceEndings {
   const addedBy = new Map<Id, Id>();
   const formerOf = new Map<Id, Id>();
   let newestSeq = -1;
-  for (const [seq, link] of chain.links.entries()) {
-    const peeked = peekUserStatement(link.envelope);
+  for (const [seq, chainEntry] of chain.entries.entries()) {
+    const peeked = peekUserStatement(chainEntry.envelope);
     if (!peeked.ok) continue;
     const { statement, envelope } = peeked.value;
     const [signature] = envelope.sigs;

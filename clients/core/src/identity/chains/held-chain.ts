@@ -12,11 +12,11 @@ import {
   type Result,
   refuse,
   type SignatureCheck,
-  type StoredLink,
+  type StoredChainEntry,
   type UserState,
-  type ValidatedLink,
-  validatePoolLink,
-  validateUserLink,
+  type ValidatedChainEntry,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 
 export interface ChainPosition {
@@ -27,7 +27,7 @@ export interface ChainPosition {
 
 export interface HeldChain<State extends ChainPosition> {
   readonly ref: Ref;
-  readonly links: StoredLink[];
+  readonly entries: StoredChainEntry[];
   readonly states: State[];
 }
 
@@ -51,19 +51,19 @@ export type Verify = (checks: readonly SignatureCheck[]) => Promise<boolean>;
 
 type Validate<State> = (
   state: State | undefined,
-  link: StoredLink,
-) => Promise<Result<ValidatedLink<State, unknown>>>;
+  chainEntry: StoredChainEntry,
+) => Promise<Result<ValidatedChainEntry<State, unknown>>>;
 
-const validateStoredUserLink: Validate<UserState> = async (state, link) =>
-  validateUserLink(state, link.envelope, link.time);
+const validateStoredUserChainEntry: Validate<UserState> = async (state, chainEntry) =>
+  validateUserChainEntry(state, chainEntry.envelope, chainEntry.time);
 
-function storedPoolLinkValidator(authorAt: AuthorAt): Validate<PoolState> {
-  return async (state, link) => {
-    const peeked = peekPoolStatement(link.envelope);
+function storedPoolChainEntryValidator(authorAt: AuthorAt): Validate<PoolState> {
+  return async (state, chainEntry) => {
+    const peeked = peekPoolStatement(chainEntry.envelope);
     if (!peeked.ok) return peeked;
     const author = await authorAt(peeked.value.author.user, peeked.value.author.head);
     if (author === undefined) return refuse('CHAIN_STALE', "the author's chain is not stored here");
-    return validatePoolLink(state, link.envelope, link.time, author);
+    return validatePoolChainEntry(state, chainEntry.envelope, chainEntry.time, author);
   };
 }
 
@@ -71,47 +71,53 @@ function storedPoolLinkValidator(authorAt: AuthorAt): Validate<PoolState> {
  * 'fits' if all links extend the chain. Otherwise `fork` is a validly signed link that conflicts with a
  * stored one.
  */
-export type Extension = 'fits' | { readonly fork: StoredLink };
+export type Extension = 'fits' | { readonly fork: StoredChainEntry };
 
 export function extendUser(
   chain: UserChain,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   verify: Verify,
 ): Promise<Result<Extension>> {
-  return extend(chain, links, verify, validateStoredUserLink, (link) => {
-    const peeked = peekUserStatement(link.envelope);
+  return extend(chain, chainEntries, verify, validateStoredUserChainEntry, (chainEntry) => {
+    const peeked = peekUserStatement(chainEntry.envelope);
     return peeked.ok ? { ok: true, value: [peeked.value.seq, peeked.value.hash] } : peeked;
   });
 }
 
 export function extendPool(
   chain: PoolChain,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   verify: Verify,
   authorAt: AuthorAt,
 ): Promise<Result<Extension>> {
-  return extend(chain, links, verify, storedPoolLinkValidator(authorAt), (link) => {
-    const peeked = peekPoolStatement(link.envelope);
-    return peeked.ok ? { ok: true, value: [peeked.value.seq, peeked.value.hash] } : peeked;
-  });
+  return extend(
+    chain,
+    chainEntries,
+    verify,
+    storedPoolChainEntryValidator(authorAt),
+    (chainEntry) => {
+      const peeked = peekPoolStatement(chainEntry.envelope);
+      return peeked.ok ? { ok: true, value: [peeked.value.seq, peeked.value.hash] } : peeked;
+    },
+  );
 }
 
 async function extend<State extends ChainPosition>(
   chain: HeldChain<State>,
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   verify: Verify,
   validate: Validate<State>,
-  headOfLink: (link: StoredLink) => Result<Head>,
+  headOfChainEntry: (chainEntry: StoredChainEntry) => Result<Head>,
 ): Promise<Result<Extension>> {
-  for (const link of links) {
-    const head = headOfLink(link);
+  for (const chainEntry of chainEntries) {
+    const head = headOfChainEntry(chainEntry);
     if (!head.ok) return head;
     const [seq, hash] = head.value;
     const held = chain.states[seq];
     if (held !== undefined && equalBytes(held.head, hash)) continue;
     if (seq > chain.states.length)
       return refuse('CHAIN_CONFLICT', `the links before link ${seq} are missing`);
-    const validated = await validate(chain.states[seq - 1], link);
+    const validated = await validate(chain.states[seq - 1], chainEntry);
     if (!validated.ok) return validated;
     const { state, checks } = validated.value;
     if (!equalRefs(state.ref, chain.ref))
@@ -119,8 +125,8 @@ async function extend<State extends ChainPosition>(
     if (!(await verify(checks)))
       return refuse('CHAIN_SIGNATURE', `the signature of link ${seq} is invalid`);
     // Only a link with valid signatures proves a second history.
-    if (held !== undefined) return { ok: true, value: { fork: link } };
-    chain.links.push(link);
+    if (held !== undefined) return { ok: true, value: { fork: chainEntry } };
+    chain.entries.push(chainEntry);
     chain.states.push(state);
   }
   return { ok: true, value: 'fits' };

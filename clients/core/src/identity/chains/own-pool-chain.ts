@@ -7,7 +7,7 @@ const derived = new WeakMap<UserChain, PoolChain>();
 
 /** Has a state for each link of the user's chain, and no links. */
 export function ownPoolChain(user: UserChain): PoolChain {
-  const chain = derived.get(user) ?? { ref: user.ref, links: [], states: [] };
+  const chain = derived.get(user) ?? { ref: user.ref, entries: [], states: [] };
   derived.set(user, chain);
   for (const state of user.states.slice(chain.states.length)) chain.states.push(asPool(state));
   return chain;

@@ -9,9 +9,9 @@ import type { UserChain } from './held-chain.ts';
 export const PAPER_KEY: Id = 'paperKey';
 
 /** For each device and passkey that came by the paper key, directly or not: seq of the link that the paper key signed. */
-export function readPaperKeyUses({ links }: UserChain): ReadonlyMap<Id, number> {
+export function readPaperKeyUses({ entries: chainEntries }: UserChain): ReadonlyMap<Id, number> {
   const uses = new Map<Id, number>();
-  for (const [seq, { envelope: bytes }] of links.entries()) {
+  for (const [seq, { envelope: bytes }] of chainEntries.entries()) {
     const peeked = peekUserStatement(bytes);
     if (!peeked.ok) continue;
     const { statement, envelope } = peeked.value;

@@ -12,7 +12,7 @@ import { newestState, type UserChain } from './held-chain.ts';
 
 export const PLACEHOLDER_ID = utf8('rockpool/placeholder');
 /** The links of an account that has just been made with a paper key. */
-const FIRST_LINKS = 2;
+const FIRST_CHAIN_ENTRIES = 2;
 
 const read = new WeakMap<UserChain, { readonly length: number; readonly isFound: boolean }>();
 
@@ -21,7 +21,7 @@ const read = new WeakMap<UserChain, { readonly length: number; readonly isFound:
  * it one after it has signed again, because somebody has its key then.
  */
 function hasPlaceholder(chain: UserChain): boolean {
-  const { length } = chain.links;
+  const { length } = chain.entries;
   const before = read.get(chain);
   if (before?.length === length) return before.isFound;
   const isFound = scanForPlaceholder(chain);
@@ -32,13 +32,13 @@ function hasPlaceholder(chain: UserChain): boolean {
 function scanForPlaceholder(chain: UserChain): boolean {
   const isListed = ({ credentials }: UserState) => credentials.some(({ id }) => isPlaceholder(id));
   if (!chain.states.every(isListed)) return false;
-  return chain.links.every(({ envelope }, seq) => {
+  return chain.entries.every(({ envelope }, seq) => {
     const peeked = peekUserStatement(envelope);
     if (!peeked.ok) return false;
     const { statement, envelope: opened } = peeked.value;
     const isAdded = statement.kind === 'user.change' && isPlaceholder(statement.add?.id);
     const signs = opened.sigs.some((it) => it.by === 'passkey' && isPlaceholder(it.credential));
-    return !isAdded && (!signs || seq < FIRST_LINKS);
+    return !isAdded && (!signs || seq < FIRST_CHAIN_ENTRIES);
   });
 }
 
@@ -55,7 +55,7 @@ export function isPaperKeyEnough(chain: UserChain): boolean {
 
 /** Whether the chain has only the links with which the account was made. */
 export function isJustMade(chain: UserChain): boolean {
-  return chain.links.length <= (hasPlaceholder(chain) ? FIRST_LINKS : 1);
+  return chain.entries.length <= (hasPlaceholder(chain) ? FIRST_CHAIN_ENTRIES : 1);
 }
 
 function isPlaceholder(id: Bytes | undefined): boolean {

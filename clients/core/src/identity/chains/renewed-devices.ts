@@ -8,9 +8,12 @@ import type { UserChain } from './held-chain.ts';
  * The device (hex) whose keys this link replaces; undefined if it adds another device. Devices renew themselves only shortly
  * before they expire, and then add one of their own kind.
  */
-export function renewedBy({ links, states }: UserChain, seq: number): string | undefined {
-  const [link, before] = [links[seq], states[seq - 1]];
-  const peeked = link && peekUserStatement(link.envelope);
+export function renewedBy(
+  { entries: chainEntries, states }: UserChain,
+  seq: number,
+): string | undefined {
+  const [chainEntry, before] = [chainEntries[seq], states[seq - 1]];
+  const peeked = chainEntry && peekUserStatement(chainEntry.envelope);
   if (!peeked?.ok || peeked.value.statement.kind !== 'device.add') return undefined;
   const [signature] = peeked.value.envelope.sigs;
   const signer: Bytes | undefined = signature?.by === 'device' ? signature.device : undefined;
@@ -18,6 +21,6 @@ export function renewedBy({ links, states }: UserChain, seq: number): string | u
   const isRenewal =
     former !== undefined &&
     former.keys.kind === peeked.value.statement.device.kind &&
-    former.expiry - (link?.time ?? 0) <= DEVICE_RENEWAL_MS;
+    former.expiry - (chainEntry?.time ?? 0) <= DEVICE_RENEWAL_MS;
   return isRenewal ? toHex(former.id) : undefined;
 }

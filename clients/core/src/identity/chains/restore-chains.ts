@@ -5,11 +5,11 @@ import {
   type Bytes,
   EVIDENCE_BYTES_MAX,
   equalBytes,
-  OFFER_EVIDENCE_LINKS_MAX,
-  OFFER_LINKS_MAX,
+  OFFER_ENTRIES_MAX,
+  OFFER_EVIDENCE_ENTRIES_MAX,
   peekPoolStatement,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
@@ -50,13 +50,13 @@ async function restoreChain(ports: RestorePorts, target: RestoredChain): Promise
   let next =
     serverHead === 'unknown' ? await findFirstMissing(ports, target, chain) : serverHead[0] + 1;
   // The servers have another history, which a person has to examine.
-  if (serverHead !== 'unknown' && !includesLink(chain, serverHead[0], serverHead[1])) return;
-  while (next !== undefined && next < chain.links.length) {
-    next = await offerLinks(ports, target, chain, next);
+  if (serverHead !== 'unknown' && !includesChainEntry(chain, serverHead[0], serverHead[1])) return;
+  while (next !== undefined && next < chain.entries.length) {
+    next = await offerChainEntries(ports, target, chain, next);
   }
 }
 
-function includesLink(chain: UserChain | PoolChain, seq: number, hash: Bytes): boolean {
+function includesChainEntry(chain: UserChain | PoolChain, seq: number, hash: Bytes): boolean {
   const state = chain.states[seq];
   return state !== undefined && equalBytes(state.head, hash);
 }
@@ -71,7 +71,7 @@ async function findFirstMissing(
   target: RestoredChain,
   chain: UserChain | PoolChain,
 ): Promise<number | undefined> {
-  let [from, to] = [0, chain.links.length - 1];
+  let [from, to] = [0, chain.entries.length - 1];
   while (from <= to) {
     const middle = Math.floor((from + to) / 2);
     const answer = await ports.ask(offerFrame(ports, target, chain, middle).frame);
@@ -86,7 +86,7 @@ async function findFirstMissing(
 }
 
 /** Sends the next links. Returns the seq after them; undefined if the servers refuse them. */
-async function offerLinks(
+async function offerChainEntries(
   ports: RestorePorts,
   target: RestoredChain,
   chain: UserChain | PoolChain,
@@ -104,26 +104,35 @@ function offerFrame(
   from: number,
 ) {
   const parent = chain.states[from - 1]?.head;
-  const links: StoredLink[] = [];
-  let evidence: readonly StoredLink[] = [];
-  for (const link of chain.links.slice(from, from + OFFER_LINKS_MAX)) {
+  const chainEntries: StoredChainEntry[] = [];
+  let evidence: readonly StoredChainEntry[] = [];
+  for (const chainEntry of chain.entries.slice(from, from + OFFER_ENTRIES_MAX)) {
     const more =
-      name === 'user' ? [] : evidenceOf(chains, chain as PoolChain, from, [...links, link]);
+      name === 'user'
+        ? []
+        : evidenceOf(chains, chain as PoolChain, from, [...chainEntries, chainEntry]);
     const isOverLimit =
-      more.length > OFFER_EVIDENCE_LINKS_MAX ||
-      bytesOf([...links, link, ...more]) > OFFER_BYTES_MAX;
-    if (isOverLimit && links.length > 0) break;
-    links.push(link);
+      more.length > OFFER_EVIDENCE_ENTRIES_MAX ||
+      bytesOf([...chainEntries, chainEntry, ...more]) > OFFER_BYTES_MAX;
+    if (isOverLimit && chainEntries.length > 0) break;
+    chainEntries.push(chainEntry);
     // The servers have the older links of a long account, and may have lost the newest.
-    evidence = more.slice(-OFFER_EVIDENCE_LINKS_MAX);
+    evidence = more.slice(-OFFER_EVIDENCE_ENTRIES_MAX);
     while (bytesOf(evidence) > OFFER_BYTES_MAX) evidence = evidence.slice(1);
   }
   const optional = {
     ...(parent === undefined ? {} : { parent }),
     ...(pool === undefined ? {} : { pool }),
   };
-  const frame = { type: 'offer', chain: name, ref, links, evidence, ...optional } as const;
-  return { frame, next: from + links.length };
+  const frame = {
+    type: 'offer',
+    chain: name,
+    ref,
+    links: chainEntries,
+    evidence,
+    ...optional,
+  } as const;
+  return { frame, next: from + chainEntries.length };
 }
 
 /**
@@ -134,11 +143,11 @@ function evidenceOf(
   chains: Chains,
   chain: PoolChain,
   from: number,
-  links: readonly StoredLink[],
-): readonly StoredLink[] {
+  chainEntries: readonly StoredChainEntry[],
+): readonly StoredChainEntry[] {
   const members = chain.states[from - 1]?.members ?? [];
   const cited = new Map<string, { readonly user: Ref; readonly seq: number }>();
-  for (const { envelope } of links) {
+  for (const { envelope } of chainEntries) {
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) continue;
     const { user, head } = opened.value.author;
@@ -147,7 +156,7 @@ function evidenceOf(
   return [...cited].flatMap(([id, { user, seq }]) => {
     const known = members.find((member) => toHex(member.user[1]) === id);
     const first = known === undefined ? 0 : known.userHead[0] + 1;
-    return chains.user(user)?.links.slice(first, seq + 1) ?? [];
+    return chains.user(user)?.entries.slice(first, seq + 1) ?? [];
   });
 }
 
@@ -164,9 +173,9 @@ function retryWhenLimited({ ask, clock }: RestorePorts): Ask {
   };
 }
 
-function bytesOf(links: readonly StoredLink[]): number {
+function bytesOf(chainEntries: readonly StoredChainEntry[]): number {
   let bytes = 0;
-  for (const { envelope } of links) bytes += envelope.length;
+  for (const { envelope } of chainEntries) bytes += envelope.length;
   return bytes;
 }
 
@@ -193,24 +202,27 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
  * [CLI-30] Outside a grace period, offers the servers the first links of a chain that they lack. They append those that revoke.
  * Resolves to whether they say that they still lack some.
  */
-export async function showLostLinks(all: RestorePorts, target: RestoredChain): Promise<boolean> {
+export async function showLostChainEntries(
+  all: RestorePorts,
+  target: RestoredChain,
+): Promise<boolean> {
   const ports = { ...all, ask: retryWhenLimited(all) };
   const { name, ref } = target;
   const chain = name === 'user' ? ports.chains.user(ref) : ports.chains.pool(ref);
   if (chain === undefined) return false;
   const head = ports.isUnknownDevice ? undefined : ports.chains.serverHead(name, ref);
   // The servers have all links before `from`, and lack one of those that were offered at `lacking`.
-  let from = typeof head === 'object' && includesLink(chain, ...head) ? head[0] + 1 : 0;
-  let lacking = chain.links.length;
+  let from = typeof head === 'object' && includesChainEntry(chain, ...head) ? head[0] + 1 : 0;
+  let lacking = chain.entries.length;
   while (from < lacking) {
     const middle = Math.floor((from + lacking - 1) / 2);
     const { frame, next } = offerFrame(ports, target, chain, middle);
     const answer = await ports.ask(frame);
     if (answer === 'offline') break;
-    if (answer.ok) [from, lacking] = [next, chain.links.length];
+    if (answer.ok) [from, lacking] = [next, chain.entries.length];
     else if (answer.code === 'CHAIN_LATE') from = next;
     else if (answer.code === 'CHAIN_UNKNOWN') lacking = middle;
     else break;
   }
-  return lacking < chain.links.length;
+  return lacking < chain.entries.length;
 }

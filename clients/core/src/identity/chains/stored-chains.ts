@@ -10,7 +10,7 @@ import {
   type Ref,
   type Result,
   refShape,
-  type StoredLink,
+  type StoredChainEntry,
   uint,
 } from '@rockpool/protocol';
 import { idOf } from '../../base/id-of.ts';
@@ -19,7 +19,10 @@ import type { ChainPosition, HeldChain } from './held-chain.ts';
 const ROW_BYTES_MAX = 16 * 1024;
 const rowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
 
-type Validate<State> = (state: State | undefined, link: StoredLink) => Result<{ state: State }>;
+type Validate<State> = (
+  state: State | undefined,
+  chainEntry: StoredChainEntry,
+) => Result<{ state: State }>;
 
 export class StoredChains<State extends ChainPosition> {
   /** By id (hex): the chain, or its rows until it is used. */
@@ -71,12 +74,12 @@ export class StoredChains<State extends ChainPosition> {
     for (const row of rows) {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       if (!decoded.ok) break;
-      const { ref, ...link } = decoded.value;
-      const validated = this.#validate(chain?.states.at(-1), link);
+      const { ref, ...chainEntry } = decoded.value;
+      const validated = this.#validate(chain?.states.at(-1), chainEntry);
       if (!validated.ok && validated.code === 'CHAIN_UNKNOWN_KIND') this.#onNewer(id);
       if (!validated.ok || !equalRefs(validated.value.state.ref, ref)) break;
-      chain ??= { ref, links: [], states: [] };
-      chain.links.push(link);
+      chain ??= { ref, entries: [], states: [] };
+      chain.entries.push(chainEntry);
       chain.states.push(validated.value.state);
     }
     return chain;

@@ -30,14 +30,14 @@ interface AuthenticationOptions {
    * Sends the servers the links that they lost. Undefined if the caller only wants to find out whether the
    * servers know the device.
    */
-  readonly restoreLinks: ((ask: Ask) => Promise<void>) | undefined;
+  readonly restoreChainEntries: ((ask: Ask) => Promise<void>) | undefined;
 }
 
 export async function authenticateDevice(
   connection: NodeConnection,
   hello: ServerHello,
   { user, device, sign }: SessionDevice,
-  { origin, nowMs, restoreLinks }: AuthenticationOptions,
+  { origin, nowMs, restoreChainEntries }: AuthenticationOptions,
 ): Promise<RequestOutcome> {
   const { realm, node, nonce } = hello;
   const prove = async () => {
@@ -47,9 +47,9 @@ export async function authenticateDevice(
     return connection.request({ type: 'auth', user, device, expiry, sig }, AUTH_TIMEOUT_MS);
   };
   const answer = await prove();
-  if (restoreLinks === undefined || answer === 'closed' || !isLostByServers(answer, hello))
+  if (restoreChainEntries === undefined || answer === 'closed' || !isLostByServers(answer, hello))
     return answer;
-  await restoreLinks(askOver(connection));
+  await restoreChainEntries(askOver(connection));
   return prove();
 }
 

@@ -347,7 +347,7 @@ export class Session {
     const answer = await authenticateDevice(connection, hello, device, {
       origin: this.#platform.sockets.origin,
       nowMs: () => this.nowMs(),
-      restoreLinks: notifies ? (ask) => this.#deps.onDeviceUnknown(ask) : undefined,
+      restoreChainEntries: notifies ? (ask) => this.#deps.onDeviceUnknown(ask) : undefined,
     });
     await this.#ready;
     if (connection !== this.#connection || connection.ended) return false;

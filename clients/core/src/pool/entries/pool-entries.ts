@@ -118,7 +118,7 @@ export class PoolEntries {
   /** Users whose entries still have their former names. */
   readonly #renamed = new Set<string>();
   #isAddingStored = false;
-  #linksRead = 0;
+  #chainEntriesRead = 0;
 
   constructor(deps: PoolEntriesDeps) {
     this.#deps = deps;
@@ -442,9 +442,9 @@ export class PoolEntries {
   }
 
   /** Adds what is new in the pool's chain. */
-  addChainLinks(chain: PoolChain, wasStored: boolean): void {
-    for (; this.#linksRead < chain.links.length; this.#linksRead++) {
-      const item = membershipItem(chain, this.#linksRead, this.people, this.#selfUser);
+  addChainEntries(chain: PoolChain, wasStored: boolean): void {
+    for (; this.#chainEntriesRead < chain.entries.length; this.#chainEntriesRead++) {
+      const item = membershipItem(chain, this.#chainEntriesRead, this.people, this.#selfUser);
       if (item !== undefined) this.window.insert([wasStored ? markStored(item) : item]);
     }
   }

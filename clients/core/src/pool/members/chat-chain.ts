@@ -5,7 +5,7 @@ import {
   concatBytes,
   equalBytes,
   peekPoolStatement,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   utf8,
 } from '@rockpool/protocol';
@@ -31,11 +31,11 @@ export interface OpenedChat {
  * Whoever joins in place of the `partner` is a third person.
  */
 export function chatIn(
-  links: readonly StoredLink[],
+  chainEntries: readonly StoredChainEntry[],
   partner?: string,
 ): { readonly people: readonly string[]; readonly opened?: OpenedChat } | undefined {
   const people: string[] = [];
-  for (const [seq, { envelope, time }] of links.entries()) {
+  for (const [seq, { envelope, time }] of chainEntries.entries()) {
     const peeked = peekPoolStatement(envelope);
     if (!peeked.ok) return undefined;
     const { statement, author } = peeked.value;

@@ -216,14 +216,14 @@ export class Members {
     const found = this.#devices.get(newest);
     if (found?.entry.capability !== 'full') return undefined;
     // With a clock that is behind, a device that has signed in again would count beside its expired keys.
-    const linkMs = this.#chains.user(found.user)?.links.at(-1)?.time ?? 0;
-    return this.activeDevice(newest, Math.max(nowMs, linkMs)) === undefined ? undefined : newest;
+    const entryMs = this.#chains.user(found.user)?.entries.at(-1)?.time ?? 0;
+    return this.activeDevice(newest, Math.max(nowMs, entryMs)) === undefined ? undefined : newest;
   }
 
   /** The log time of the link that added a device id (hex). */
   addedMs(id: string): number {
     const found = this.#devices.get(id);
-    return (found && this.#chains.user(found.user)?.links[found.entry.addedSeq]?.time) ?? 0;
+    return (found && this.#chains.user(found.user)?.entries[found.entry.addedSeq]?.time) ?? 0;
   }
 
   /** Whether `deviceInUse` returns this very id. After some years nearly all ids have expired, and those need no look at a chain. */
@@ -240,7 +240,7 @@ export class Members {
     );
     const [, last] = full.at(-1) ?? [];
     const lastMs =
-      (last && this.#chains.user(last.user)?.links[last.entry.addedSeq]?.time) ?? nowMs;
+      (last && this.#chains.user(last.user)?.entries[last.entry.addedSeq]?.time) ?? nowMs;
     return full.map(([id]) => id).filter((id) => this.activeDevice(id, lastMs));
   }
 
@@ -268,8 +268,8 @@ export class Members {
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
     if (found?.ending === undefined || !this.has(found.user)) return false;
-    const link = this.#chains.user(found.user)?.links[found.ending.seq];
-    return link !== undefined && timeMs <= link.time;
+    const chainEntry = this.#chains.user(found.user)?.entries[found.ending.seq];
+    return chainEntry !== undefined && timeMs <= chainEntry.time;
   }
 
   /** The same array until the pool's chain grows or an invite expires. */

@@ -10,11 +10,11 @@ type Change = Pick<JoinEntry, 'kind' | 'inviteId'> | Pick<MembershipEntry, 'kind
 
 /** `user` is whom the link is about, `author` who made it. Undefined if it changes no membership. */
 export function membershipChange(
-  { links, states }: PoolChain,
+  { entries: chainEntries, states }: PoolChain,
   seq: number,
 ): (Change & { readonly seq: number; readonly user: Bytes; readonly author: Bytes }) | undefined {
-  const [link, before] = [links[seq], states[seq - 1]];
-  const peeked = link && peekPoolStatement(link.envelope);
+  const [chainEntry, before] = [chainEntries[seq], states[seq - 1]];
+  const peeked = chainEntry && peekPoolStatement(chainEntry.envelope);
   if (!peeked?.ok || before === undefined) return undefined;
   const { statement } = peeked.value;
   const [, author] = peeked.value.author.user;
@@ -42,7 +42,7 @@ export function membershipItem(
 ): TimelineItem | undefined {
   const change = membershipChange(chain, at);
   if (change === undefined) return undefined;
-  const timeMs = chain.links[at]?.time ?? 0;
+  const timeMs = chain.entries[at]?.time ?? 0;
   const { seq, user, author, ...rest } = change;
   const [id, by] = [toHex(user), toHex(author)];
   return {

@@ -169,8 +169,8 @@ export class RecordAuthors {
   get #chat() {
     const { state, isOwn } = this.#members;
     if (this.#lastChat?.state !== state) {
-      const links = isOwn ? undefined : this.#chains.pool(this.#pool)?.links;
-      this.#lastChat = { state, chat: links && chatIn(links, this.#partner) };
+      const chainEntries = isOwn ? undefined : this.#chains.pool(this.#pool)?.entries;
+      this.#lastChat = { state, chat: chainEntries && chatIn(chainEntries, this.#partner) };
     }
     return this.#lastChat.chat;
   }

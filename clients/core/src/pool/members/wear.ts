@@ -3,9 +3,9 @@
 
 import {
   CHAIN_BYTES_MAX,
-  CHAIN_LINKS_MAX,
+  CHAIN_ENTRIES_MAX,
   CHAIN_RESERVED_BYTES,
-  CHAIN_RESERVED_LINKS,
+  CHAIN_RESERVED_ENTRIES,
 } from '@rockpool/protocol';
 import { type Text, worded } from '../../base/text/wording.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
@@ -28,7 +28,7 @@ export function wearAlarm(openPool: PoolToCheck): Alarm | undefined {
 
 function poolWarning({ members, logs }: PoolToCheck): Text | undefined {
   const used = Math.max(
-    members.state.seq / (CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS),
+    members.state.seq / (CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES),
     members.state.chainBytes / (CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
     [...logs.logs()].length / RECORD_LOGS_MAX,
   );

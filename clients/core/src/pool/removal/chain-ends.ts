@@ -9,7 +9,7 @@ import {
   LOG_ENDS_MAX,
   type PoolEnd,
   peekPoolStatement,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import { deviceOf, logKeyOf } from '../../records/logs/device-log.ts';
@@ -73,7 +73,7 @@ export class ChainEnds {
   readonly #ended = new Map<string, Ended>();
   /** By former member (hex): whether they have left by their own signature. */
   readonly #hasLeft = new Map<string, boolean>();
-  #linksRead = 0;
+  #chainEntriesRead = 0;
 
   /** `headOf`: the id of the last record that this device holds of a log. */
   constructor(deps: ChainEndsDeps, headOf: (logKey: string) => Bytes | undefined) {
@@ -82,9 +82,9 @@ export class ChainEnds {
   }
 
   /** Reads the links that are new. Returns whether one ends logs, or lets a former member write again. */
-  read(links: readonly StoredLink[]): boolean {
+  read(chainEntries: readonly StoredChainEntry[]): boolean {
     let isChanged = false;
-    for (const { envelope } of links.slice(this.#linksRead)) {
+    for (const { envelope } of chainEntries.slice(this.#chainEntriesRead)) {
       const peeked = peekPoolStatement(envelope);
       const statement = peeked.ok ? peeked.value.statement : undefined;
       if (statement?.kind === 'pool.end') this.#add(statement);
@@ -92,7 +92,7 @@ export class ChainEnds {
         statement?.kind === 'pool.join' && this.#hasLeft.delete(toHex(statement.author.user[1]));
       isChanged ||= isReturn || statement?.kind === 'pool.end';
     }
-    this.#linksRead = links.length;
+    this.#chainEntriesRead = chainEntries.length;
     return isChanged;
   }
 

@@ -6,7 +6,7 @@ import {
   decodeAnyRecord,
   decodeRecordBody,
   equalBytes,
-  recordLink,
+  recordHash,
   type WireRecord,
 } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
@@ -134,7 +134,7 @@ async function nextRecord(
   const isNext = header.seq === end.count && equalBytes(header.previous, end.id);
   if (!isNext || logKeyOf(header.device, header.incarnation) !== logKey) return undefined;
   if (!(await isSigned(deps, signed.value))) return undefined;
-  return { id: recordLink(headerBytes), header, wire, logKey };
+  return { id: recordHash(headerBytes), header, wire, logKey };
 }
 
 async function messageOf(

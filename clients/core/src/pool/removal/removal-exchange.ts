@@ -15,7 +15,7 @@ export interface RemovalExchangeDeps {
   nowMs(): number;
 }
 
-interface Link {
+interface Connection {
   /** The link's hash (hex). */
   readonly id: string;
   readonly envelope: Bytes;
@@ -32,7 +32,7 @@ interface Listener {
 export class RemovalExchange {
   readonly #deps: RemovalExchangeDeps;
   readonly #listeners = new Map<Peer, Listener>();
-  #links: readonly Link[] | undefined;
+  #connections: readonly Connection[] | undefined;
 
   constructor(deps: RemovalExchangeDeps) {
     this.#deps = deps;
@@ -40,7 +40,7 @@ export class RemovalExchange {
 
   /** To be called when members, their devices or the suspensions have changed. */
   onMembersChanged(): void {
-    this.#links = undefined;
+    this.#connections = undefined;
     for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
   }
 
@@ -76,8 +76,8 @@ export class RemovalExchange {
   }
 
   #tell(peer: Peer, { poolSeq, told }: Listener): void {
-    this.#links ??= this.#findLinks();
-    for (const { id, envelope, poolSeq: seq = Infinity } of this.#links) {
+    this.#connections ??= this.#findLinks();
+    for (const { id, envelope, poolSeq: seq = Infinity } of this.#connections) {
       if (seq <= poolSeq || told.has(id)) continue;
       told.add(id);
       peer.send({ type: 'removal', envelope });
@@ -85,16 +85,16 @@ export class RemovalExchange {
   }
 
   /** Removals of devices come first, because a removed device may have signed one of the other removals. */
-  #findLinks(): readonly Link[] {
+  #findLinks(): readonly Connection[] {
     const { chains, pool, suspensions } = this.#deps;
     const chain = chains.pool(pool);
     if (chain === undefined) return [];
     const state = newestState(chain);
     const ofDevices = state.members.flatMap(({ user }) => this.#deviceRemovals(user));
     const ofMembers = (state.former ?? []).flatMap(({ user, endedSeq: poolSeq }) => {
-      const [link, after] = [chain.links[poolSeq], chain.states[poolSeq]];
-      if (link === undefined || after === undefined || findMember(state, user)) return [];
-      return [{ id: toHex(after.head), envelope: link.envelope, poolSeq }];
+      const [chainEntry, after] = [chain.entries[poolSeq], chain.states[poolSeq]];
+      if (chainEntry === undefined || after === undefined || findMember(state, user)) return [];
+      return [{ id: toHex(after.head), envelope: chainEntry.envelope, poolSeq }];
     });
     const shown = suspensions
       .all()
@@ -104,13 +104,13 @@ export class RemovalExchange {
   }
 
   /** The links that end devices of a user which would not have expired yet. */
-  #deviceRemovals(user: Ref): readonly (Link & { readonly time: number })[] {
+  #deviceRemovals(user: Ref): readonly (Connection & { readonly time: number })[] {
     const chain = this.#deps.chains.user(user);
     if (chain === undefined) return [];
     const unexpired = newestState(chain).devices.filter((it) => it.expiry > this.#deps.nowMs());
     return [...new Set(unexpired.flatMap(({ ended }) => ended?.seq ?? []))].flatMap((seq) => {
-      const [link, after] = [chain.links[seq], chain.states[seq]];
-      return link && after ? [{ ...link, id: toHex(after.head) }] : [];
+      const [chainEntry, after] = [chain.entries[seq], chain.states[seq]];
+      return chainEntry && after ? [{ ...chainEntry, id: toHex(after.head) }] : [];
     });
   }
 }

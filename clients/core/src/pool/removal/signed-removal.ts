@@ -11,8 +11,8 @@ import {
   type Ref,
   type SignatureCheck,
   toHex,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
@@ -59,7 +59,7 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
 /** Whether a node has sent the link at the removal's seq. That link then counts instead of the removal, whatever it says. */
 export function isSettled(chains: StoredChains, { pool, user, seq }: SignedRemoval): boolean {
   const chain = pool === undefined ? chains.user(user) : chains.pool(pool);
-  return chain !== undefined && seq < chain.links.length;
+  return chain !== undefined && seq < chain.entries.length;
 }
 
 /** The devices (hex) that the removal ends, and that the chains here still take for active. */
@@ -94,13 +94,18 @@ export function checksOf(
     const unknown = (statement.devices ?? []).filter((id) => !findDevice(state, id));
     const { ended: _, ...open } = any;
     const devices = [...state.devices, ...unknown.map((id) => ({ ...open, id, expiry: 0 }))];
-    const validated = validateUserLink({ ...state, ...place, devices }, envelope, nowMs);
+    const validated = validateUserChainEntry({ ...state, ...place, devices }, envelope, nowMs);
     return validated.ok ? validated.value.checks : undefined;
   }
   const [chain, ofAuthor] = [chains.pool(statement.pool), chains.user(statement.author.user)];
   if (chain === undefined || ofAuthor === undefined) return undefined;
   const [seq, head] = statement.author.head;
   const author = { ...newestState(ofAuthor), seq, head };
-  const validated = validatePoolLink({ ...newestState(chain), ...place }, envelope, nowMs, author);
+  const validated = validatePoolChainEntry(
+    { ...newestState(chain), ...place },
+    envelope,
+    nowMs,
+    author,
+  );
   return validated.ok ? validated.value.checks : undefined;
 }

@@ -16,9 +16,12 @@ export function hidesHistory({
 }
 
 /** Whether the link with this seq is a join with such an invite. */
-export function joinsWithoutHistory({ links, states }: PoolChain, seq: number): boolean {
+export function joinsWithoutHistory(
+  { entries: chainEntries, states }: PoolChain,
+  seq: number,
+): boolean {
   const statementAt = (at: number) => {
-    const peeked = links[at] && peekPoolStatement(links[at].envelope);
+    const peeked = chainEntries[at] && peekPoolStatement(chainEntries[at].envelope);
     return peeked?.ok ? peeked.value.statement : undefined;
   };
   const join = statementAt(seq);

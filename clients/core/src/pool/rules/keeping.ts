@@ -323,7 +323,7 @@ export function hasContent({ header }: HeldRecord): boolean {
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
   // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
-  const isBefore = (link: Absence['left']) =>
-    link !== undefined && poolSeq < link.seq && ms < link.timeMs;
+  const isBefore = (chainEntry: Absence['left']) =>
+    chainEntry !== undefined && poolSeq < chainEntry.seq && ms < chainEntry.timeMs;
   return isBefore(joined) && !isBefore(left);
 }

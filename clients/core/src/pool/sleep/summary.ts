@@ -72,9 +72,9 @@ const BYTES = '$bytes';
 export function basisOf(chains: Chains, pool: Ref, device: Bytes): string {
   const chain = chains.pool(pool);
   const { members = [], former = [] } = chain ? newestState(chain) : {};
-  let count = (chain?.links.length ?? 0) + Number(chains.isForked('pool', pool));
+  let count = (chain?.entries.length ?? 0) + Number(chains.isForked('pool', pool));
   for (const { user } of [...members, ...former])
-    count += (chains.user(user)?.links.length ?? 0) + Number(chains.isForked('user', user));
+    count += (chains.user(user)?.entries.length ?? 0) + Number(chains.isForked('user', user));
   return `${toHex(device)} ${count}`;
 }
 

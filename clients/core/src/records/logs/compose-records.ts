@@ -8,7 +8,7 @@ import {
   joinRecord,
   type RecordKind,
   recordContent,
-  recordLink,
+  recordHash,
   recordSignInput,
   SALT_BYTES,
 } from '@rockpool/protocol';
@@ -50,7 +50,7 @@ export function composeRecords(
       ...kind,
     };
     const headerBytes = encodeRecordHeader(header);
-    const id = recordLink(headerBytes);
+    const id = recordHash(headerBytes);
     previous = id;
     const signature = await sign(recordSignInput(headerBytes));
     const wire = { record: joinRecord(headerBytes, signature), salt, body };

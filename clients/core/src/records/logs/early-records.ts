@@ -8,7 +8,7 @@ import {
   equalBytes,
   NO_RECORD,
   RECORDS_PER_FRAME_MAX,
-  recordLink,
+  recordHash,
   type SignedRecord,
   toHex,
   type WireRecord,
@@ -188,7 +188,7 @@ function readPage(wires: readonly WireRecord[], pool: Bytes): readonly PageRecor
     if (!signed.ok || !equalBytes(signed.value.header.pool, pool)) return undefined;
     const { header, headerBytes } = signed.value;
     const logKey = logKeyOf(header.device, header.incarnation);
-    const record = { id: recordLink(headerBytes), header, wire, logKey };
+    const record = { id: recordHash(headerBytes), header, wire, logKey };
     if (page.length > 0 && !continues(page.at(-1)?.record, record)) return undefined;
     page.push({ signed: signed.value, record });
   }

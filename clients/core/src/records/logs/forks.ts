@@ -10,7 +10,7 @@ import {
   map,
   NO_RECORD,
   oneOf,
-  recordLink,
+  recordHash,
   uint,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -72,7 +72,7 @@ export class Forks {
       const search = this.#searches.get(logKey);
       if (search === undefined) continue;
       const before = { count: seq, id: previous };
-      const reached = { count: seq + 1, id: recordLink(signed.value.headerBytes) };
+      const reached = { count: seq + 1, id: recordHash(signed.value.headerBytes) };
       const { branch, end } = search;
       const goesOn = branch !== undefined && equalBytes(branch.reached.id, previous);
       if (!goesOn && ((await this.#has(logKey, reached)) || !(await this.#has(logKey, before))))

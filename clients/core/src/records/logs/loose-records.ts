@@ -11,7 +11,7 @@ import {
   equalBytes,
   map,
   oneOf,
-  recordLink,
+  recordHash,
   type SignedRecord,
   toHex,
   uint,
@@ -325,5 +325,5 @@ export function recordIn(row: {
   if (!signed.ok) return undefined;
   const { header, headerBytes } = signed.value;
   const logKey = logKeyOf(header.device, header.incarnation);
-  return { id: recordLink(headerBytes), header, wire: row.wire, logKey, arrivedMs: row.arrivedMs };
+  return { id: recordHash(headerBytes), header, wire: row.wire, logKey, arrivedMs: row.arrivedMs };
 }

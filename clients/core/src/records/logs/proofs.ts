@@ -6,7 +6,7 @@ import {
   type Bytes,
   decodeAnyRecord,
   equalBytes,
-  recordLink,
+  recordHash,
   recordSignInput,
   type SecondBodies,
   type SignedRecord,
@@ -50,7 +50,7 @@ export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefi
     kind: second === undefined ? 'forged' : 'twoRecords',
     signer: toHex(signer),
     logKey: logKeyOf(device, incarnation),
-    recordIds: signed.map(({ headerBytes }) => recordLink(headerBytes)),
+    recordIds: signed.map(({ headerBytes }) => recordHash(headerBytes)),
     isSignedBy: async (crypto, point) => {
       const checks = signed.map(({ headerBytes, signature }) =>
         crypto.verifyP256(point, recordSignInput(headerBytes), signature),
@@ -66,5 +66,5 @@ function contradicts(first: SignedRecord<AnyHeader>, second: SignedRecord<AnyHea
   if (logKeyOf(a.device, a.incarnation) !== logKeyOf(b.device, b.incarnation)) return false;
   // Headers are compared, because anybody can make a second valid ECDSA signature from a first.
   if (a.seq === b.seq) return !equalBytes(first.headerBytes, second.headerBytes);
-  return b.seq === a.seq + 1 && !equalBytes(b.previous, recordLink(first.headerBytes));
+  return b.seq === a.seq + 1 && !equalBytes(b.previous, recordHash(first.headerBytes));
 }

@@ -6,7 +6,7 @@ import {
   decodeAnyRecord,
   type ErrorCode,
   equalBytes,
-  recordLink,
+  recordHash,
   type SignedRecord,
   type WireRecord,
 } from '@rockpool/protocol';
@@ -211,7 +211,7 @@ export class ReceivedRecords {
     const loose = this.#loose.at([logKey, header.seq]);
     if (loose && isHeld(loose, headerBytes)) return loose.wire.body ? loose : { ...loose, wire };
     const arrivedMs = arrivalOf(this.#deps, header);
-    return { id: recordLink(headerBytes), header, wire, logKey, arrivedMs };
+    return { id: recordHash(headerBytes), header, wire, logKey, arrivedMs };
   }
 
   /** Takes missing bodies from the records that are held already, and returns the others unless they were moved. */
@@ -247,7 +247,7 @@ export class ReceivedRecords {
 
   #isMoved(logKey: string, { headerBytes }: SignedRecord<AnyHeader>): boolean {
     const { moved } = this.#deps;
-    return moved.hasMoved(logKey) && moved.copiesOf(logKey, recordLink(headerBytes)).length > 0;
+    return moved.hasMoved(logKey) && moved.copiesOf(logKey, recordHash(headerBytes)).length > 0;
   }
 
   /** Undefined if the log is new, and the pool or the device has too many. */

@@ -9,7 +9,7 @@ import {
   fromHex,
   map,
   oneOf,
-  recordLink,
+  recordHash,
   uint,
   type WireRecord,
   wireRecordShape,
@@ -123,7 +123,7 @@ export class StoredRecords {
       return undefined;
     const arrivedMs =
       this.#arrivals.size === 0 ? undefined : this.#arrivals.get(this.#keys.arrival(logKey, seq));
-    return { id: recordLink(headerBytes), header, wire: wire.value, logKey, arrivedMs };
+    return { id: recordHash(headerBytes), header, wire: wire.value, logKey, arrivedMs };
   }
 }
 

@@ -7,7 +7,7 @@ import {
   equalBytes,
   type Result,
   recordContent,
-  recordLink,
+  recordHash,
   refuse,
   type SignedRecord,
   type WireRecord,
@@ -68,7 +68,7 @@ export function validateInPool(
     return refuse('RECORD_FOREIGN', 'the log ended before this record');
   }
   if (end?.count === header.seq + 1) {
-    const id = recordLink(signed.headerBytes);
+    const id = recordHash(signed.headerBytes);
     if (!equalBytes(id, end.id) && !isLast(id))
       return refuse('RECORD_FOREIGN', 'the log ends with another record');
   }

@@ -5,7 +5,7 @@ import {
   type Bytes,
   decodeAnyRecord,
   RECORDS_PER_FRAME_MAX,
-  recordLink,
+  recordHash,
   toHex,
   VECTOR_ENTRIES_MAX,
   type VectorEntry,
@@ -371,7 +371,7 @@ export class PeerSync {
 export function idsOf(records: readonly WireRecord[]): readonly Bytes[] {
   return records
     .map(({ record }) => decodeAnyRecord(record))
-    .flatMap((signed) => (signed.ok ? [recordLink(signed.value.headerBytes)] : []));
+    .flatMap((signed) => (signed.ok ? [recordHash(signed.value.headerBytes)] : []));
 }
 
 /** As many of the records as fit into one frame. */

@@ -7,7 +7,7 @@ import {
   fromHex,
   joinRecord,
   type RecordHeader,
-  recordLink,
+  recordHash,
   recordSignInput,
 } from '@rockpool/protocol';
 import t from 'tap';
@@ -35,7 +35,7 @@ async function changed(
   const signed = decodeRecord(record);
   if (!signed.ok) throw new Error('this is no record');
   const { header, headerBytes } = signed.value;
-  const place = isNext ? { seq: header.seq + 1, previous: recordLink(headerBytes) } : {};
+  const place = isNext ? { seq: header.seq + 1, previous: recordHash(headerBytes) } : {};
   const bytes = encodeRecordHeader({ ...header, ...place, ...changes });
   return joinRecord(
     bytes,

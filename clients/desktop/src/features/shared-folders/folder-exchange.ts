@@ -1,7 +1,7 @@
 // The exchange with one connected device about all shared folders of a pool.
 
 import type { LivePeer, ProgramTopicDeps, TransferLimitPort } from '@rockpool/client-core';
-import { ChunkRequests, type ComputerLink } from '@rockpool/client-core/folders';
+import { ChunkRequests, type ComputerConnection } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
   FOLDER_CHUNK,
@@ -29,7 +29,7 @@ export function after(delayMs: number, run: () => void): () => void {
   return clearTimeout.bind(undefined, setTimeout(run, delayMs));
 }
 
-export class FolderExchange implements ComputerLink {
+export class FolderExchange implements ComputerConnection {
   readonly requests: ChunkRequests;
   readonly answers: ChunkAnswers;
   /** The folders that both devices have joined. Like the other maps, it is keyed by folder id. */

@@ -26,7 +26,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   readonly deps: ProgramTopicDeps;
   /** What the other devices have joined, by device and folder. */
   readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
-  readonly links = new Map<LivePeer, FolderExchange>();
+  readonly connections = new Map<LivePeer, FolderExchange>();
   /** The devices that announce a folder whose definition only a newer version can read. */
   readonly newerDevices = new Set<string>();
   /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
@@ -74,7 +74,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.deps.announce(joined.length === 0 ? undefined : encodeCbor(definitions), {
       isLasting: true,
     });
-    for (const peer of this.links.keys()) this.#updateLink(peer);
+    for (const peer of this.connections.keys()) this.#updateConnection(peer);
     if (joined.length > 0) this.deps.onWantedChanged();
   }
 
@@ -84,7 +84,9 @@ export class FolderTopic implements ProgramTopic, FolderPool {
 
   /** One for each connected device of the folder. */
   followings(id: string): readonly Following[] {
-    return [...this.links.values()].flatMap((link) => link.following.get(id) ?? []);
+    return [...this.connections.values()].flatMap(
+      (connection) => connection.following.get(id) ?? [],
+    );
   }
 
   checkParcels(folders: Iterable<Folder> = this.#folders.values()): void {
@@ -112,10 +114,12 @@ export class FolderTopic implements ProgramTopic, FolderPool {
       end: setTimeout(() => this.#endPreview(), LISTED_PAST_KEPT_MS).unref(),
     };
     const { index, end } = this.#preview;
-    const links = [...this.links.values()].filter((it) => this.announced.get(it.device)?.has(id));
+    const connections = [...this.connections.values()].filter((it) =>
+      this.announced.get(it.device)?.has(id),
+    );
     end.refresh();
-    index.follow(links.find((it) => it === index.link) ?? links[0]);
-    if (links.length === 0) this.deps.onWantedChanged();
+    index.follow(connections.find((it) => it === index.connection) ?? connections[0]);
+    if (connections.length === 0) this.deps.onWantedChanged();
     return index;
   }
 
@@ -145,11 +149,11 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onStored({ settings }: Pick<Folder, 'settings'>): void {
-    for (const link of this.links.values()) link.onStored(settings.id);
+    for (const connection of this.connections.values()) connection.onStored(settings.id);
   }
 
   onTurnEnded({ settings }: Pick<Folder, 'settings'>): void {
-    for (const link of this.links.values()) link.onTurnEnded(settings.id);
+    for (const connection of this.connections.values()) connection.onTurnEnded(settings.id);
     this.#checkParcelsOf(settings.id);
     this.#onChanged();
   }
@@ -163,7 +167,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.newerDevices[read?.hasNewer ? 'add' : 'delete'](device);
     if (read?.hasNewer) this.#onChanged();
     const peer = this.deps.peers.get(device);
-    if (peer !== undefined) this.#updateLink(peer);
+    if (peer !== undefined) this.#updateConnection(peer);
     if (this.#folders.size > 0) this.deps.onWantedChanged();
   }
 
@@ -172,38 +176,41 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     if (this.deps.isNewToChat?.(peer.device)) return;
     const onNewer = (folder: Folder) => this.#onNewer(folder);
     const limits = this.#limits;
-    this.links.set(peer, new FolderExchange(this.deps, peer, this.#folders, { limits, onNewer }));
-    this.#updateLink(peer);
+    this.connections.set(
+      peer,
+      new FolderExchange(this.deps, peer, this.#folders, { limits, onNewer }),
+    );
+    this.#updateConnection(peer);
   }
 
   onPeerClosed(peer: LivePeer): void {
-    this.links.get(peer)?.close();
-    this.links.delete(peer);
+    this.connections.get(peer)?.close();
+    this.connections.delete(peer);
   }
 
   onFrame(peer: LivePeer, body: Bytes): void {
     const frame = readFolderFrame(body);
-    const link = this.links.get(peer);
-    if (!frame.ok || link === undefined || !this.deps.device(peer.device)) return;
+    const connection = this.connections.get(peer);
+    if (!frame.ok || connection === undefined || !this.deps.device(peer.device)) return;
     const [{ value }, previewed] = [frame, this.#preview?.index];
-    link.onFrame(value);
+    connection.onFrame(value);
     if (value.type === 'progress') this.#checkParcelsOf(toHex(value.folder));
     if (value.type === 'ids' && toHex(value.folder) === previewed?.id)
-      this.deps.log.spawn(previewed.onIds(link, value), 'A shared folder was not listed.');
+      this.deps.log.spawn(previewed.onIds(connection, value), 'A shared folder was not listed.');
   }
 
   onBulk(peer: LivePeer, frame: Bytes): boolean {
     const pieces = readFolderPieces(frame);
-    for (const piece of pieces ?? []) this.links.get(peer)?.requests.onPiece(piece);
+    for (const piece of pieces ?? []) this.connections.get(peer)?.requests.onPiece(piece);
     return pieces !== undefined;
   }
 
   onBulkReady(peer: LivePeer): void {
-    this.links.get(peer)?.answers.send();
+    this.connections.get(peer)?.answers.send();
   }
 
   onExtraClosed(peer: LivePeer): void {
-    this.links.get(peer)?.requests.askAgain();
+    this.connections.get(peer)?.requests.askAgain();
     this.onBulkReady(peer);
   }
 
@@ -232,7 +239,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.update();
   }
 
-  #updateLink(peer: LivePeer): void {
-    this.links.get(peer)?.update(new Set(this.announced.get(peer.device)?.keys()));
+  #updateConnection(peer: LivePeer): void {
+    this.connections.get(peer)?.update(new Set(this.announced.get(peer.device)?.keys()));
   }
 }

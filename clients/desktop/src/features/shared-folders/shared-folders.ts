@@ -75,8 +75,8 @@ export class SharedFolders {
   private constructor(options: SharedFoldersOptions) {
     this.#options = options;
     this.#unwatch = options.transferLimits?.watch(() => {
-      for (const { links } of this.#topics.values())
-        for (const link of links.values()) link.onLimitsReady();
+      for (const { connections } of this.#topics.values())
+        for (const connection of connections.values()) connection.onLimitsReady();
     });
   }
 

@@ -5,7 +5,7 @@ import { type ClipboardEvent, type DragEvent, useId, useState, useSyncExternalSt
 import { isSilenced } from '../../shell/rights.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
-import type { BoardLink } from './board-link.ts';
+import type { BoardConnection } from './board-connection.ts';
 import { BoardMenu } from './controls/board-menu.tsx';
 import { ErasedList, KeyList, type PanelName, ShapeList } from './controls/panels.tsx';
 import { Pointers } from './controls/pointers.tsx';
@@ -19,7 +19,7 @@ import { useBoard } from './use-board.ts';
 import './board.css';
 
 export function Board({ pool }: { readonly pool: PoolView }) {
-  const { editor, link, root, surface, stage } = useBoard(pool);
+  const { editor, connection, root, surface, stage } = useBoard(pool);
   const state = useSyncExternalStore(editor.subscribe, () => editor.state);
   const [panel, setPanel] = useState<PanelName>();
   const [countId, hintId] = [useId(), useId()];
@@ -44,7 +44,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
         <canvas />
         <canvas />
         <canvas />
-        <Pointers editor={editor} link={link} members={pool.members} />
+        <Pointers editor={editor} connection={connection} members={pool.members} />
       </div>
       {state.typing && <TextField editor={editor} shape={state.typing} onEnd={toSurface} />}
       {state.mayWrite && (
@@ -65,7 +65,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
       {panel === 'shapes' && <ShapeList editor={editor} onClose={closePanel} />}
       {panel === 'erased' && <ErasedList editor={editor} onClose={closePanel} />}
       {panel === 'keys' && <KeyList onClose={closePanel} />}
-      <Notes pool={pool} editor={editor} link={link} />
+      <Notes pool={pool} editor={editor} connection={connection} />
       <p id={hintId} hidden>
         {t('hint')}
       </p>
@@ -104,15 +104,15 @@ function transferHandlers(editor: Editor) {
 function Notes({
   pool,
   editor,
-  link,
+  connection,
 }: {
   readonly pool: PoolView;
   readonly editor: Editor;
-  readonly link: BoardLink;
+  readonly connection: BoardConnection;
 }) {
   const { isRead, isCut, hasUnreadable, error } = useSyncExternalStore(
-    link.subscribe,
-    () => link.state,
+    connection.subscribe,
+    () => connection.state,
   );
   const { problem, mayWrite } = editor.state;
   const limits = { count: SHAPES_MAX, size: bytesInWords(IMAGE_FILE_BYTES_MAX) };

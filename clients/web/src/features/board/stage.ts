@@ -1,7 +1,7 @@
 // Paints a board in each frame in which something has changed: the still picture, and over it what is being changed here
 // and by others, the selection and the cursor.
 
-import { type BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
+import { type BoardConnection, PREVIEW_KEYS_MAX } from './board-connection.ts';
 import { selectionFrame } from './edit/commands.ts';
 import type { Editor } from './edit/editor.ts';
 import { FRAME_GAP_PIXELS, handlesOf } from './edit/selecting.ts';
@@ -21,7 +21,7 @@ const CURSOR_PIXELS = 12;
 export class Stage {
   readonly images: Images;
   readonly #editor: Editor;
-  readonly #link: BoardLink;
+  readonly #connection: BoardConnection;
   readonly #surface: HTMLElement;
   readonly #still: StillLayer;
   readonly #overlay: CanvasRenderingContext2D;
@@ -30,12 +30,17 @@ export class Stage {
   #hidden: ReadonlySet<string> = new Set();
   #frame: number | undefined;
 
-  constructor(editor: Editor, link: BoardLink, surface: HTMLElement, signal: AbortSignal) {
+  constructor(
+    editor: Editor,
+    connection: BoardConnection,
+    surface: HTMLElement,
+    signal: AbortSignal,
+  ) {
     const canvases = [...surface.querySelectorAll('canvas')];
     const [front, back, overlay] = canvases.map((canvas) => canvas.getContext('2d'));
     if (!front || !back || !overlay) throw new Error('the browser has no canvas for the board');
     this.#editor = editor;
-    this.#link = link;
+    this.#connection = connection;
     this.#surface = surface;
     this.#overlay = overlay;
     this.#still = new StillLayer(front, back);
@@ -53,7 +58,7 @@ export class Stage {
     for (const canvas of canvases) canvas.addEventListener('contextrestored', repaint, { signal });
     const ends = [
       editor.subscribe(() => this.#request()),
-      link.subscribe(() => this.#request()),
+      connection.subscribe(() => this.#request()),
       editor.model.subscribe(({ shapes, images }) => {
         for (const change of shapes) this.#still.invalidate(change);
         for (const image of images) this.images.forget(image);
@@ -113,7 +118,7 @@ export class Stage {
     const { model, motion } = this.#editor;
     const isMany = motion.draft.size > DRAGGED_SHAPES_MAX;
     const changing = new Map([...motion.draft].filter(([, shape]) => !isMany || !shape));
-    for (const { preview } of this.#link.viewers) {
+    for (const { preview } of this.#connection.viewers) {
       if (preview && !this.#previews.has(preview))
         this.#previews.set(preview, decodePatch(preview));
       const patch = preview && this.#previews.get(preview);

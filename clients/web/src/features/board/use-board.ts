@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react';
 import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { useServices } from '../../platform/services.ts';
 import { mayWrite } from '../../shell/rights.ts';
-import { BoardLink, PREVIEW_KEYS_MAX } from './board-link.ts';
+import { BoardConnection, PREVIEW_KEYS_MAX } from './board-connection.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';
 import { KeptTyping } from './edit/kept-typing.ts';
@@ -21,53 +21,57 @@ export function useBoard(pool: PoolView) {
   const root = useRef<HTMLDivElement>(null);
   const surface = useRef<HTMLDivElement>(null);
   const stage = useRef<Stage>(undefined);
-  const [{ editor, link, typed }] = useState(() => {
+  const [{ editor, connection, typed }] = useState(() => {
     const model = new BoardModel();
-    const made = new BoardLink(rockpool, pool.id, model);
+    const made = new BoardConnection(rockpool, pool.id, model);
     const kept = new KeptTyping(pageStorage(), rockpool.view().me?.userId ?? '', pool.id);
     const store = async (patch: Patch) => (await made.store(patch)) && kept.onStored(patch);
-    return { link: made, typed: kept, editor: new Editor(model, (patch) => void store(patch)) };
+    return {
+      connection: made,
+      typed: kept,
+      editor: new Editor(model, (patch) => void store(patch)),
+    };
   });
   const mayDraw = mayWrite(pool);
   const isOwner = pool.role === 'owner';
   useEffect(() => {
-    link.isOwner = isOwner;
+    connection.isOwner = isOwner;
     editor.set({ mayWrite: mayDraw, isOwner });
-  }, [editor, link, mayDraw, isOwner]);
+  }, [editor, connection, mayDraw, isOwner]);
 
   useEffect(() => {
     if (root.current === null || surface.current === null) return;
     const ending = new AbortController();
     const { signal } = ending;
-    stage.current = new Stage(editor, link, surface.current, signal);
+    stage.current = new Stage(editor, connection, surface.current, signal);
     const keys = new KeyboardInput(editor, surface.current, root.current, signal);
     new PointerInput(editor, surface.current, keys, signal);
     const ends = [
-      shareActivity(editor, link),
+      shareActivity(editor, connection),
       typed.follow(editor),
-      arrangeOnceRead(editor, link, typed),
+      arrangeOnceRead(editor, connection, typed),
     ];
-    void link.open();
+    void connection.open();
     surface.current.focus();
     return () => {
       endTyping(editor);
       ending.abort();
       for (const end of ends) end();
-      link.close();
+      connection.close();
     };
-  }, [editor, link, typed]);
+  }, [editor, connection, typed]);
 
-  return { editor, link, root, surface, stage };
+  return { editor, connection, root, surface, stage };
 }
 
-function shareActivity(editor: Editor, link: BoardLink): () => void {
+function shareActivity(editor: Editor, connection: BoardConnection): () => void {
   let shown = editor.motion;
   return editor.subscribe(() => {
     const { motion } = editor;
     if (motion.pointer === shown.pointer && motion.draft === shown.draft) return;
     shown = motion;
     const hasPreview = motion.draft.size > 0 && motion.draft.size <= PREVIEW_KEYS_MAX;
-    link.show(() => ({
+    connection.show(() => ({
       pointer: motion.pointer,
       patch: hasPreview ? patchOf(motion.draft, editor.model.shape) : undefined,
     }));
@@ -75,9 +79,13 @@ function shareActivity(editor: Editor, link: BoardLink): () => void {
 }
 
 /** Shows all shapes once the board is read, unless the person has already moved the camera or begun to draw, and opens an unfinished text. */
-function arrangeOnceRead(editor: Editor, link: BoardLink, typed: KeptTyping): () => void {
-  const end = link.subscribe(() => {
-    if (!link.state.isRead) return;
+function arrangeOnceRead(
+  editor: Editor,
+  connection: BoardConnection,
+  typed: KeptTyping,
+): () => void {
+  const end = connection.subscribe(() => {
+    if (!connection.state.isRead) return;
     end();
     const { x, y, zoom } = editor.state.camera;
     const isUntouched = !editor.history.canUndo && editor.motion.draft.size === 0;

@@ -13,7 +13,7 @@ import { browserNetwork } from '../../platform/adapters/network.ts';
 import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
-import { CallLink, CHECK_MS } from './call-link.ts';
+import { CallConnection, CHECK_MS } from './call-connection.ts';
 import { OwnMedia } from './own-media.ts';
 import { nextSpeaker, type Partner, type Speaker } from './partners.ts';
 import { t } from './texts.ts';
@@ -80,7 +80,7 @@ export class Calling {
   readonly #rockpool: Rockpool;
   readonly #isAnswer: boolean;
   readonly #ended = new AbortController();
-  #others: readonly { readonly caller: OtherCaller; readonly link: CallLink }[] = [];
+  #others: readonly { readonly caller: OtherCaller; readonly connection: CallConnection }[] = [];
   #speaker: Speaker | undefined;
   #call: Call | undefined;
   #attempt = 0;
@@ -94,7 +94,9 @@ export class Calling {
     this.#isAnswer = start.isAnswer === true;
     const { signal } = this.#ended;
     const timer = setInterval(() => this.#check(), CHECK_MS);
-    const unwatch = browserNetwork.watch(() => this.#eachLink((link) => link.restart()));
+    const unwatch = browserNetwork.watch(() =>
+      this.#eachConnection((connection) => connection.restart()),
+    );
     signal.onabort = () => {
       clearInterval(timer);
       unwatch();
@@ -102,7 +104,7 @@ export class Calling {
     addEventListener('pagehide', () => this.leave({ isAway: true }), { signal });
     this.media.state.subscribe(() => {
       this.#use((call) => call.setMedia(this.#sentMedia()));
-      this.#eachLink((link) => link.onSentChanged());
+      this.#eachConnection((connection) => connection.onSentChanged());
     });
     if (start.isMuted) this.media.setMuted(true);
     if (start.hasCamera) void this.media.capture.turnOn('camera');
@@ -144,7 +146,7 @@ export class Calling {
         else if (end) this.#end(ENDS[reason ?? end]);
         else this.#onOthers(others);
       },
-      onSignal: (id, signal) => this.#linkOf(id)?.onSignal(signal),
+      onSignal: (id, signal) => this.#connectionOf(id)?.onSignal(signal),
     };
     this.#watchEngine();
     const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
@@ -170,33 +172,41 @@ export class Calling {
     this.#watchEngine();
     if (JSON.stringify(callers) === JSON.stringify(before.map(({ caller }) => caller))) return;
     const others = callers.map((caller) => {
-      return { caller, link: this.#linkOf(caller.link) ?? this.#createLink(caller) };
+      return {
+        caller,
+        connection: this.#connectionOf(caller.link) ?? this.#createConnection(caller),
+      };
     });
-    for (const { link } of before) if (!others.some((it) => it.link === link)) link.close();
+    for (const { connection } of before)
+      if (!others.some((it) => it.connection === connection)) connection.close();
     this.#others = others;
     this.#showPartners();
     if (callers.some(({ deviceId }) => !before.some(({ caller }) => caller.deviceId === deviceId)))
       this.state.change({ arrivals: this.state.get().arrivals + 1 });
-    if (others.length !== before.length) this.#eachLink((link) => link.onSentChanged());
+    if (others.length !== before.length)
+      this.#eachConnection((connection) => connection.onSentChanged());
   }
 
   #check(): void {
-    this.#eachLink((link) => link.check());
+    this.#eachConnection((connection) => connection.check());
     const { partners, speaker } = this.state.get();
     this.#speaker = nextSpeaker(this.#speaker, partners, performance.now());
     if (this.#speaker?.link !== speaker) this.state.change({ speaker: this.#speaker?.link });
   }
 
   #showPartners(): void {
-    const partners = this.#others.map(({ caller, link }) => ({ ...caller, ...link.state.get() }));
+    const partners = this.#others.map(({ caller, connection }) => ({
+      ...caller,
+      ...connection.state.get(),
+    }));
     const isFirst =
       this.state.get().connectedMs === undefined &&
       partners.some(({ phase }) => phase === 'connected');
     this.state.change({ partners, ...(isFirst && { connectedMs: this.#beganMs }) });
   }
 
-  #createLink({ link, isOffering }: OtherCaller): CallLink {
-    const created = new CallLink({
+  #createConnection({ link, isOffering }: OtherCaller): CallConnection {
+    const created = new CallConnection({
       isOffering,
       signal: (signal) => this.#use((call) => call.signal(link, signal)),
       paths: async () => this.#call?.paths(),
@@ -206,12 +216,12 @@ export class Calling {
     return created;
   }
 
-  #linkOf(id: string): CallLink | undefined {
-    return this.#others.find(({ caller }) => caller.link === id)?.link;
+  #connectionOf(id: string): CallConnection | undefined {
+    return this.#others.find(({ caller }) => caller.link === id)?.connection;
   }
 
-  #eachLink(run: (link: CallLink) => void): void {
-    for (const { link } of this.#others) run(link);
+  #eachConnection(run: (connection: CallConnection) => void): void {
+    for (const { connection } of this.#others) run(connection);
   }
 
   #sentMedia(): CallMedia {
@@ -231,7 +241,7 @@ export class Calling {
     this.#ended.abort();
     clearTimeout(this.#watch);
     this.#use((call) => call.leave({ isAway }));
-    this.#eachLink((link) => link.close());
+    this.#eachConnection((connection) => connection.close());
     this.#others = [];
     this.media.capture.close();
     this.state.change({ partners: [], ...(error && { error }) });

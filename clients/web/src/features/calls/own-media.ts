@@ -4,7 +4,7 @@ import type { CallMedia } from '@rockpool/client-core';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { Capture } from '../../shell/live/capture/capture.ts';
 import { Held } from '../../ui/held.ts';
-import type { Tracks } from './call-link.ts';
+import type { Tracks } from './call-connection.ts';
 import { SoundMix } from './sound-mix.ts';
 
 interface Wishes {

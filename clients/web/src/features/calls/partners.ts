@@ -1,9 +1,9 @@
 // Who of the others in a call is shown, and who is shown large.
 
 import type { OtherCaller } from '@rockpool/client-core';
-import type { LinkState } from './call-link.ts';
+import type { ConnectionState } from './call-connection.ts';
 
-export type Partner = OtherCaller & LinkState;
+export type Partner = OtherCaller & ConnectionState;
 
 export interface Speaker {
   readonly link: string;

@@ -301,7 +301,7 @@ export class GuestFolder {
   async listDeleted(path: string | undefined): Acted<readonly GuestDeletion[]> {
     const { deleted } = this.guest;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
-    const isConnected = this.#deps.topic.linksOf(this.guest.id).length > 0;
+    const isConnected = this.#deps.topic.connectionsOf(this.guest.id).length > 0;
     const contents = await this.#contents();
     const listing = found.slice(0, DELETIONS_LISTED_MAX).map(async (deletion) => {
       const files = deletion.versions.filter(({ size }) => size > 0);
@@ -466,10 +466,10 @@ export class GuestFolder {
 
   async #holders(hash: string, own: readonly GetChunk[]): Promise<readonly GetChunk[]> {
     const [{ topic }, { id }] = [this.#deps, this.guest];
-    const isComing = () => topic.linksOf(id).length === 0 && topic.computersOf(id).length > 0;
+    const isComing = () => topic.connectionsOf(id).length === 0 && topic.computersOf(id).length > 0;
     const isSaved = this.backup.stored.items().has(hash);
     if (own.length === 0 && !isSaved) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
-    const computers = topic.linksOf(id).map(({ requests }): GetChunk => {
+    const computers = topic.connectionsOf(id).map(({ requests }): GetChunk => {
       return (part, length) => requests.get(bytesOf(id), hash, part, length);
     });
     return [...own, ...computers, (part) => this.backup.get(hash, part)];

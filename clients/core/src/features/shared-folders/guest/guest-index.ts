@@ -16,7 +16,7 @@ import { DeletedFiles } from '../folder-index/deleted-files.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
 import { GUEST_VERSIONS_MAX, LIST_AGAIN_MS } from '../limits.ts';
 
-export interface ComputerLink {
+export interface ComputerConnection {
   /** Hex. */
   readonly device: string;
   readonly requests: Pick<ChunkRequests, 'get'>;
@@ -42,7 +42,7 @@ export class GuestIndex {
   isCurrent = false;
   /** Some of them are missing here: the folder is too large, or they could not be fetched or verified. */
   isPartial = false;
-  link: ComputerLink | undefined;
+  connection: ComputerConnection | undefined;
   readonly #deps: GuestIndexDeps;
   readonly #batches = new Set<string>();
   /** Those of them that are kept only for the last version of a deleted path. */
@@ -71,9 +71,9 @@ export class GuestIndex {
   }
 
   /** Without a link, it follows nobody. */
-  follow(link: ComputerLink | undefined): void {
-    if (link === this.link) return;
-    this.link = link;
+  follow(connection: ComputerConnection | undefined): void {
+    if (connection === this.connection) return;
+    this.connection = connection;
     this.isCurrent = false;
     this.#listAll();
     this.#deps.onChanged?.();
@@ -96,14 +96,17 @@ export class GuestIndex {
     this.revision++;
   }
 
-  async onIds(link: ComputerLink, frame: Extract<FolderFrame, { type: 'ids' }>): Promise<void> {
-    if (link !== this.link || frame.after !== this.#awaited) return;
+  async onIds(
+    connection: ComputerConnection,
+    frame: Extract<FolderFrame, { type: 'ids' }>,
+  ): Promise<void> {
+    if (connection !== this.connection || frame.after !== this.#awaited) return;
     this.#awaited = undefined;
     for (const id of frame.ids) this.#unlisted.delete(toHex(id));
     const lacking = frame.ids.map(toHex).filter((id) => !this.#batches.has(id));
-    await Promise.all(lacking.map((id) => this.#fetch(link, id)));
+    await Promise.all(lacking.map((id) => this.#fetch(connection, id)));
     // Meanwhile it may have begun anew.
-    if (link === this.link && this.#awaited === undefined) {
+    if (connection === this.connection && this.#awaited === undefined) {
       this.#list(frame.upTo, frame.hasMore);
       if (frame.hasMore === 0) this.#onListed();
     }
@@ -127,10 +130,10 @@ export class GuestIndex {
 
   #list(after: number, hasMore: 0 | 1): void {
     this.#awaited = after;
-    this.link?.send({ type: 'list', folder: bytesOf(this.id), after, hasMore });
+    this.connection?.send({ type: 'list', folder: bytesOf(this.id), after, hasMore });
   }
 
-  async #fetch({ requests, device }: ComputerLink, id: string): Promise<void> {
+  async #fetch({ requests, device }: ComputerConnection, id: string): Promise<void> {
     const bytes = this.hasSpace
       ? await requests.get(bytesOf(this.id), id, FOLDER_CHUNK.batch, FOLDER_BATCH_BYTES_MAX)
       : undefined;

@@ -12,9 +12,9 @@ import type { LivePeer, Topic } from '../../../pool/live/topic.ts';
 import type { ProgramTopicDeps } from '../../program-topics/api.ts';
 import { ChunkRequests } from '../chunk-requests.ts';
 import { GUEST_COMPUTERS_MAX } from '../limits.ts';
-import type { ComputerLink, GuestIndex } from './guest-index.ts';
+import type { ComputerConnection, GuestIndex } from './guest-index.ts';
 
-interface Link extends ComputerLink {
+interface Connection extends ComputerConnection {
   readonly requests: ChunkRequests;
 }
 
@@ -24,7 +24,7 @@ export class GuestTopic implements Topic {
   readonly opened = new Map<string, GuestIndex>();
   /** What the computers that are on have joined, by device and folder. */
   readonly #announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
-  readonly #links = new Map<string, Link>();
+  readonly #connections = new Map<string, Connection>();
 
   constructor(deps: ProgramTopicDeps) {
     this.deps = deps;
@@ -43,8 +43,8 @@ export class GuestTopic implements Topic {
     );
   }
 
-  linksOf(folder: string): readonly ComputerLink[] {
-    return this.computersOf(folder).flatMap((device) => this.#links.get(device) ?? []);
+  connectionsOf(folder: string): readonly ComputerConnection[] {
+    return this.computersOf(folder).flatMap((device) => this.#connections.get(device) ?? []);
   }
 
   open(index: GuestIndex): void {
@@ -64,34 +64,34 @@ export class GuestTopic implements Topic {
 
   onPeer(peer: LivePeer): void {
     const { clock } = this.deps;
-    const send: Link['send'] = (frame) => this.deps.send(peer, frame);
+    const send: Connection['send'] = (frame) => this.deps.send(peer, frame);
     const after = clock.after.bind(clock);
     const requests = new ChunkRequests({ after, send, openDirect() {}, limits: undefined });
-    this.#links.set(peer.device, { device: peer.device, send, requests });
+    this.#connections.set(peer.device, { device: peer.device, send, requests });
     this.#update();
   }
 
   onPeerClosed({ device }: LivePeer): void {
-    this.#links.get(device)?.requests.close();
-    this.#links.delete(device);
+    this.#connections.get(device)?.requests.close();
+    this.#connections.delete(device);
     this.#update();
   }
 
   onFrame({ device }: LivePeer, body: Bytes): void {
-    const [frame, link] = [readFolderFrame(body), this.#links.get(device)];
-    if (!frame.ok || frame.value.type !== 'ids' || link === undefined) return;
-    const reading = this.opened.get(toHex(frame.value.folder))?.onIds(link, frame.value);
+    const [frame, connection] = [readFolderFrame(body), this.#connections.get(device)];
+    if (!frame.ok || frame.value.type !== 'ids' || connection === undefined) return;
+    const reading = this.opened.get(toHex(frame.value.folder))?.onIds(connection, frame.value);
     if (reading) this.deps.log.spawn(reading, 'The changes of a shared folder were not read.');
   }
 
   onBulk({ device }: LivePeer, frame: Bytes): boolean {
     const pieces = readFolderPieces(frame);
-    for (const piece of pieces ?? []) this.#links.get(device)?.requests.onPiece(piece);
+    for (const piece of pieces ?? []) this.#connections.get(device)?.requests.onPiece(piece);
     return pieces !== undefined;
   }
 
   onExtraClosed({ device }: LivePeer): void {
-    this.#links.get(device)?.requests.askAgain();
+    this.#connections.get(device)?.requests.askAgain();
   }
 
   wanted(): readonly string[] {
@@ -100,15 +100,16 @@ export class GuestTopic implements Topic {
   }
 
   stop(): void {
-    for (const device of [...this.#links.keys()]) this.#links.get(device)?.requests.close();
-    this.#links.clear();
+    for (const device of [...this.#connections.keys()])
+      this.#connections.get(device)?.requests.close();
+    this.#connections.clear();
     for (const index of this.opened.values()) index.follow(undefined);
   }
 
   #update(): void {
     for (const [id, index] of this.opened) {
-      const links = this.linksOf(id);
-      index.follow(links.find((it) => it === index.link) ?? links[0]);
+      const connections = this.connectionsOf(id);
+      index.follow(connections.find((it) => it === index.connection) ?? connections[0]);
     }
     if (this.opened.size > 0) this.deps.onWantedChanged();
   }

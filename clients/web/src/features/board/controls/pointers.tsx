@@ -2,18 +2,18 @@ import type { MemberView } from '@rockpool/client-core';
 import { MousePointer2 } from 'lucide-react';
 import { useSyncExternalStore } from 'react';
 import { shownName } from '../../../ui/distinct-name.ts';
-import type { BoardLink } from '../board-link.ts';
+import type { BoardConnection } from '../board-connection.ts';
 import type { Editor } from '../edit/editor.ts';
 import { toScreen } from '../model/camera.ts';
 
 /** Where the others point, each in the person's colour. */
 export function Pointers(props: {
   readonly editor: Editor;
-  readonly link: BoardLink;
+  readonly connection: BoardConnection;
   readonly members: readonly MemberView[];
 }) {
-  const { editor, link, members } = props;
-  const viewers = useSyncExternalStore(link.subscribe, () => link.viewers);
+  const { editor, connection, members } = props;
+  const viewers = useSyncExternalStore(connection.subscribe, () => connection.viewers);
   return (
     <div className="board-layer" dir="ltr" aria-hidden="true">
       {viewers.map(({ deviceId, userId, pointer }) => {

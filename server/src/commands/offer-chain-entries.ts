@@ -14,7 +14,7 @@ import {
   type Refusal,
   type Result,
   refuse,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
   type UserState,
 } from '@rockpool/protocol';
@@ -31,7 +31,7 @@ import { sendPieces } from './send-evidence.ts';
 export type OfferFrame = Extract<ClientFrame, { type: 'offer' }>;
 type OfferResult = Promise<Result<unknown>>;
 
-export function offerLinks(context: CommandContext, frame: OfferFrame): OfferResult {
+export function offerChainEntries(context: CommandContext, frame: OfferFrame): OfferResult {
   return withCluster(async () => {
     const foreign = refuseForeignOrigin(context.party, [...frame.links, ...frame.evidence]);
     if (foreign !== undefined) return foreign;
@@ -53,7 +53,7 @@ function offer(context: CommandContext, grace: GraceRow, frame: OfferFrame): Off
 }
 
 async function offerUser(context: CommandContext, grace: GraceRow, frame: OfferFrame): OfferResult {
-  const { ref, links, parent, pool } = frame;
+  const { ref, links: chainEntries, parent, pool } = frame;
   const { view, verify } = context;
   const current = await view.user(ref);
   if (parent === undefined) {
@@ -64,7 +64,7 @@ async function offerUser(context: CommandContext, grace: GraceRow, frame: OfferF
   }
   const base = parent && (await userBase(context, current, ref, parent));
   if (parent !== undefined && base === undefined) return refuseUnconnected(context, frame);
-  const checked = validateUserBranch(base, links, branchContext(context, grace));
+  const checked = validateUserBranch(base, chainEntries, branchContext(context, grace));
   if (!checked.ok) return checked;
   if (await isKnown(context, ref, checked.value.entries)) return accept(undefined);
   if (!verify(checked.value.checks)) return invalidSignature();
@@ -72,7 +72,12 @@ async function offerUser(context: CommandContext, grace: GraceRow, frame: OfferF
     ...(parent === undefined ? {} : { parent }),
     ...(pool === undefined ? {} : { pool }),
   };
-  return submitCommand(context, ref[0], { kind: 'collectUserLinks', ref, links, ...more });
+  return submitCommand(context, ref[0], {
+    kind: 'collectUserLinks',
+    ref,
+    links: chainEntries,
+    ...more,
+  });
 }
 
 async function userBase(
@@ -94,24 +99,30 @@ async function hasJoined({ view }: CommandContext, user: Ref, pool: Ref): Promis
 }
 
 async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferFrame): OfferResult {
-  const { ref, links, parent } = frame;
+  const { ref, links: chainEntries, parent } = frame;
   const { view, verify } = context;
   const base = await poolBase(context, ref, parent);
   if (parent === undefined ? base !== undefined : base === undefined) {
     return refuseUnconnected(context, frame);
   }
-  const founder = parent === undefined ? await checkFounder(context, ref, links) : accept({});
+  const founder =
+    parent === undefined ? await checkFounder(context, ref, chainEntries) : accept({});
   if (!founder.ok) return founder;
   const authors = await authorsOfOffer(context, grace, frame, base);
   if (!authors.ok) return authors;
-  const checked = validatePoolBranch(base, links, authors.value, branchContext(context, grace));
+  const checked = validatePoolBranch(
+    base,
+    chainEntries,
+    authors.value,
+    branchContext(context, grace),
+  );
   if (!checked.ok) return checked;
   if (await isKnown(context, ref, checked.value.entries)) return accept(undefined);
   if (!verify(checked.value.checks)) return invalidSignature();
   const { evidence, ahead } = authors.value;
   const sent = ahead && (await sendPieces(context, { ref, envelope: ahead.envelope }, ahead.range));
   if (sent?.ok === false) return sent;
-  const command = { kind: 'collectPoolLinks', ref, links, evidence } as const;
+  const command = { kind: 'collectPoolLinks', ref, links: chainEntries, evidence } as const;
   const more = parent === undefined ? {} : { parent };
   const taken = await submitCommand(context, ref[0], { ...command, ...more });
   view.poolChanged(ref);
@@ -125,7 +136,7 @@ async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferF
 export async function checkFounder(
   { view }: CommandContext,
   ref: Ref,
-  [first]: readonly StoredLink[],
+  [first]: readonly StoredChainEntry[],
 ): Promise<Result<unknown>> {
   const opened = peekPoolStatement(first?.envelope ?? new Uint8Array(0));
   if (!opened.ok) return opened;
@@ -170,20 +181,20 @@ async function refuseUnconnected(
   const opened = chain === 'user' ? openedUser(first) : openedPool(first);
   const before = parent === undefined || opened === undefined ? undefined : opened.seq - 1;
   const page = before === undefined ? undefined : await view.page(chain, ref, before);
-  const [link] = page?.links ?? [];
-  const here = chain === 'user' ? openedUser(link) : openedPool(link);
+  const [chainEntry] = page?.links ?? [];
+  const here = chain === 'user' ? openedUser(chainEntry) : openedPool(chainEntry);
   return here !== undefined && parent !== undefined && equalBytes(here.hash, parent)
     ? refuse('CHAIN_STALE', 'the cluster has newer links of this chain')
     : refuse('CHAIN_CONFLICT', 'the previous link is unknown');
 }
 
-function openedUser(link: StoredLink | undefined) {
-  const opened = link && peekUserStatement(link.envelope);
+function openedUser(chainEntry: StoredChainEntry | undefined) {
+  const opened = chainEntry && peekUserStatement(chainEntry.envelope);
   return opened?.ok ? opened.value : undefined;
 }
 
-function openedPool(link: StoredLink | undefined) {
-  const opened = link && peekPoolStatement(link.envelope);
+function openedPool(chainEntry: StoredChainEntry | undefined) {
+  const opened = chainEntry && peekPoolStatement(chainEntry.envelope);
   return opened?.ok ? opened.value : undefined;
 }
 

@@ -4,7 +4,7 @@
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { isJustMade } from '../identity/chains/placeholder.ts';
-import { type RestoredChain, showLostLinks } from '../identity/chains/restore-chains.ts';
+import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { WhyUnknown } from '../net/session/refusals.ts';
@@ -14,7 +14,7 @@ import type { Retries, Tried } from './retries.ts';
 /** Between two showings of the same links. No frame announces the end of a grace period, or what another node has been shown. */
 const SHOW_PAUSE_MS = 5 * 60_000;
 
-export class LostLinks {
+export class LostChainEntries {
   readonly #engine: EngineContext;
   readonly #retries: Retries;
   /** By id (hex), the chains that differed and are not known to be complete at the servers. */
@@ -88,7 +88,7 @@ export class LostLinks {
       if (answer === 'offline' || (!answer.ok && isPassing(answer.code))) refused = answer;
       return answer;
     };
-    const isDenied = await showLostLinks({ chains, ask, clock: platform.clock }, chain);
+    const isDenied = await showLostChainEntries({ chains, ask, clock: platform.clock }, chain);
     // Two histories have an alarm of their own, and no grace period joins them.
     if (chains.isForked(name, ref)) return refused ?? false;
     await (name === 'user' ? chains.refreshUser(ref, ask) : chains.refreshPool(ref, ask));
@@ -105,11 +105,18 @@ export class LostLinks {
     const account = this.#engine.account();
     const chain = account && chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
-    const link = entry && chain.links[entry.addedSeq];
-    if (link === undefined || chain === undefined || entry?.ended !== undefined) return 'device';
+    const chainEntry = entry && chain.entries[entry.addedSeq];
+    if (chainEntry === undefined || chain === undefined || entry?.ended !== undefined)
+      return 'device';
     const pools = chains.poolRefs().map((ref) => ({ name: 'pool', ref }) as const);
     const { ref } = chain;
-    const answer = await ask({ type: 'offer', chain: 'user', ref, links: [link], evidence: [] });
+    const answer = await ask({
+      type: 'offer',
+      chain: 'user',
+      ref,
+      links: [chainEntry],
+      evidence: [],
+    });
     if (answer === 'offline' || answer.ok) return undefined;
     // With these two answers the servers turn the offer down, and do not say that they lack the account.
     if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return 'device';
@@ -120,7 +127,7 @@ export class LostLinks {
     if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return 'forgotten';
     this.#shownUnknownMs = clock.nowMs();
     for (const target of [{ name: 'user', ref } as const, ...pools])
-      await showLostLinks({ chains, ask, clock, isUnknownDevice: true }, target);
+      await showLostChainEntries({ chains, ask, clock, isUnknownDevice: true }, target);
     return 'forgotten';
   }
 }

@@ -1,7 +1,7 @@
 import type { Cluster } from '@rockpool/cluster';
 import { createTestPerson, createTestPool, verifyChecks } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { appendLink } from '../src/commands/append-link.ts';
+import { appendChainEntry } from '../src/commands/append-chain-entry.ts';
 import { DirectoryView } from '../src/commands/directory-view.ts';
 import { poolState } from '../src/directory/queries.ts';
 import { MemoryCluster } from './directory/memory-cluster.ts';
@@ -62,7 +62,7 @@ t.test('joining a pool takes two round trips to the cluster before the command',
   };
   const [genesis, invite, join] = pool.links.map(({ envelope }) => envelope);
   const append = (by: typeof anna, envelope: Uint8Array = new Uint8Array()) =>
-    appendLink(context, by.ref, {
+    appendChainEntry(context, by.ref, {
       type: 'statement',
       re: 1,
       chain: 'pool',

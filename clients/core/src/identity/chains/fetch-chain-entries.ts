@@ -1,4 +1,4 @@
-import type { Head, Ref, Refusal, ServerFrame, StoredLink } from '@rockpool/protocol';
+import type { Head, Ref, Refusal, ServerFrame, StoredChainEntry } from '@rockpool/protocol';
 import { equalRefs, refuse, toHex } from '@rockpool/protocol';
 import { CHAINS_PER_REQUEST_MAX } from '@rockpool/protocol/limits';
 import type { ChainName } from '../../base/store/row-keys.ts';
@@ -8,7 +8,7 @@ import { CHAIN_PAGES_MAX, CHAINS_AT_ONCE } from '../limits.ts';
 export type Fetched =
   | {
       readonly ok: true;
-      readonly value: readonly StoredLink[];
+      readonly value: readonly StoredChainEntry[];
       /** The head of the servers' chain, if it is before `from`. */
       readonly head?: Head;
       readonly isDeleted: boolean;
@@ -17,29 +17,35 @@ export type Fetched =
   | 'offline';
 
 /** Fetches the links of a chain from seq `from` on, page by page. `firstPage` was received already. */
-export async function fetchLinks(
+export async function fetchChainEntries(
   ask: Ask,
   chain: ChainName,
   ref: Ref,
   from: number,
   firstPage?: ServerFrame,
 ): Promise<Fetched> {
-  const links: StoredLink[] = [];
+  const chainEntries: StoredChainEntry[] = [];
   const start = firstPage?.type === 'chain' ? firstPage.from : from;
   let page = firstPage;
   for (let pages = 0; pages < CHAIN_PAGES_MAX; pages++) {
     if (page === undefined) {
-      const answer = await ask({ type: 'fetch', chain, ref, from: start + links.length, fresh: 0 });
+      const answer = await ask({
+        type: 'fetch',
+        chain,
+        ref,
+        from: start + chainEntries.length,
+        fresh: 0,
+      });
       if (answer === 'offline' || !answer.ok) return answer;
       page = answer.value;
     }
     if (page.type !== 'chain' || page.chain !== chain || !equalRefs(page.ref, ref)) {
       return refuse('PROTOCOL_MALFORMED', 'the response does not contain the requested chain');
     }
-    links.push(...page.links);
+    chainEntries.push(...page.links);
     if (page.more === 0 || page.links.length === 0) {
       const { head, deleted } = page;
-      return { ok: true, value: links, ...(head && { head }), isDeleted: deleted === 1 };
+      return { ok: true, value: chainEntries, ...(head && { head }), isDeleted: deleted === 1 };
     }
     page = undefined;
   }
@@ -63,10 +69,19 @@ export async function fetchFirstPages(
       return refuse('PROTOCOL_MALFORMED', 'the response does not contain the requested chains');
     const differing = new Map(answer.value.differing.map(([at, ...page]) => [at, page]));
     for (const [at, [chain, ref, [head]]] of chains.slice(0, answer.value.count).entries()) {
-      const [links, more] = differing.get(at) ?? [[], 0];
-      const page = { type: 'chain', re: 0, chain, ref, from: head?.[0] ?? 0, links, more } as const;
+      const [chainEntries, more] = differing.get(at) ?? [[], 0];
+      const page = {
+        type: 'chain',
+        re: 0,
+        chain,
+        ref,
+        from: head?.[0] ?? 0,
+        links: chainEntries,
+        more,
+      } as const;
       const deleted = answer.value.deleted?.includes(at) && ({ deleted: 1 } as const);
-      if (links.length > 0 || !differing.has(at)) pages.set(toHex(ref[1]), { ...page, ...deleted });
+      if (chainEntries.length > 0 || !differing.has(at))
+        pages.set(toHex(ref[1]), { ...page, ...deleted });
       done += 1;
     }
   }

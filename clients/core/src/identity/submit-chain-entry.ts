@@ -26,7 +26,7 @@ const RETRIED: readonly Refusal['code'][] = ['CHAIN_CONFLICT', 'CHAIN_STALE', 'C
 export type Submitted = Result<undefined> | 'offline';
 
 /** `build` returns the envelope for the chain's current state, or the reason why there is nothing to add. */
-export function submitPoolLink(
+export function submitPoolChainEntry(
   context: AccountContext,
   pool: Ref,
   build: (chain: PoolChain) => Promise<Result<Bytes>>,
@@ -45,7 +45,7 @@ export function submitPoolLink(
 }
 
 /** Adds a link to the chain of this device's account. A refusal with the code `final` is never retried. */
-export async function submitUserLink(
+export async function submitUserChainEntry(
   context: AccountContext,
   build: (state: UserState) => Promise<Result<Bytes>>,
   final?: Refusal['code'],
@@ -85,7 +85,8 @@ async function submit(
     if (answer === 'offline') return answer;
     if (answer.ok) {
       const time = 'time' in answer.value ? answer.value.time : undefined;
-      if (time !== undefined) await context.chains.addAcceptedLink(chain, ref, { envelope, time });
+      if (time !== undefined)
+        await context.chains.addAcceptedChainEntry(chain, ref, { envelope, time });
       return { ok: true, value: undefined };
     }
     if (!RETRIED.includes(answer.code) || answer.code === final) return answer;
@@ -132,7 +133,7 @@ export function changePool(
   pool: Ref,
   wanted: PoolChange | (() => PoolChange | undefined),
 ): Promise<Submitted> {
-  return submitPoolLink(context, pool, async (chain) => {
+  return submitPoolChainEntry(context, pool, async (chain) => {
     const change = typeof wanted === 'function' ? wanted() : wanted;
     if (change === undefined) return refuse('CHAIN_USED', 'another device has made the change');
     const { seq, head: prev } = newestState(chain);

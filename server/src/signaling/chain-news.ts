@@ -6,7 +6,7 @@ import {
   type Head,
   type Ref,
   type ServerFrame,
-  type StoredLink,
+  type StoredChainEntry,
 } from '@rockpool/protocol';
 import type { ChainName, ChainPage } from '../directory/queries.ts';
 import type { HubSocket } from './hub-socket.ts';
@@ -19,7 +19,7 @@ export interface ChainReader {
   page(chain: ChainName, ref: Ref, from: number): Promise<ChainPage | undefined>;
 }
 
-interface NewLink {
+interface NewChainEntry {
   readonly chain: ChainName;
   readonly ref: Ref;
   readonly head: Head;
@@ -27,28 +27,28 @@ interface NewLink {
   readonly joined?: Ref | undefined;
 }
 
-export async function pushLinkNews(
+export async function pushChainNews(
   reader: ChainReader,
-  { joined, ...place }: NewLink,
+  { joined, ...place }: NewChainEntry,
   sockets: readonly HubSocket[],
 ): Promise<void> {
   if (sockets.length === 0) return;
   const changed: ServerFrame = { type: 'changed', ...place };
-  const [link] = await linksFrom(reader, place.chain, place.ref, place.head[0]);
-  const evidence = link && joined ? await linksFrom(reader, 'user', joined, 0) : [];
-  const newest: ServerFrame = link === undefined ? changed : { ...changed, link };
+  const [chainEntry] = await chainEntriesFrom(reader, place.chain, place.ref, place.head[0]);
+  const evidence = chainEntry && joined ? await chainEntriesFrom(reader, 'user', joined, 0) : [];
+  const newest: ServerFrame = chainEntry === undefined ? changed : { ...changed, link: chainEntry };
   const full: ServerFrame = evidence.length === 0 ? newest : { ...newest, evidence };
   const frame = encodeCbor(full);
   for (const socket of sockets) socket.push(frame);
 }
 
 /** Empty if the links are too large to send to everybody. */
-async function linksFrom(
+async function chainEntriesFrom(
   reader: ChainReader,
   chain: ChainName,
   ref: Ref,
   from: number,
-): Promise<readonly StoredLink[]> {
+): Promise<readonly StoredChainEntry[]> {
   const page = await reader.page(chain, ref, from);
   if (page === undefined || page.more) return [];
   let bytes = 0;

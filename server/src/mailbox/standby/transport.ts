@@ -1,6 +1,6 @@
-// The way from one mailbox to another, as replication needs it. peer-link.ts has the real one.
+// The way from one mailbox to another, as replication needs it. peer-transport.ts has the real one.
 
-export interface Link {
+export interface Transport {
   readonly closed: AbortSignal;
   /** Resolves to undefined if the answer has no content. Rejects unless it is a success. */
   ask(path: string, timeoutMs: number, body?: Uint8Array): Promise<Uint8Array | undefined>;

@@ -20,15 +20,15 @@ import {
   refuse,
   takesBack,
   type UserState,
-  validatePoolLink,
-  validateUserLink,
+  validatePoolChainEntry,
+  validateUserChainEntry,
 } from '@rockpool/protocol';
 import { type GraceRow, isCollecting } from '../directory/grace.ts';
 import { mayAppend } from '../directory/within-level.ts';
 import { checkMembership, readAccount } from './check-membership.ts';
 import { withCluster } from './cluster-refusal.ts';
 import { type Appended, type CommandContext, submitCommand } from './command-context.ts';
-import { offerLinks } from './offer-links.ts';
+import { offerChainEntries } from './offer-chain-entries.ts';
 import { readPiece, sendPieces } from './send-evidence.ts';
 
 const OTHER_HEAD = refuse(
@@ -39,19 +39,19 @@ const OTHER_HEAD = refuse(
 export type StatementFrame = Extract<ClientFrame, { type: 'statement' }>;
 
 /** `by`: the user on whose behalf the socket acts. */
-export function appendLink(
+export function appendChainEntry(
   context: CommandContext,
   by: Ref,
   frame: StatementFrame,
 ): Promise<Result<Appended>> {
   return withCluster(() =>
     frame.chain === 'user'
-      ? appendUserLink(context, by, frame)
-      : appendPoolLink(context, by, frame),
+      ? appendUserChainEntry(context, by, frame)
+      : appendPoolChainEntry(context, by, frame),
   );
 }
 
-async function appendUserLink(
+async function appendUserChainEntry(
   context: CommandContext,
   by: Ref,
   { ref, envelope }: StatementFrame,
@@ -69,14 +69,14 @@ async function appendUserLink(
   // Reads that start together reach the cluster's thread in one message.
   const read = () => Promise.all([context.view.grace(ref), context.view.user(ref)]);
   let [grace, state] = await read();
-  if (refusalForUserLink(context, state, envelope) !== undefined) {
+  if (refusalForUserChainEntry(context, state, envelope) !== undefined) {
     await context.cluster.barrier(ref[0]); // perhaps this node only lags behind
     [grace, state] = await read();
-    const wrong = refusalForUserLink(context, state, envelope);
+    const wrong = refusalForUserChainEntry(context, state, envelope);
     if (wrong !== undefined && !isAppended(state, opened.value.hash)) return wrong;
   }
   if (isCollecting(grace, context.nowMs()) && takesBack(opened.value.statement)) {
-    return collectLink(context, opened.value, { chain: 'user', ref, envelope });
+    return collectChainEntry(context, opened.value, { chain: 'user', ref, envelope });
   }
   const early = refusalInGrace(grace, state, opened.value.hash, context.nowMs());
   if (early !== undefined) return early;
@@ -105,25 +105,32 @@ async function refusalAboveDevices(
  * During the grace period a chain accepts no links, but somebody whose device was stolen cannot wait. A link that takes something back is
  * therefore collected like a lost one: it counts for connections at once, and wins over branches of the signers that it revokes.
  */
-async function collectLink(
+async function collectChainEntry(
   context: CommandContext,
   { statement, seq, hash }: OpenUserEnvelope | OpenPoolEnvelope,
   { envelope, ...place }: Pick<StatementFrame, 'chain' | 'ref' | 'envelope'>,
 ): Promise<Result<Appended>> {
   const time = context.nowMs();
   const parent = 'prev' in statement ? { parent: statement.prev } : {};
-  const links = [{ envelope, time }];
-  const frame = { type: 'offer', re: 0, ...place, links, evidence: [], ...parent } as const;
-  const collected = await offerLinks(context, frame);
+  const chainEntries = [{ envelope, time }];
+  const frame = {
+    type: 'offer',
+    re: 0,
+    ...place,
+    links: chainEntries,
+    evidence: [],
+    ...parent,
+  } as const;
+  const collected = await offerChainEntries(context, frame);
   return collected.ok ? accept({ head: [seq, hash], time }) : collected;
 }
 
-function refusalForUserLink(
+function refusalForUserChainEntry(
   context: CommandContext,
   state: UserState | undefined,
   envelope: Bytes,
 ): Refusal | undefined {
-  const validated = validateUserLink(state, envelope, context.nowMs());
+  const validated = validateUserChainEntry(state, envelope, context.nowMs());
   const checked = mayAppend(validated, context.cluster.level);
   if (!checked.ok) return checked;
   return context.verify(checked.value.checks)
@@ -148,7 +155,7 @@ function refusalInGrace(
     : refuse('CHAIN_GRACE', 'changes are refused while lost links are collected');
 }
 
-async function appendPoolLink(
+async function appendPoolChainEntry(
   context: CommandContext,
   by: Ref,
   { ref, envelope }: StatementFrame,
@@ -162,16 +169,16 @@ async function appendPoolLink(
     takesBack(opened.value.statement) &&
     isCollecting(await context.view.grace(pool), context.nowMs())
   ) {
-    return collectLink(context, opened.value, { chain: 'pool', ref, envelope });
+    return collectChainEntry(context, opened.value, { chain: 'pool', ref, envelope });
   }
-  const first = await proposePoolLink(context, opened.value, envelope);
+  const first = await proposePoolChainEntry(context, opened.value, envelope);
   if (first.ok) return first;
   // This node may lag behind in one of the two chains: try again after a barrier.
   await Promise.all([context.cluster.barrier(by[0]), context.cluster.barrier(pool[0])]);
-  return proposePoolLink(context, opened.value, envelope);
+  return proposePoolChainEntry(context, opened.value, envelope);
 }
 
-async function proposePoolLink(
+async function proposePoolChainEntry(
   context: CommandContext,
   { pool, author, statement, hash }: OpenPoolEnvelope,
   envelope: Bytes,
@@ -186,7 +193,7 @@ async function proposePoolLink(
   ]);
   const early = refusalInGrace(grace, state, hash, nowMs());
   if (early !== undefined) return early;
-  const refusal = refusalForPoolLink(context, state, account.state, author, envelope);
+  const refusal = refusalForPoolChainEntry(context, state, account.state, author, envelope);
   // A conflict may be with this link itself, if its first answer was lost. Apply finds out, and also judges by an older head.
   const isLeftToApply = refusal === OTHER_HEAD || refusal?.code === 'CHAIN_CONFLICT';
   if (refusal !== undefined && !isLeftToApply) return refusal;
@@ -203,18 +210,18 @@ async function proposePoolLink(
   if (!membership.ok) return membership;
   const sent = fits ? undefined : await sendPieces(context, { ref: pool, envelope }, range);
   if (sent?.ok === false) return sent;
-  const links = { envelope, evidence: fits ? piece.value : [] };
+  const chainEntries = { envelope, evidence: fits ? piece.value : [] };
   return submitCommand(
     context,
     pool[0],
     kind === 'pool.genesis'
-      ? { kind: 'putPoolGenesis', ...links }
-      : { kind: 'appendPoolLink', ref: pool, ...links, ...membership.value },
+      ? { kind: 'putPoolGenesis', ...chainEntries }
+      : { kind: 'appendPoolLink', ref: pool, ...chainEntries, ...membership.value },
   );
 }
 
 /** Validates the link with the head that this node has of the author's chain. */
-function refusalForPoolLink(
+function refusalForPoolChainEntry(
   context: CommandContext,
   state: PoolState | undefined,
   user: UserState | undefined,
@@ -222,7 +229,7 @@ function refusalForPoolLink(
   envelope: Bytes,
 ): Refusal | undefined {
   if (user === undefined || !equalBytes(user.head, author.head[1])) return OTHER_HEAD;
-  const validated = validatePoolLink(state, envelope, context.nowMs(), user);
+  const validated = validatePoolChainEntry(state, envelope, context.nowMs(), user);
   const checked = mayAppend(validated, context.cluster.level);
   if (!checked.ok) return checked;
   return context.verify(checked.value.checks)

@@ -8,7 +8,7 @@ import { TLSSocket } from 'node:tls';
 import { parseAddress } from '@rockpool/cluster';
 import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
-import { type Link, NoSpace, NotUnderstood, PortClosed, UnknownRequest } from './link.ts';
+import { NoSpace, NotUnderstood, PortClosed, type Transport, UnknownRequest } from './transport.ts';
 
 /** OpenSSL binds a key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
@@ -34,7 +34,7 @@ export function isFromPeer({ socket }: IncomingMessage): boolean {
   return socket instanceof TLSSocket;
 }
 
-export class PeerLink implements Link {
+export class PeerTransport implements Transport {
   readonly origin: string;
   readonly agent: Agent;
   readonly #closed = new AbortController();

@@ -22,7 +22,7 @@ const RETRY_FIRST_MS = 250;
 const RETRY_MAX_MS = 10_000;
 const EARLY_SIGNALS_MAX = 64;
 
-export interface LinkDeps {
+export interface PeerDeps {
   readonly platform: Platform;
   readonly room: Bytes;
   readonly id: Bytes;
@@ -38,7 +38,7 @@ export interface LinkDeps {
   onLost(): void;
 }
 
-export class Link {
+export class SignaledPeer {
   readonly card: PeerCard;
   readonly key: string;
   connection: Connection | undefined;
@@ -49,7 +49,7 @@ export class Link {
   /** Whether the node says that the pass has ended. */
   isEnded = false;
   readonly #id: Bytes;
-  readonly #deps: LinkDeps;
+  readonly #deps: PeerDeps;
   /** The peer with the lower id makes each first offer. */
   readonly #isOfferer: boolean;
   #verifying: Promise<void> | undefined;
@@ -65,7 +65,7 @@ export class Link {
   #incoming = Promise.resolve();
   #outgoing = Promise.resolve();
 
-  constructor(card: PeerCard, deps: LinkDeps) {
+  constructor(card: PeerCard, deps: PeerDeps) {
     this.card = card;
     this.#deps = deps;
     this.#id = peerIdOf(card);

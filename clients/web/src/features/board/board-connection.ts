@@ -30,7 +30,7 @@ const LINGER_MS = 1_000;
 /** Larger changes have no preview. */
 export const PREVIEW_KEYS_MAX = 200;
 
-export interface LinkState {
+export interface ConnectionState {
   readonly isRead: boolean;
   readonly isCut: boolean;
   readonly hasUnreadable?: boolean;
@@ -43,8 +43,8 @@ interface Activity extends Pick<BoardActivity, 'pointer'> {
 
 export type BoardActions = Pick<Rockpool, 'openBoard' | 'changeBoard'>;
 
-export class BoardLink {
-  state: LinkState = { isRead: false, isCut: false };
+export class BoardConnection {
+  state: ConnectionState = { isRead: false, isCut: false };
   viewers: readonly BoardViewer[] = [];
   isOwner = false;
   readonly #rockpool: BoardActions;
@@ -185,7 +185,7 @@ export class BoardLink {
     };
   }
 
-  #set(change: Partial<LinkState>): void {
+  #set(change: Partial<ConnectionState>): void {
     this.state = { ...this.state, ...change };
     for (const listener of this.#listeners) listener();
   }

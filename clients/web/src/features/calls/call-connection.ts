@@ -10,14 +10,14 @@ import { encodingOf, SLOTS, type Slot } from './rates.ts';
 
 export type Tracks = Readonly<Partial<Record<Slot, MediaStreamTrack | undefined>>>;
 
-export interface LinkState {
+export interface ConnectionState {
   /** `noPath`: the attempts go on, but the person is told. */
   readonly phase: 'connecting' | 'connected' | 'reconnecting' | 'noPath';
   readonly tracks: Tracks;
   readonly isSpeaking: boolean;
 }
 
-export interface LinkDeps {
+export interface PeerDeps {
   readonly isOffering: boolean;
   signal(signal: CallSignal): void;
   paths(): Promise<IcePaths | undefined>;
@@ -38,13 +38,13 @@ const NO_PATH_MS = 20_000;
 const SPEAKING_LEVEL = 0.02;
 const SPEAKING_KEPT_MS = 600;
 
-export class CallLink {
-  readonly state = new Held<LinkState>({
+export class CallConnection {
+  readonly state = new Held<ConnectionState>({
     phase: 'connecting',
     tracks: {},
     isSpeaking: false,
   });
-  readonly #deps: LinkDeps;
+  readonly #deps: PeerDeps;
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
   #round = 0;
@@ -63,7 +63,7 @@ export class CallLink {
   #early: string[] | undefined;
   #isClosed = false;
 
-  constructor(deps: LinkDeps) {
+  constructor(deps: PeerDeps) {
     this.#deps = deps;
   }
 

@@ -5,14 +5,14 @@ import {
   findMember,
   peekPoolStatement,
   type Ref,
-  type StoredLink,
+  type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
 import { type AppQuery, type AppUpdate, UPDATE_BYTES } from '@rockpool/protocol/app';
 import type { DirectoryView } from '../commands/directory-view.ts';
 
 /** `peers`: the users whose passes the app has to verify. */
-export async function readLinks(
+export async function readChainEntries(
   view: DirectoryView,
   ref: Ref,
   query: AppQuery,
@@ -22,8 +22,8 @@ export async function readLinks(
   const state = await view.pool(ref);
   const held = new Map(query.users.map(([id, count]) => [toHex(id), count]));
   const done = new Set<string>();
-  const pool: StoredLink[] = [];
-  const users: [Ref, number, StoredLink[]][] = [];
+  const pool: StoredChainEntry[] = [];
+  const users: [Ref, number, StoredChainEntry[]][] = [];
   let bytes = 0;
 
   /** False if the answer is full. */
@@ -35,25 +35,25 @@ export async function readLinks(
     const former = state.former?.findLast((it) => equalRefs(it.user, user));
     const last = findMember(state, user) ? Number.POSITIVE_INFINITY : (former?.userHead[0] ?? -1);
     const from = held.get(key) ?? 0;
-    const links: StoredLink[] = [];
+    const chainEntries: StoredChainEntry[] = [];
     let more = from <= last;
     while (more && bytes < UPDATE_BYTES) {
-      const seq = from + links.length;
+      const seq = from + chainEntries.length;
       const next = await view.page('user', user, seq);
       const taken = next?.links.slice(0, last + 1 - seq) ?? [];
-      for (const link of taken) bytes += link.envelope.length;
-      links.push(...taken);
-      more = next?.more === true && from + links.length <= last;
+      for (const chainEntry of taken) bytes += chainEntry.envelope.length;
+      chainEntries.push(...taken);
+      more = next?.more === true && from + chainEntries.length <= last;
     }
-    if (links.length > 0) users.push([user, from, links]);
+    if (chainEntries.length > 0) users.push([user, from, chainEntries]);
     return !more;
   };
 
-  for (const link of page?.links ?? []) {
-    const opened = peekPoolStatement(link.envelope);
+  for (const chainEntry of page?.links ?? []) {
+    const opened = peekPoolStatement(chainEntry.envelope);
     if (!opened.ok) throw new Error(`a stored link cannot be read: ${opened.detail}`);
     if (!(await addUser(opened.value.author.user))) return { pool, users, more: 1 };
-    pool.push(link);
+    pool.push(chainEntry);
   }
   if (page?.more) return { pool, users, more: 1 };
   for (const user of peers) if (!(await addUser(user))) return { pool, users, more: 1 };

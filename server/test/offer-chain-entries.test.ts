@@ -2,7 +2,7 @@ import type { Cluster } from '@rockpool/cluster';
 import { createTestPerson, createTestPool, verifyChecks } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { DirectoryView } from '../src/commands/directory-view.ts';
-import { type OfferFrame, offerLinks } from '../src/commands/offer-links.ts';
+import { type OfferFrame, offerChainEntries } from '../src/commands/offer-chain-entries.ts';
 import { pendingAccount, poolState, userState } from '../src/directory/queries.ts';
 import { NOW, RestoredCluster } from './directory/restored-cluster.ts';
 
@@ -21,7 +21,7 @@ function restoredNode() {
     committed: () => {},
   };
   const offer = async (frame: Omit<OfferFrame, 'type' | 're'>): Promise<string> => {
-    const taken = await offerLinks(context, { type: 'offer', re: 1, ...frame });
+    const taken = await offerChainEntries(context, { type: 'offer', re: 1, ...frame });
     return taken.ok ? 'ok' : taken.code;
   };
   return { directory, offer };
@@ -67,10 +67,16 @@ t.test(
     const own = createTestPool(ben, { nowMs: NOW });
     directory.startGracePeriod();
     const evidence = [...anna.links, ...ben.links];
-    const [genesis, ...links] = pool.links;
+    const [genesis, ...chainEntries] = pool.links;
     t.ok(genesis);
     t.equal(
-      await offer({ chain: 'pool', ref: pool.ref, parent: pool.ref[1], links, evidence }),
+      await offer({
+        chain: 'pool',
+        ref: pool.ref,
+        parent: pool.ref[1],
+        links: chainEntries,
+        evidence,
+      }),
       'ok',
     );
     const account = { chain: 'user', ref: ben.ref, links: ben.links, evidence: [] } as const;

@@ -41,12 +41,12 @@ function forged(chain: 'user' | 'pool', bytes: Uint8Array): Uint8Array {
   return encodeEnvelope({ ...envelope, sigs, ...own });
 }
 
-const LINKS = [
+const CHAIN_ENTRIES = [
   { chain: 'user', ref: anna.ref, envelope: anna.deviceAdd().envelope },
   { chain: 'pool', ref: pool.ref, envelope: pool.invite(anna).envelope },
 ] as const;
 
-for (const { chain, ref, envelope } of LINKS) {
+for (const { chain, ref, envelope } of CHAIN_ENTRIES) {
   t.test(`[CMD-3] a bad ${chain} link is refused by its code and changes nothing`, async (t) => {
     const cases: readonly (readonly [string, Uint8Array, string])[] = [
       [

@@ -28,7 +28,7 @@ export type SignatureCheck =
     };
 
 /** A link that may be appended if the signatures in `checks` are valid. */
-export interface ValidatedLink<State, Statement> {
+export interface ValidatedChainEntry<State, Statement> {
   readonly state: State;
   readonly statement: Statement;
   readonly seq: number;
