@@ -5,8 +5,8 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import type { PushKeyRow } from '../src/directory/push-key-row.ts';
 import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
+import { DelayedPushes } from '../src/push/delayed-pushes.ts';
 import { Forwarder } from '../src/push/forwarder.ts';
-import { HeldPushes } from '../src/push/held-pushes.ts';
 import { nextStep } from '../src/push/push-secret.ts';
 import { deriveKeyPair, open, seal } from '../src/push/seals.ts';
 import { ownSigner } from '../src/push/signers.ts';
@@ -259,15 +259,15 @@ t.test(
 t.test(
   'other work runs between the pushes of a request, and a stopping node sends all',
   async (t) => {
-    const held = new HeldPushes();
+    const delayed = new DelayedPushes();
     const events: string[] = [];
     for (const key of ['a', 'b'])
-      held.hold(key, 0, async () => {
+      delayed.hold(key, 0, async () => {
         events.push(key);
         if (key === 'a') setImmediate(() => events.push('other'));
       });
     events.push('answer');
-    await held.drain();
+    await delayed.drain();
     t.same(events, ['answer', 'a', 'other', 'b']);
   },
 );

@@ -1,5 +1,5 @@
 import { encodeCbor, type LogEnd, type Ref } from '@rockpool/protocol';
-import { newestState } from '../src/identity/chains/held-chain.ts';
+import { newestState } from '../src/identity/chains/stored-chain.ts';
 import {
   ownAuthor,
   signStatement,

@@ -17,7 +17,7 @@ import {
 import { MemoryStore } from '../src/base/memory/memory-store.ts';
 import { logKeys } from '../src/base/store/row-keys.ts';
 import { RECORDS_PER_SUMMARY } from '../src/records/limits.ts';
-import { type HeldRecord, logKeyOf } from '../src/records/logs/device-log.ts';
+import { logKeyOf, type StoredRecord } from '../src/records/logs/device-log.ts';
 import { LogSummaries } from '../src/records/logs/log-summaries.ts';
 import { RecordIndex } from '../src/records/logs/record-index.ts';
 import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
@@ -87,7 +87,7 @@ export class WrittenLog {
   readonly #keys;
   readonly #index: RecordIndex;
   readonly #summaries: LogSummaries;
-  readonly #page: HeldRecord[] = [];
+  readonly #page: StoredRecord[] = [];
   readonly #logKey: string;
   #next: AnyHeader;
 

@@ -16,8 +16,8 @@ import {
   type AppPass,
   type AppQuery,
   type AppUpdate,
-  HELD_CHAINS_MAX,
   refuseApp,
+  STORED_CHAINS_MAX,
   validateAppPass,
 } from '@rockpool/protocol/app';
 import { verifyAll } from './keys.ts';
@@ -33,8 +33,10 @@ export interface VerifiedChains {
 
 export const NO_CHAINS: VerifiedChains = { heads: [], users: new Map() };
 
-export function heldOf({ heads, users }: VerifiedChains): Omit<AppQuery, 'passes'> {
-  const newest = [...users.values()].slice(-HELD_CHAINS_MAX).flatMap((states) => states.slice(-1));
+export function storedOf({ heads, users }: VerifiedChains): Omit<AppQuery, 'passes'> {
+  const newest = [...users.values()]
+    .slice(-STORED_CHAINS_MAX)
+    .flatMap((states) => states.slice(-1));
   return { pool: heads.length, users: newest.map(({ ref, seq }) => [ref[1], seq + 1]) };
 }
 

@@ -15,7 +15,7 @@ import {
 } from '@rockpool/protocol/app';
 import type { IcePaths } from '../../core/src/base/ports.ts';
 import type { JoinOptions } from './api.ts';
-import { extendChains, heldOf, judge, NO_CHAINS, type VerifiedChains } from './chains.ts';
+import { extendChains, judge, NO_CHAINS, storedOf, type VerifiedChains } from './chains.ts';
 import { type OwnKey, sign } from './keys.ts';
 import { NodeSocket } from './node-socket.ts';
 import type { Credentials, Platform } from './platform.ts';
@@ -252,7 +252,7 @@ export class Session {
 
   #query(): AppQuery {
     return {
-      ...heldOf(this.#chains),
+      ...storedOf(this.#chains),
       passes: [...this.peers.values()].map(({ card }) => card.pass),
     };
   }

@@ -32,7 +32,7 @@ export const APP_WIRE_VERSION = 1;
 /** Nodes admit peers independently, so a room may briefly have more than ROOM_PEERS_MAX. */
 export const KNOWN_PEERS_MAX = 4 * ROOM_PEERS_MAX;
 /** The users' chains that one request names. A node sends the others from their start. */
-export const HELD_CHAINS_MAX = 512;
+export const STORED_CHAINS_MAX = 512;
 /** A node adds no further links to an answer of this size. */
 export const UPDATE_BYTES = 256 * 1024;
 export const APP_FRAME_BYTES_MAX = 4 * UPDATE_BYTES;
@@ -67,7 +67,7 @@ const body = bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1);
 const query = {
   /** How many links the app has of the pool's chain, and of the chains of users. */
   pool: uint(),
-  users: array(tuple(id, uint()), HELD_CHAINS_MAX),
+  users: array(tuple(id, uint()), STORED_CHAINS_MAX),
   /** The passes of its peers. */
   passes: array(appPassShape, KNOWN_PEERS_MAX),
 };

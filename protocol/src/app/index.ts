@@ -32,7 +32,6 @@ export {
   appSocketSignInput,
   cardCheck,
   cardSignInput,
-  HELD_CHAINS_MAX,
   KNOWN_PEERS_MAX,
   type PeerCard,
   peerCardShape,
@@ -40,6 +39,7 @@ export {
   type RoomSignal,
   roomHash,
   roomSignalShape,
+  STORED_CHAINS_MAX,
   UPDATE_BYTES,
 } from './frames.ts';
 export { isAppOrigin, isLocalOrigin } from './origin.ts';

@@ -37,8 +37,8 @@ import { sendError } from '../http/error-answer.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import { defaultContact } from '../push-services.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
+import { DelayedPushes } from './delayed-pushes.ts';
 import { type Forwarded, Forwarder } from './forwarder.ts';
-import { HeldPushes } from './held-pushes.ts';
 import type { PushKeys, PushSecret } from './push-secret.ts';
 import { deriveKeyPair, open } from './seals.ts';
 import { type Message, ownSigner, type Signer, serviceSigner } from './signers.ts';
@@ -62,7 +62,7 @@ interface Keys extends PushKeys {
 interface Deps extends NotifyRouteOptions {
   readonly keys: Keys;
   readonly forwarder: Forwarder;
-  readonly held: HeldPushes;
+  readonly delayed: DelayedPushes;
   readonly log: FastifyInstance['log'];
 }
 
@@ -82,13 +82,13 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     return last;
   };
 
-  const held = new HeldPushes();
+  const delayed = new DelayedPushes();
   commands.cluster.onEvent(({ event: bytes }) => {
     const event = decodeEvent(bytes);
     if (event.ok && event.value.event === 'poolChanged' && event.value.joined !== undefined)
-      held.onJoined(toHex(event.value.pool[1]));
+      delayed.onJoined(toHex(event.value.pool[1]));
   });
-  app.addHook('onClose', () => held.drain());
+  app.addHook('onClose', () => delayed.drain());
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request, reply) => {
@@ -115,8 +115,8 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     if (isOff()) return sendCbor(reply, { gone: [] });
     const keys = await currentKeys();
     if (keys === undefined) return sendError(reply, 'CLUSTER_UNAVAILABLE');
-    const deps = { ...options, keys, forwarder, held, log: app.log };
-    for (const device of request.cancels ?? []) held.cancel(keyOf(request, device));
+    const deps = { ...options, keys, forwarder, delayed, log: app.log };
+    for (const device of request.cancels ?? []) delayed.cancel(keyOf(request, device));
     const isAlive = await Promise.all(request.pushes.map((push) => start(push, request, deps)));
     const gone = isAlive.flatMap((alive, place) => (alive ? [] : [place]));
     const hasEnded = request.endpoint !== undefined && forwarder.isGone(request.endpoint);
@@ -170,7 +170,7 @@ async function holds(
  * sender that it is ignored.
  */
 async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<boolean> {
-  const { keys, forwarder, held, counted } = deps;
+  const { keys, forwarder, delayed, counted } = deps;
   const { pool } = request;
   const [openAddress, openRules] = await Promise.all([
     open(keys.seal, push.address, pushSealInfo('address', pool[1], push.device)),
@@ -193,9 +193,9 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
   const send = sendLater(deps, message, delivery);
   const { holdMs = 0, until } = push;
   if (until === undefined)
-    held.hold(keyOf(request, push.device), Math.min(holdMs, PUSH_HOLD_MAX_MS), send);
+    delayed.hold(keyOf(request, push.device), Math.min(holdMs, PUSH_HOLD_MAX_MS), send);
   else if (equalBytes(push.device, request.device))
-    held.holdUntilJoin(toHex(pool[1]), toHex(push.device), holdMs, send);
+    delayed.holdUntilJoin(toHex(pool[1]), toHex(push.device), holdMs, send);
   else counted('unwanted');
   return true;
 }

@@ -19,7 +19,7 @@ import t, { type Test } from 'tap';
 import { makeKey } from '../../src/backup/backup-key.ts';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
-import { HeldPushes } from '../../src/push/held-pushes.ts';
+import { DelayedPushes } from '../../src/push/delayed-pushes.ts';
 import { createNotifyService } from '../../src/push/notify-service.ts';
 import { NotifyClient } from '../kit/notify-client.ts';
 import { run, runTyping } from '../kit/run-command.ts';
@@ -173,7 +173,7 @@ t.test('[PUSH-12] a push waits for a join, if it is for its own sender', async (
 t.test('[PUSH-12] a push waits for 30 days, which no single timer can', async (t) => {
   mock.timers.enable({ apis: ['setTimeout'] });
   t.teardown(() => mock.timers.reset());
-  const held = new HeldPushes();
+  const held = new DelayedPushes();
   let sent = 0;
   held.holdUntilJoin('pool', 'device', JOIN_HOLD_MAX_MS, async () => void sent++);
   for (const days of [29, 2]) {
@@ -185,7 +185,7 @@ t.test('[PUSH-12] a push waits for 30 days, which no single timer can', async (t
 });
 
 t.test('[PUSH-12] each join sends it again', async (t) => {
-  const held = new HeldPushes();
+  const held = new DelayedPushes();
   let sent = 0;
   held.holdUntilJoin('pool', 'device', 3_600_000, async () => void sent++);
   for (const pool of ['pool', 'other', 'pool']) held.onJoined(pool);

@@ -3,8 +3,8 @@
 import { isDeviceActive, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../identity/chains/account-history.ts';
 import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
-import { newestState } from '../identity/chains/held-chain.ts';
 import { isPaperKeyEnough, passkeysOf } from '../identity/chains/placeholder.ts';
+import { newestState } from '../identity/chains/stored-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
 import type { EngineContext, FeatureContext } from './context.ts';
 

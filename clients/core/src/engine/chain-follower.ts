@@ -11,8 +11,8 @@ import {
 } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import { type FirstPages, readEach } from '../identity/chains/fetch-chain-entries.ts';
-import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
+import { newestState } from '../identity/chains/stored-chain.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';

@@ -19,7 +19,7 @@ import { rowKeys } from '../base/store/row-keys.ts';
 import { joined, type Text } from '../base/text/wording.ts';
 import type { Account } from '../identity/account.ts';
 import { accountHistory } from '../identity/chains/account-history.ts';
-import { newestState } from '../identity/chains/held-chain.ts';
+import { newestState } from '../identity/chains/stored-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';

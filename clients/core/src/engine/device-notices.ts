@@ -2,8 +2,8 @@
 
 import { type Bytes, equalBytes, peekUserStatement } from '@rockpool/protocol';
 import type { Text } from '../base/text/wording.ts';
-import type { UserChain } from '../identity/chains/held-chain.ts';
 import { renewedBy } from '../identity/chains/renewed-devices.ts';
+import type { UserChain } from '../identity/chains/stored-chain.ts';
 import { say } from './texts.ts';
 
 /**

@@ -31,6 +31,7 @@ import { SentMessages } from '../pool/sent-messages.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView, Notice, Stage } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
+import { BufferedFrames } from './buffered-frames.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import type { ActionCall, PoolSleep } from './context.ts';
@@ -39,7 +40,6 @@ import { DeviceExpiry, type DeviceExpiryDeps } from './device-expiry.ts';
 import { reasonOf, STORE_NEWER, withLog } from './failures.ts';
 import type { Acted, Feature } from './feature.ts';
 import { FeatureLoader } from './feature-loader.ts';
-import { HeldFrames } from './held-frames.ts';
 import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
 import { OwnNames } from './own-names.ts';
@@ -91,7 +91,9 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly #log: Log;
   /** Closes first when the engine stops. The parts that stop later use the platform's own clock. */
   readonly #scope: OwnScope;
-  readonly #frames = new HeldFrames((frame) => this.#scope.isClosed || this.#onServerFrame(frame));
+  readonly #frames = new BufferedFrames(
+    (frame) => this.#scope.isClosed || this.#onServerFrame(frame),
+  );
   readonly #expiry: DeviceExpiry;
   readonly names: OwnNames = new OwnNames(this);
   replacing: Promise<unknown> = Promise.resolve();

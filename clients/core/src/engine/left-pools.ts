@@ -103,6 +103,6 @@ export class LeftPools {
 }
 
 function logKeysOf({ logs }: PoolInstance): readonly string[] {
-  const held = [...logs.logs()].filter(({ length }) => length > 0);
-  return [...held.map(({ key }) => key), ...logs.logsWithLoose()];
+  const stored = [...logs.logs()].filter(({ length }) => length > 0);
+  return [...stored.map(({ key }) => key), ...logs.logsWithLoose()];
 }

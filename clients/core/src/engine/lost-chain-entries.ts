@@ -2,9 +2,9 @@
 // It shows them those links, and keeps its own chains whatever they answer.
 
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
-import { newestState } from '../identity/chains/held-chain.ts';
 import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
+import { newestState } from '../identity/chains/stored-chain.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { WhyUnknown } from '../net/session/refusals.ts';

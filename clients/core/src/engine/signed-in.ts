@@ -7,7 +7,7 @@ import { OwnScope } from '../base/scope.ts';
 import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
-import { newestState } from '../identity/chains/held-chain.ts';
+import { newestState } from '../identity/chains/stored-chain.ts';
 import { PersonKeys } from '../identity/person/person-keys.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
 import { SleepingBoxes } from '../mailbox/mail/sleeping-boxes.ts';
@@ -162,8 +162,8 @@ export class SignedIn implements SignIn {
   /** Opens a pool whose chain is stored here, unless it is open. */
   open(ref: Ref): Promise<PoolInstance> {
     const id = toHex(ref[1]);
-    const held = this.#engine.openPools.get(id);
-    if (held !== undefined) return Promise.resolve(held);
+    const stored = this.#engine.openPools.get(id);
+    if (stored !== undefined) return Promise.resolve(stored);
     const prepare = () => this.#closing.get(id) ?? finishErasing(this.#engine, ref);
     return this.#opening.get(id) ?? this.#openAfter(ref, prepare());
   }

@@ -116,18 +116,18 @@ export class Sleep implements PoolSleep {
   }
 
   async whileOpen<T>(ids: Iterable<Id>, work: () => T | Promise<T>): Promise<T> {
-    const held = new Set(ids);
-    this.#holds.add(held);
+    const keptOpen = new Set(ids);
+    this.#holds.add(keptOpen);
     try {
-      const pools = [...held].flatMap((id) => this.#engine.pools.get(id) ?? []);
+      const pools = [...keptOpen].flatMap((id) => this.#engine.pools.get(id) ?? []);
       for (const closed = pools.filter((it) => it.summary); closed.length > 0; ) {
         const some = closed.splice(0, POOLS_OPENING_MAX);
         await Promise.all(some.map(async ({ ref }) => (await this.#deps.open(ref)).allEntries()));
       }
       return await work();
     } finally {
-      this.#holds.delete(held);
-      for (const id of held) this.#keep(id, QUIET_MS);
+      this.#holds.delete(keptOpen);
+      for (const id of keptOpen) this.#keep(id, QUIET_MS);
     }
   }
 

@@ -18,7 +18,7 @@ import {
 } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { Account } from './account.ts';
-import { newestState } from './chains/held-chain.ts';
+import { newestState } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 import { encodeDeviceAdd } from './pairing/device-add-statement.ts';
 import { type Submitted, submitUserChainEntry } from './submit-chain-entry.ts';

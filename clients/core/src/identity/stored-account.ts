@@ -11,8 +11,8 @@ import type { Chains } from './chains/chains.ts';
 /** An account whose keys are missing is ignored. */
 export async function loadUsableAccount({ store, keys }: Platform): Promise<Account | undefined> {
   const account = await loadAccount(store);
-  const held = account && (await keys.load(account.keys));
-  return held && account;
+  const stored = account && (await keys.load(account.keys));
+  return stored && account;
 }
 
 /** The stored row has only the expiry with which the sign-in began. */

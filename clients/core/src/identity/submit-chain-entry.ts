@@ -16,7 +16,7 @@ import {
 import type { ActionResult } from '../base/result.ts';
 import { failedBy, succeeded } from '../base/result.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
-import { newestState, type PoolChain } from './chains/held-chain.ts';
+import { newestState, type PoolChain } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;

@@ -1,5 +1,5 @@
 import { findDevice } from '@rockpool/protocol';
-import { newestState } from './chains/held-chain.ts';
+import { newestState } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
 /** Whether this device is signed in for a limited time, for example on a borrowed computer. */

@@ -14,7 +14,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
 import { allItemsOf, type Slice } from './box.ts';
@@ -46,7 +46,7 @@ export class DueDrops {
   }
 
   /** Reads a new record of any kind. Returns whether it has made something due. */
-  onRecord(record: HeldRecord): boolean {
+  onRecord(record: StoredRecord): boolean {
     const isOwn = deviceOf(record.logKey) === this.#openPool.deviceId;
     // There may be thousands of those, and a list that overflows drops all mail.
     const isRoutine = ((record.header.flags ?? 0) & FLAG_ROUTINE) !== 0;
@@ -94,7 +94,7 @@ export class Drops extends DueDrops {
   }
 
   /** A cleared whiteboard must not make the list overflow, which would drop undelivered mail. The backup is cleaned instead. */
-  override onRecord(record: HeldRecord): boolean {
+  override onRecord(record: StoredRecord): boolean {
     const isBulk = ((record.header.flags ?? 0) & FLAG_BULK) !== 0;
     return !(isBulk && this.due.length >= DUE_DROPS_MAX / 2) && super.onRecord(record);
   }
@@ -152,7 +152,7 @@ export class Drops extends DueDrops {
   }
 }
 
-function dueAfter(record: HeldRecord, isOwn: 0 | 1): Due | undefined {
+function dueAfter(record: StoredRecord, isOwn: 0 | 1): Due | undefined {
   const body = ['retract', 'moved', 'setting'].includes(record.header.kind)
     ? secondBodyOf(record)
     : undefined;

@@ -10,7 +10,7 @@ import {
 } from '@rockpool/protocol';
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
+import { deviceOf, logKeyOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { type Box, endOf, type Item, type Slice, type SliceAnswer, type Stream } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
 import { FreshChains } from './fresh-chains.ts';
@@ -31,7 +31,7 @@ interface Asked {
 
 export class RecordFetcher {
   /** The held records that contradict what the box had, by log. Their authors must see them. */
-  readonly contradicting = new Map<string, HeldRecord>();
+  readonly contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #index: StreamIndex;
@@ -81,9 +81,9 @@ export class RecordFetcher {
     const newest = (await this.#open(answer)).records.at(-1);
     const signed = newest && decodeAnyRecord(newest.record);
     if (signed?.ok) {
-      const [held] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
+      const [stored] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
       // All of the stream is read, so that the logs are parted at the first record that differs.
-      if (held === undefined || !equalBytes(held.id, recordHash(signed.value.headerBytes))) {
+      if (stored === undefined || !equalBytes(stored.id, recordHash(signed.value.headerBytes))) {
         for await (const [, items] of this.#box.readAll([stream])) {
           await this.#receive(answer.slice, (await this.#open({ ...answer, items })).records);
         }
@@ -300,9 +300,9 @@ export class RecordFetcher {
         isFromAuthor,
       );
       if (result.needsChains) this.#unverified.add(stream.id);
-      const [held] = result.contradicting;
-      if (held && this.contradicting.size < STATUS_FAULTS_MAX)
-        this.contradicting.set(held.logKey, held);
+      const [stored] = result.contradicting;
+      if (stored && this.contradicting.size < STATUS_FAULTS_MAX)
+        this.contradicting.set(stored.logKey, stored);
     }
     // [CLI-21] A body that its author has left out will not come, and must not hold up the receipts for later messages.
     if (layer !== 'whole' || !isFromAuthor(logKey)) return;

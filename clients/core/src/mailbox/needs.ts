@@ -107,8 +107,8 @@ export class Needs {
     for (const [device, user] of this.devices()) {
       if (this.#statuses.all.has(device) && this.#openPool.device(device)) continue;
       const ids = this.#openPool.logs.idsOf(device);
-      const held = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
-      needs.push({ user, from: Math.max(held, await this.#recent(logKey)) });
+      const stored = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
+      needs.push({ user, from: Math.max(stored, await this.#recent(logKey)) });
     }
     return needs;
   }

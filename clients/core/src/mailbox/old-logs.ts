@@ -32,10 +32,10 @@ export function oldLogsOf(
     .sort((a, b) => (a.key < b.key ? -1 : 1));
   const byUser = Map.groupBy(old, ({ key }) => authors.userOf(deviceOf(key)) ?? '');
   return new Map(
-    [...byUser].map(([user, held]) => {
-      const total = held.reduce((sum, { length }) => sum + length, 0);
-      const digest = digestOf(held.map(({ key, length }) => `${key} ${length}`).join());
-      return [user, { logs: held, total, digest }];
+    [...byUser].map(([user, stored]) => {
+      const total = stored.reduce((sum, { length }) => sum + length, 0);
+      const digest = digestOf(stored.map(({ key, length }) => `${key} ${length}`).join());
+      return [user, { logs: stored, total, digest }];
     }),
   );
 }

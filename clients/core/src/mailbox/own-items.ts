@@ -5,7 +5,7 @@ import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol
 import { mergeRanges } from '@rockpool/protocol/mailbox';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../records/logs/device-log.ts';
 import type { PoolMailbox } from '../view/mailbox.ts';
 import { decoded } from './forms.ts';
 import { ITEM_LIFE_SHARE_MIN } from './limits.ts';
@@ -71,7 +71,7 @@ export class OwnItems {
   }
 
   /** Whether this record was left before, and is too young for its item to have ended. */
-  shouldBeThere({ logKey, header: { seq, ms }, wire }: HeldRecord): boolean {
+  shouldBeThere({ logKey, header: { seq, ms }, wire }: StoredRecord): boolean {
     const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
     const ageMs = this.#openPool.deps.session.nowMs() - ms;
     const lifeMs = lifeOf(this.#openPool, this.#openPool.deps.session.nowMs());

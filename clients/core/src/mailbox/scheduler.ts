@@ -66,10 +66,15 @@ export class Scheduler {
   }
 
   async #wait({ id, deps, scope, personKeys }: OpenPool, isBusy: () => boolean): Promise<void> {
-    const isHeld = () => !this.shown.includes(id) && isBusy();
+    const isStored = () => !this.shown.includes(id) && isBusy();
     const { clock } = deps.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
-    while (clock.nowMs() < untilMs && !scope.isClosed && this.#pools.size >= MANY_POOLS && isHeld())
+    while (
+      clock.nowMs() < untilMs &&
+      !scope.isClosed &&
+      this.#pools.size >= MANY_POOLS &&
+      isStored()
+    )
       await new Promise<void>((resolve) => clock.after(TURN_CHECK_MS, resolve));
   }
 }

@@ -7,8 +7,8 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import {
   type DeviceLog,
   deviceOf,
-  type HeldRecord,
   type LogLength,
+  type StoredRecord,
 } from '../records/logs/device-log.ts';
 import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
@@ -47,7 +47,7 @@ export interface DeviceStatus {
 
 /** What the other parts put into this device's status. */
 export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants' | 'lacksBackup'> {
-  readonly contradicting: readonly HeldRecord[];
+  readonly contradicting: readonly StoredRecord[];
   readonly hasGap: boolean;
 }
 
@@ -71,7 +71,7 @@ export class Statuses {
   /** By device (hex), without this one. */
   readonly all = new Map<string, DeviceStatus>();
   /** The held records that contradict their author's status, by log. */
-  readonly #contradicting = new Map<string, HeldRecord>();
+  readonly #contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
   readonly #box: Box;
   readonly #keys: Keys;
@@ -182,11 +182,11 @@ export class Statuses {
       if (said === undefined) continue;
       const all = this.#old.get(beforeMs) ?? oldLogsOf(this.#openPool, beforeMs, tagOf);
       this.#old.set(beforeMs, all);
-      const held = all.get(user);
-      if (said.length > (held?.total ?? 0)) ahead.add(user);
-      if (held === undefined || !equalBytes(held.digest, said.head)) continue;
+      const stored = all.get(user);
+      if (said.length > (stored?.total ?? 0)) ahead.add(user);
+      if (stored === undefined || !equalBytes(stored.digest, said.head)) continue;
       logs.delete(this.logTag(user));
-      for (const { key, length, head } of held.logs) {
+      for (const { key, length, head } of stored.logs) {
         const entry = { length, head: head.subarray(0, TAG_BYTES), readable: length };
         if (!logs.has(this.logTag(key))) logs.set(this.logTag(key), entry);
       }
@@ -196,7 +196,7 @@ export class Statuses {
   /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
   async count(): Promise<void> {
     const { logs, members, entries, peers, programs } = this.#openPool;
-    const held = [...logs.logs()];
+    const stored = [...logs.logs()];
     this.#old.clear();
     for (const status of this.all.values()) this.#fillInOldLogs(status);
     for (const [device, status] of this.all) {
@@ -205,7 +205,7 @@ export class Statuses {
       const counted = this.#counted.get(device) ?? new Map<string, number>();
       this.#counted.set(device, counted);
       const lengths: LogLength[] = [];
-      for (const { key, length } of held) {
+      for (const { key, length } of stored) {
         const said = status.logs.get(this.logTag(key));
         const readable = Math.min(said?.readable ?? 0, length);
         // [CLI-47] A withdrawal may have come after a status that is newer than it.
@@ -217,7 +217,7 @@ export class Statuses {
       for (const [key, length] of lengths) counted.set(key, length);
       if (lengths.length === 0) continue;
       if (!programs.hasWithdrawn(device, status.ms)) entries.updateHolders(device, lengths);
-      peers.deliveries.onHeld(device, lengths);
+      peers.deliveries.onStored(device, lengths);
     }
   }
 
@@ -230,18 +230,20 @@ export class Statuses {
     const { logs, deviceId } = this.#openPool;
     const isWrittenBy = (author: string) => logs.idsOf(author).includes(deviceOf(logKey));
     if (!isWrittenBy(deviceId) && !isWrittenBy(device)) return true;
-    const [held] = await logs.reader.readAt([[logKey, said.length - 1]]);
-    if (held === undefined) return !isWrittenBy(deviceId);
-    const isSame = equalBytes(held.id.subarray(0, TAG_BYTES), said.head);
-    if (!isSame && isWrittenBy(device)) this.#contradicting.set(logKey, held);
+    const [stored] = await logs.reader.readAt([[logKey, said.length - 1]]);
+    if (stored === undefined) return !isWrittenBy(deviceId);
+    const isSame = equalBytes(stored.id.subarray(0, TAG_BYTES), said.head);
+    if (!isSame && isWrittenBy(device)) this.#contradicting.set(logKey, stored);
     return isSame;
   }
 
   /** Whether a status names more of a log of this device (hex) than is here. A log that is not here at all could be anybody's. */
   nameMoreOf(device: string): boolean {
-    const held = new Map([...this.#openPool.logs.logs()].map((log) => [this.logTag(log.key), log]));
+    const stored = new Map(
+      [...this.#openPool.logs.logs()].map((log) => [this.logTag(log.key), log]),
+    );
     const isLonger = ([tag, { readable }]: [string, { readonly readable: number }]) => {
-      const log = held.get(tag);
+      const log = stored.get(tag);
       return readable > (log?.length ?? 0) && (log === undefined || deviceOf(log.key) === device);
     };
     const isInUse = (id: string) => this.#openPool.device(id) !== undefined;
@@ -335,7 +337,7 @@ export class Statuses {
     const old = [...oldLogsOf(this.#openPool, oldBeforeMs(ms), tagOf)];
     const oldKeys = new Set(old.flatMap(([, it]) => it.logs.map(({ key }) => key)));
     const isSummed = ({ key }: DeviceLog) => oldKeys.has(key) && !awaited.has(key);
-    const held = [...logs.logs()]
+    const stored = [...logs.logs()]
       .filter(({ length }) => length > 0)
       .sort((a, b) => (a.key < b.key ? -1 : 1));
     const entryOf = ({ key, length, head }: DeviceLog) => {
@@ -344,7 +346,7 @@ export class Statuses {
     };
     return [
       ...old.map(([user, { total, digest }]) => [tagOf(user), total, digest, 0] as const),
-      ...held.filter((log) => !isSummed(log)).map(entryOf),
+      ...stored.filter((log) => !isSummed(log)).map(entryOf),
     ].slice(0, STATUS_LOGS_MAX);
   }
 }

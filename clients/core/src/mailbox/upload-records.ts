@@ -10,7 +10,7 @@ import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailb
 import type { OpenPool } from '../pool/open-pool.ts';
 import { hasContent } from '../pool/rules/keeping.ts';
 import { DAY_MS } from '../pool/rules/rules.ts';
-import { type HeldRecord, logIdOf, positionsIn, shownTime } from '../records/logs/device-log.ts';
+import { logIdOf, positionsIn, type StoredRecord, shownTime } from '../records/logs/device-log.ts';
 import { isExpiringNote, wholeOf } from '../records/logs/expiring-notes.ts';
 import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
@@ -38,7 +38,7 @@ interface Run {
   readonly logKey: string;
   readonly layer: Layer;
   readonly before: number;
-  readonly records: readonly HeldRecord[];
+  readonly records: readonly StoredRecord[];
 }
 
 /** The bytes of a record beside its body. */
@@ -59,7 +59,7 @@ export function lifeOf(
 /** [BKP-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
 export async function writtenMsOf(
   openPool: OpenPool,
-  records: readonly HeldRecord[],
+  records: readonly StoredRecord[],
 ): Promise<number> {
   const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
   const messages = await Promise.all(expiring.map((it) => editedBy(openPool, it)));
@@ -96,10 +96,10 @@ export class RecordUploader {
   /** Makes one request for these logs. Resolves with the records that it has uploaded with bodies, or undefined if nothing was due. */
   async uploadSome(
     isAmong: (logKey: string) => boolean,
-  ): Promise<readonly HeldRecord[] | undefined> {
+  ): Promise<readonly StoredRecord[] | undefined> {
     const { openPool, box, keys, index } = this.#deps;
-    const held = [...openPool.logs.logs()].map(({ key }) => key);
-    const logKeys = [...new Set([...held, ...openPool.logs.logsWithLoose()])].filter(isAmong);
+    const stored = [...openPool.logs.logs()].map(({ key }) => key);
+    const logKeys = [...new Set([...stored, ...openPool.logs.logsWithLoose()])].filter(isAmong);
     const runs: Run[] = [];
     let bytes = 0;
     for (const logKey of logKeys) {
@@ -129,8 +129,8 @@ export class RecordUploader {
     const lacking = (await needs.of(logKey, reach)).filter(({ from }) => from < reach);
     if (lacking.length === 0) return undefined;
     const unneeded: Range = [0, Math.min(...lacking.map(({ from }) => from))];
-    const held: readonly Range[] = [[0, length], ...mergeRanges(loose)];
-    const needed = held.flatMap((range) => rangesWithout(range, [unneeded]));
+    const stored: readonly Range[] = [[0, length], ...mergeRanges(loose)];
+    const needed = stored.flatMap((range) => rangesWithout(range, [unneeded]));
     for (;;) {
       const missing = this.#missing(logKey, 'whole', needed).flatMap((it) =>
         rangesWithout(it, this.#skipped.get(logKey) ?? []),
@@ -186,7 +186,7 @@ export class RecordUploader {
   }
 
   /** As many records from the end of these ranges as fit into an item. */
-  async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly HeldRecord[]> {
+  async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly StoredRecord[]> {
     const [from, to] = ranges.at(-1) ?? [0, 0];
     if (from === to) return [];
     const { logs } = this.#deps.openPool;
@@ -203,7 +203,7 @@ export class RecordUploader {
   }
 
   /** The newest of these records that expire at about the same time. An item ends with its first body, and takes the others along. */
-  async #endingTogether(records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
+  async #endingTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (!this.#hasTimeLimit) return records;
     const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
     let [shortest, longest] = [Infinity, 0];
@@ -216,7 +216,7 @@ export class RecordUploader {
   }
 
   /** Undefined if the record has no body that a time limit deletes. */
-  async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
+  async #lifeOfBody(record: StoredRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
     const { openPool, box } = this.#deps;
     const { ms } = (await editedBy(openPool, record)).header;
@@ -224,7 +224,7 @@ export class RecordUploader {
   }
 
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
-  async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
+  async #beforeFor(record: StoredRecord, lacking: readonly Need[]): Promise<number | undefined> {
     const { openPool, box, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
     // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
@@ -255,7 +255,7 @@ export class RecordUploader {
       from,
       to,
     } as const;
-    const isLeftOut = (record: HeldRecord) =>
+    const isLeftOut = (record: StoredRecord) =>
       layer === 'headers' && (hasContent(record) || (this.#hasTimeLimit && expires(record)));
     const wires = records.map(
       (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
@@ -277,17 +277,17 @@ export class RecordUploader {
 }
 
 /** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
-async function editedBy({ logs }: OpenPool, record: HeldRecord): Promise<HeldRecord> {
+async function editedBy({ logs }: OpenPool, record: StoredRecord): Promise<StoredRecord> {
   const whole = wholeOf(record);
   return (whole && (await logs.reader.find(whole))) || record;
 }
 
 /** Whether the pool's time limit deletes the record's body. */
-function expires(record: HeldRecord): boolean {
+function expires(record: StoredRecord): boolean {
   return hasContent(record) || isExpiringNote(record);
 }
 
-function sizeOf({ wire }: HeldRecord): number {
+function sizeOf({ wire }: StoredRecord): number {
   return RECORD_OVERHEAD_BYTES + (wire.body?.length ?? 0);
 }
 

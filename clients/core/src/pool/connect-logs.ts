@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import type { Account } from '../identity/account.ts';
-import { deviceOf, type HeldRecord, positionOf } from '../records/logs/device-log.ts';
+import { deviceOf, positionOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { PoolLogs, type PoolLogsDeps } from '../records/logs/pool-logs.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
@@ -66,11 +66,11 @@ export function createLogs(openPool: OpenPool, readers: readonly RecordReader[])
 function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
   const { deps, entries, unread } = openPool;
   const log = logOf(deps.platform, 'pool');
-  const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
-  const isHistory = ({ header }: HeldRecord) =>
+  const removeUnread = (record: StoredRecord) => unread.onRemoved(positionOf(record));
+  const isHistory = ({ header }: StoredRecord) =>
     openPool.keeping.isHistoryFor(toHex(openPool.self.device), header);
   // A record that loses its body is removed and stored again, which is no arrival.
-  const removed = new WeakSet<HeldRecord['header']>();
+  const removed = new WeakSet<StoredRecord['header']>();
   return {
     onEarly: (record) => {
       openPool.known.addEarly(record);
@@ -110,17 +110,17 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
     onCut: (logKey, length) => {
       // A log that is only read again keeps its length, and its unread messages. It also keeps its rules, because an earlier
       // time limit would delete in the meantime.
-      const held = openPool.logs.log(logKey)?.length ?? 0;
+      const stored = openPool.logs.log(logKey)?.length ?? 0;
       for (const reader of [...readers, entries])
-        reader.cut?.(logKey, reader === openPool.rules ? held : length);
+        reader.cut?.(logKey, reader === openPool.rules ? stored : length);
       const firstLoose = openPool.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
-      unread.remove(logKey, [held, firstLoose]);
+      unread.remove(logKey, [stored, firstLoose]);
     },
   } satisfies Partial<PoolLogsDeps>;
 }
 
 /** A whisper is opened after it has been stored. */
-function isUnshown({ header: { kind }, wire }: HeldRecord): boolean {
+function isUnshown({ header: { kind }, wire }: StoredRecord): boolean {
   return kind === 'whisper' || (wire.body === undefined && (kind === 'text' || kind === 'file'));
 }
 

@@ -8,11 +8,11 @@ import { logOf } from '../base/log.ts';
 import { OwnScope } from '../base/scope.ts';
 import type { Turns } from '../base/turns.ts';
 import type { Account } from '../identity/account.ts';
-import { headOf, newestState } from '../identity/chains/held-chain.ts';
+import { headOf, newestState } from '../identity/chains/stored-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { MeshDevice } from '../net/mesh/mesh-deps.ts';
-import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../records/logs/record-batch.ts';
@@ -232,7 +232,7 @@ export class PoolInstance {
         void this.deps.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
       onNewWithdrawal: (device) => {
         this.entries.forgetHolder(device);
-        this.peers.sync.repeatHeld(device);
+        this.peers.sync.repeatStored(device);
       },
     });
   }
@@ -484,7 +484,7 @@ export class PoolInstance {
   }
 
   /** The record of an entry; undefined if it comes from the pool's chain. */
-  async record(entry: string): Promise<HeldRecord | undefined> {
+  async record(entry: string): Promise<StoredRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
     const loose = this.logs.looseAt([logKey, seq]);
     if (loose?.wire.body !== undefined) return loose;
@@ -494,7 +494,7 @@ export class PoolInstance {
   }
 
   /** The entry of a record, however old, and that record. */
-  async message(id: string): Promise<{ entry?: Entry | undefined; record?: HeldRecord }> {
+  async message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }> {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
     const entry =

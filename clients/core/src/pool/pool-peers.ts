@@ -93,10 +93,10 @@ export class PoolPeers {
       sentTo: (device, records) => openPool.keeping.sentTo(device, records),
       isAuthor: (device, key) => speaksFor(openPool, device, deviceOf(key)),
       refreshChains: () => deps.refreshChains(pool),
-      onHeld: (device, held) => {
+      onStored: (device, stored) => {
         entries.heardOf(device, deps.session.nowMs());
-        entries.updateHolders(device, held);
-        this.deliveries.onHeld(device, held);
+        entries.updateHolders(device, stored);
+        this.deliveries.onStored(device, stored);
       },
       onSuspect: (device, result) => {
         for (const { logKey } of result.contradicting) this.#forked.add(logKey);

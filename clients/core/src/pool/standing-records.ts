@@ -4,25 +4,25 @@ import { toHex, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import {
   deviceOf,
-  type HeldRecord,
   type Position,
   positionOf,
+  type StoredRecord,
 } from '../records/logs/device-log.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../records/timeline.ts';
 import { LINKING_HEADERS_MAX } from './limits.ts';
 import type { OpenPool } from './open-pool.ts';
 
-export function isStanding({ header }: HeldRecord): boolean {
+export function isStanding({ header }: StoredRecord): boolean {
   return meaningOf(header).standingRank !== undefined;
 }
 
 /** The most important come first. Any beginning of the list takes effect when it is handed to `PoolSync.receive`. */
 export async function standingRecords(openPool: OpenPool): Promise<readonly WireRecord[]> {
-  return (await heldStandingRecords(openPool)).map(({ wire }) => wire);
+  return (await storedStandingRecords(openPool)).map(({ wire }) => wire);
 }
 
-export async function heldStandingRecords(openPool: OpenPool): Promise<readonly HeldRecord[]> {
+export async function storedStandingRecords(openPool: OpenPool): Promise<readonly StoredRecord[]> {
   const { logs, authors } = openPool;
   const loose = logs.logsWithLoose().flatMap((logKey) => logs.looseOf(logKey));
   const all = [...(await logs.reader.readState()), ...loose]
@@ -31,8 +31,8 @@ export async function heldStandingRecords(openPool: OpenPool): Promise<readonly 
   const newest = [...Map.groupBy(all, (it) => subjectOf(openPool, it))].flatMap(
     ([subject, records]) => (subject === undefined ? [] : records.slice(0, 1)),
   );
-  const rankOf = ({ header }: HeldRecord) => meaningOf(header).standingRank ?? 0;
-  const isCurrent = (record: HeldRecord) => {
+  const rankOf = ({ header }: StoredRecord) => meaningOf(header).standingRank ?? 0;
+  const isCurrent = (record: StoredRecord) => {
     const { kind } = record.header;
     return (
       kind === 'setting' || kind === 'pool' || authors.isMember(authors.authorOf(record) ?? '')
@@ -48,12 +48,12 @@ export async function heldStandingRecords(openPool: OpenPool): Promise<readonly 
 }
 
 /** Settings are ordered by the link that they cite before their time. */
-function citedBySetting({ header }: HeldRecord): number {
+function citedBySetting({ header }: StoredRecord): number {
   return header.kind === 'setting' ? header.poolSeq : -1;
 }
 
 /** Of the records with the same subject, only the newest counts. Undefined for one that has no effect. */
-function subjectOf({ authors, members }: OpenPool, record: HeldRecord): string | undefined {
+function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string | undefined {
   const { kind } = record.header;
   const [body, user] = [secondBodyOf(record), authors.authorOf(record)];
   // Earlier settings say what has expired, and from whom the history is hidden.
@@ -69,7 +69,7 @@ function subjectOf({ authors, members }: OpenPool, record: HeldRecord): string |
 }
 
 /** A setting must not count again because the one that replaces it is left out. `all` has the newest first. */
-function withoutOverruled(kept: readonly HeldRecord[], all: readonly HeldRecord[]) {
+function withoutOverruled(kept: readonly StoredRecord[], all: readonly StoredRecord[]) {
   const ids = new Set(kept.map(({ id }) => toHex(id)));
   const [brokenKeys, overruled] = [new Set<string>(), new Set<string>()];
   for (const record of all) {
@@ -85,7 +85,7 @@ function withoutOverruled(kept: readonly HeldRecord[], all: readonly HeldRecord[
 export async function recordToPassOn(
   { logs }: OpenPool,
   [logKey, seq]: Position,
-): Promise<HeldRecord | undefined> {
+): Promise<StoredRecord | undefined> {
   if (logs.isUnconfirmed([logKey, seq])) return undefined;
   return logs.looseAt([logKey, seq]) ?? (await logs.reader.read(logKey, seq, seq + 1))[0];
 }
@@ -96,10 +96,10 @@ export async function recordToPassOn(
  */
 export async function withLinkingHeaders(
   openPool: OpenPool,
-  records: readonly HeldRecord[],
-): Promise<readonly HeldRecord[]> {
+  records: readonly StoredRecord[],
+): Promise<readonly StoredRecord[]> {
   const byId = new Map(records.map((it) => [toHex(it.id), it]));
-  const linked: HeldRecord[] = [];
+  const linked: StoredRecord[] = [];
   /** By log: the seq from which it is in the result. */
   const starts = new Map<string, number>();
   let left = LINKING_HEADERS_MAX;
@@ -121,6 +121,6 @@ export async function withLinkingHeaders(
   return linked;
 }
 
-function withoutBody(record: HeldRecord): HeldRecord {
+function withoutBody(record: StoredRecord): StoredRecord {
   return { ...record, wire: { record: record.wire.record } };
 }

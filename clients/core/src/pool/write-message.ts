@@ -7,7 +7,7 @@ import type { Preview } from '@rockpool/protocol/conversation';
 import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
 import { failed, succeeded } from '../base/result.ts';
 import { cleanLines } from '../base/text/clean-text.ts';
-import type { HeldRecord } from '../records/logs/device-log.ts';
+import type { StoredRecord } from '../records/logs/device-log.ts';
 import { note, type RecordBatch } from '../records/logs/record-batch.ts';
 import { letsWrite } from '../view/default-rules.ts';
 import type { Id } from '../view/entries.ts';
@@ -141,7 +141,7 @@ async function findAnswered(
   openPool: PoolForSending,
   entryId: Id,
   whisperTo: Id | undefined,
-): Promise<ActionResult<HeldRecord>> {
+): Promise<ActionResult<StoredRecord>> {
   const { entry, record } = await openPool.message(entryId);
   if (!isTextOrFile(entry) || record === undefined) return failedFinally('MESSAGE_UNKNOWN');
   const other = entry.mine ? entry.whisperTo : entry.author;

@@ -2,23 +2,23 @@
 
 import { toHex } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
-import type { HeldRecord, Position } from './logs/device-log.ts';
+import type { Position, StoredRecord } from './logs/device-log.ts';
 import { positionOf } from './logs/device-log.ts';
 import type { TimelineKey } from './timeline.ts';
 import { compareKeys, keyOf } from './timeline.ts';
 
 export interface RecordReader {
   /** Gets records of every kind, in any order and more than once. `isNew`: it has just been written or received. */
-  add(record: HeldRecord, isNew: boolean): void;
+  add(record: StoredRecord, isNew: boolean): void;
   /** A record does not count any more. It may be added again, with another body or time. */
-  remove?(record: HeldRecord): void;
+  remove?(record: StoredRecord): void;
   /** The records of a log from seq `length` on do not count any more. */
   cut?(logKey: string, length: number): void;
 }
 
 export interface NewestRule<Value> {
   /** What a record of any kind sets, if anything. Its kind must be declared with `isState`. */
-  read(record: HeldRecord): readonly [name: string, value: Value] | undefined;
+  read(record: StoredRecord): readonly [name: string, value: Value] | undefined;
   /** A value has come or gone. `isNew`: its record has just been written or received. */
   changed?(value: Value, name: string, isNew?: boolean): void;
   /** Of two records with the same time, that with the greater id counts. Otherwise the order of the timeline decides. */
@@ -62,7 +62,7 @@ export class NewestRecords<Value> implements RecordReader {
     return Array.from(this.#newest.values(), ({ value }) => value);
   }
 
-  add(record: HeldRecord, isNew = false): void {
+  add(record: StoredRecord, isNew = false): void {
     const read = this.#rule.read(record);
     if (read === undefined) return;
     const [name, value] = read;
@@ -79,7 +79,7 @@ export class NewestRecords<Value> implements RecordReader {
     this.#rule.changed?.(value, name, isNew);
   }
 
-  remove({ logKey, header }: HeldRecord): void {
+  remove({ logKey, header }: StoredRecord): void {
     if (SECOND_KINDS.get(header.kind)?.isState)
       this.#remove(([key, seq]) => key === logKey && seq === header.seq);
   }

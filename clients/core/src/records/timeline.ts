@@ -4,7 +4,7 @@
 import { toHex } from '@rockpool/protocol';
 import { countBefore } from '../base/sorted-index.ts';
 import type { Entry, FileEntry } from '../view/entries.ts';
-import { type HeldRecord, shownTime } from './logs/device-log.ts';
+import { type StoredRecord, shownTime } from './logs/device-log.ts';
 import type { HybridTime } from './logs/hybrid-clock.ts';
 
 export interface TimelineKey extends HybridTime {
@@ -91,7 +91,7 @@ export class Timeline<E extends Entry = Entry> {
 
   /** Number of entries that are not older than this key. */
   countFrom(key: TimelineKey): number {
-    return this.length - countBefore(this.#keys, (held) => compareKeys(held, key) < 0);
+    return this.length - countBefore(this.#keys, (stored) => compareKeys(stored, key) < 0);
   }
 
   /** Number of entries from this time on. */
@@ -142,11 +142,11 @@ export class Timeline<E extends Entry = Entry> {
 
   /** Index of the first key that is greater than this one. */
   #indexAfter(key: TimelineKey): number {
-    return countBefore(this.#keys, (held) => compareKeys(held, key) <= 0);
+    return countBefore(this.#keys, (stored) => compareKeys(stored, key) <= 0);
   }
 }
 
-export function keyOf(record: HeldRecord): TimelineKey {
+export function keyOf(record: StoredRecord): TimelineKey {
   const { ms, counter } = shownTime(record);
   const { device, seq } = record.header;
   return { ms, counter, device: toHex(device), seq };

@@ -21,9 +21,9 @@ t.test('a slow save does not undo a later one', async (t) => {
   };
   const stores = { store, blobs, writer: new RowWriter(store), pages: new HashPages(store) };
   const file = new SharedFile(hash(5), TWO_BLOCKS, 'b10b', stores);
-  file.held.set(0);
+  file.stored.set(0);
   const first = file.save();
-  file.held.set(1);
+  file.stored.set(1);
   await Promise.all([first, file.save()]);
   const [row = ['', hash(0)] as const] = await store.list('file/');
   const again = await SharedFile.restore(row, stores, async () => true);

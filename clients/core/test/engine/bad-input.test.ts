@@ -20,7 +20,7 @@ import {
   verifyChecks,
 } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { extendPool, type PoolChain } from '../../src/identity/chains/held-chain.ts';
+import { extendPool, type PoolChain } from '../../src/identity/chains/stored-chain.ts';
 import { fileOf, type TestClient, type TestWorld, twoInAPool } from '../../testing/index.ts';
 import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
 

@@ -4,7 +4,7 @@ import t from 'tap';
 import { MEMBERS_READ_MAX } from '../../src/engine/limits.ts';
 import { wasThere } from '../../src/features/whispers/whisper-readers.ts';
 import { accountHistory } from '../../src/identity/chains/account-history.ts';
-import type { UserChain } from '../../src/identity/chains/held-chain.ts';
+import type { UserChain } from '../../src/identity/chains/stored-chain.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { userOf } from '../../testing/conversation.ts';
 import { type TestClient, type TestDevice, TestWorld, twoInAPool } from '../../testing/index.ts';

@@ -3,7 +3,7 @@ import { createTestDevice } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
 import t from 'tap';
 import type { Chains } from '../../src/identity/chains/chains.ts';
-import type { UserChain } from '../../src/identity/chains/held-chain.ts';
+import type { UserChain } from '../../src/identity/chains/stored-chain.ts';
 import { DIRECT_NEIGHBOURS_MIN, UNWANTED_CONNECTION_MS } from '../../src/net/limits.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import { OnlineDevices } from '../../src/net/mesh/online-devices.ts';

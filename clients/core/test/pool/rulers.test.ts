@@ -6,7 +6,7 @@ import type { Peer } from '../../src/net/mesh/peer.ts';
 import type { PoolInstance } from '../../src/pool/pool-instance.ts';
 import { readTail, type TailDeps } from '../../src/pool/removal/read-tail.ts';
 import { mayRule } from '../../src/pool/removal/rulers.ts';
-import { type HeldRecord, logIdOf } from '../../src/records/logs/device-log.ts';
+import { logIdOf, type StoredRecord } from '../../src/records/logs/device-log.ts';
 import { act, say, threeInAPool, userOf } from '../../testing/conversation.ts';
 import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../testing/own-devices.ts';
 import { pretend } from '../../testing/pretend.ts';
@@ -37,9 +37,9 @@ async function afterTwoRemovals() {
 t.test('[REC-16] owners rule on a former member, and a person on their lost device', async (t) => {
   const { a, b, c, lost, cafe, ofMember, ofLost } = await afterTwoRemovals();
   const { openPool } = a;
-  const rules = (by: TestClient, logKey: string, more: Partial<HeldRecord['header']> = {}) => {
+  const rules = (by: TestClient, logKey: string, more: Partial<StoredRecord['header']> = {}) => {
     const header = { device: by.openPool.self.device, seq: 0, poolSeq: openPool.head[0], ...more };
-    return mayRule(openPool, { header, logKey: logsOf(by)[0] } as HeldRecord, logKey);
+    return mayRule(openPool, { header, logKey: logsOf(by)[0] } as StoredRecord, logKey);
   };
   const devices = [a, b, lost, cafe];
   const all = (may: (by: TestClient, logKey: string) => boolean, among = devices) =>

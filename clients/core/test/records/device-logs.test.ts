@@ -217,6 +217,6 @@ t.test('claims of a peer about ever more logs use bounded memory', (t) => {
     last = logKeyOf(device, incarnation);
     sync.onVector([[last, 7]]);
   }
-  t.equal(sync.heldLength(last), 0, 'what lies above the limit is forgotten');
+  t.equal(sync.storedLength(last), 0, 'what lies above the limit is forgotten');
   t.end();
 });

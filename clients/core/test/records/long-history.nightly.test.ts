@@ -6,7 +6,7 @@ import { createRockpool } from '../../src/index.ts';
 import type { Peer } from '../../src/net/mesh/peer.ts';
 import { INITIAL_RECORDS } from '../../src/pool/limits.ts';
 import { FRAMES_UNCONFIRMED_MAX } from '../../src/records/limits.ts';
-import { type DeviceLog, emptyLog, type HeldRecord } from '../../src/records/logs/device-log.ts';
+import { type DeviceLog, emptyLog, type StoredRecord } from '../../src/records/logs/device-log.ts';
 import { PeerSync, type SentLogs } from '../../src/records/sync/peer-sync.ts';
 import { Timeline, type TimelineItem } from '../../src/records/timeline.ts';
 import type { TextEntry } from '../../src/view/entries.ts';
@@ -136,9 +136,9 @@ function sentLogs(logs: readonly DeviceLog[]): SentLogs {
     lengthOf,
     storedLength: lengthOf,
     read: async (key, from, to) =>
-      Array<HeldRecord>(Math.min(to, lengthOf(key)) - from).fill({
+      Array<StoredRecord>(Math.min(to, lengthOf(key)) - from).fill({
         wire: { record, body: key },
-      } as unknown as HeldRecord),
+      } as unknown as StoredRecord),
     find: async () => undefined,
     awaited: () => new Map(),
     looseOf: () => [],

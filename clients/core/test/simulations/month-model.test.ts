@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { Facts } from '../../testing/month/model/facts.ts';
-import { heldBy, shareActs } from '../../testing/month/model/held.ts';
+import { shareActs, storedBy } from '../../testing/month/model/held.ts';
 import { isContested } from '../../testing/month/model/limits.ts';
 import {
   isTooOldOn,
@@ -28,7 +28,7 @@ t.test('a removal leaves only that in doubt which has not reached the remover', 
   shareActs(facts, ['a1', 'b1']);
   const lacked = facts.writeAbout('c1', 'm1');
   shareActs(facts, ['b1', 'c1']);
-  facts.remove('a1', 'c', heldBy(facts, 'a1'));
+  facts.remove('a1', 'c', storedBy(facts, 'a1'));
   t.same([isContested(facts, passedOn), isContested(facts, lacked)], [false, true]);
 });
 

@@ -8,7 +8,7 @@ import { RowWriter } from '../../src/base/store/row-writer.ts';
 import { Swarm } from '../../src/blocks/files/swarm.ts';
 import { Mesh } from '../../src/net/mesh/mesh.ts';
 import type { Peer, PeerHandlers } from '../../src/net/mesh/peer.ts';
-import { deviceOf, type HeldRecord, type Position } from '../../src/records/logs/device-log.ts';
+import { deviceOf, type Position, type StoredRecord } from '../../src/records/logs/device-log.ts';
 import { PoolLogs } from '../../src/records/logs/pool-logs.ts';
 import { PoolSync } from '../../src/records/sync/pool-sync.ts';
 import { open, sign } from './cheap-crypto.ts';
@@ -69,7 +69,7 @@ export class Program implements Client {
       sentTo: async (_, records) => records,
       refreshChains: async () => {},
       isAuthor: () => false,
-      onHeld: nothing,
+      onStored: nothing,
       onStoreFailed: () => {
         throw new Error('received records could not be stored');
       },
@@ -101,7 +101,7 @@ export class Program implements Client {
   }
 
   /** Calls `onStored` before any other device can have the record. */
-  async write(text: string, onStored: (record: HeldRecord) => void): Promise<void> {
+  async write(text: string, onStored: (record: StoredRecord) => void): Promise<void> {
     const record = await this.logs.write('text', { v: 1, text });
     onStored(record);
     this.#sync.onWritten([record.logKey]);

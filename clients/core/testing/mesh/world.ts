@@ -1,7 +1,7 @@
 // One pool in the simulated network, what its members do, and what is counted.
 
 import type { Bytes, ChannelFrame, Ref } from '@rockpool/protocol';
-import { type HeldRecord, type Position, positionOf } from '../../src/records/logs/device-log.ts';
+import { type Position, positionOf, type StoredRecord } from '../../src/records/logs/device-log.ts';
 import { loadFolders } from '../load-folders.ts';
 import { SimClock } from './clock.ts';
 import type { SimConnection } from './connection.ts';
@@ -95,7 +95,7 @@ export class World implements Surroundings {
     });
   }
 
-  #addRecord(record: HeldRecord): void {
+  #addRecord(record: StoredRecord): void {
     this.records.push(positionOf(record));
     this.signedRecords.set(positionOf(record).join('/'), record.wire.record);
   }

@@ -2,7 +2,7 @@
 
 import type { Platform } from '../../src/index.ts';
 import { copyOf, Device } from './device.ts';
-import { heldBy } from './model/held.ts';
+import { storedBy } from './model/held.ts';
 import { checkRestart } from './model/same.ts';
 import { Violation } from './model/violation.ts';
 import type { Scene } from './scene.ts';
@@ -103,7 +103,7 @@ export const DEVICE_STEPS = {
     await scene.start(device);
     if (!(await scene.attempt(device.rockpool.signOut()))) return false;
     for (const facts of scene.allFacts)
-      facts.remove(device.name, device.name, heldBy(facts, device.name));
+      facts.remove(device.name, device.name, storedBy(facts, device.name));
     await scene.stop(device);
     return true;
   },
@@ -121,7 +121,7 @@ export const DEVICE_STEPS = {
       return false;
     for (const { facts } of Object.values(scene.pools)) {
       facts.device(name).isStolen = true;
-      facts.remove(device.name, name, heldBy(facts, device.name));
+      facts.remove(device.name, name, storedBy(facts, device.name));
     }
     return true;
   },

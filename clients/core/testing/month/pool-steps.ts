@@ -3,7 +3,7 @@
 import type { PoolRules } from '../../src/index.ts';
 import { tracesOnDisk } from './find-traces.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
-import { heldBy } from './model/held.ts';
+import { storedBy } from './model/held.ts';
 import { checkLacks } from './model/private.ts';
 import { checkShown } from './model/stays.ts';
 import { seeLimit, setLimit } from './model/time-limits.ts';
@@ -71,7 +71,7 @@ export const POOL_STEPS = {
     const warnedOf = person === personOf(device.name) ? await filesInLeaveWarning(at) : [];
     if (!(await scene.attempt(device.rockpool.endMembership(pool.id, id)))) return false;
     for (const label of warnedOf) scene.pool.copies.givenUp.add(label);
-    scene.facts.remove(device.name, person, heldBy(scene.facts, device.name));
+    scene.facts.remove(device.name, person, storedBy(scene.facts, device.name));
     return true;
   },
   keep: (at, person) => rule(at, person, true),

@@ -11,7 +11,7 @@ import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/
 import { useServices, useView } from '../platform/services.ts';
 import { useAwake } from '../platform/use-awake.ts';
 import { Button, IconButton } from '../ui/button.tsx';
-import { useHeld } from '../ui/held.ts';
+import { useObservable } from '../ui/observable.ts';
 import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse, WIDE_SCREEN } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
@@ -82,7 +82,7 @@ function Panes() {
   const isListShown = place.pane === 'pools' || (isOnePane && !open && hasHadPool(view.me));
   const shown = isListShown ? 'pools' : details.isOpen ? 'details' : 'conversation';
   const isConversationShown = shown === 'conversation' || !isOnePane;
-  const isCovered = useHeld(isConversationCovered);
+  const isCovered = useObservable(isConversationCovered);
   const isRead = usePageInUse() && isConversationShown && !isCovered;
   const bars = isConversationShown && <PlaceOfBars />;
   const seenId = isRead ? active?.id : undefined;

@@ -64,8 +64,8 @@ export class Bitfield {
     const end = Math.min(this.length, from + page.length * 8);
     for (let index = from; index < end; index++) {
       const at = index - from;
-      const held = (((page[at >> 3] ?? 0) >> (7 - (at & 7))) & 1) === 1;
-      if (held) this.set(index);
+      const stored = (((page[at >> 3] ?? 0) >> (7 - (at & 7))) & 1) === 1;
+      if (stored) this.set(index);
     }
   }
 }

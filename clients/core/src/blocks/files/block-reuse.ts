@@ -129,7 +129,7 @@ function newProgress(blocks: number, start: number): Progress {
 /** The missing blocks of the frame of leaves that begins at block `from`. */
 function missingBlocks({ file }: Download, from: number): readonly number[] {
   const length = Math.min(LEAVES_PER_FRAME_MAX, file.blocks - from);
-  return Array.from({ length }, (_, at) => from + at).filter((block) => !file.held.has(block));
+  return Array.from({ length }, (_, at) => from + at).filter((block) => !file.stored.has(block));
 }
 
 interface Copying {
@@ -149,10 +149,10 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
     if (stored === undefined) others.push(block);
     else found.push([block, stored]);
   }
-  if (found.length > 0) download.notToRequest ??= heldOrIn(download, frames);
+  if (found.length > 0) download.notToRequest ??= storedOrIn(download, frames);
   const request = (blocks: readonly number[]) => {
     for (const block of blocks) {
-      if (!download.file.held.has(block)) download.notToRequest?.clear(block);
+      if (!download.file.stored.has(block)) download.notToRequest?.clear(block);
     }
     download.pump();
   };
@@ -167,7 +167,7 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
         freeBuffer(data);
       }
       // It could not be read, or has changed on the disk.
-      if (!download.file.held.has(block)) request([block]);
+      if (!download.file.stored.has(block)) request([block]);
     }
   };
   await Promise.all(Array.from({ length: REUSE_PARALLEL_BLOCKS }, work));
@@ -177,8 +177,8 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
  * If one block was found in another file, more probably will be. So blocks of later frames are not requested until those frames
  * are examined.
  */
-function heldOrIn({ file }: Download, frames: readonly number[]): Bitfield {
-  const blocks = new Bitfield(file.blocks, file.held.bits);
+function storedOrIn({ file }: Download, frames: readonly number[]): Bitfield {
+  const blocks = new Bitfield(file.blocks, file.stored.bits);
   for (const from of frames) {
     for (let at = 0; at < LEAVES_PER_FRAME_MAX; at++) blocks.set(from + at);
   }

@@ -51,7 +51,7 @@ export class DownloadQueue {
       // Its sources may have nothing more to give.
       if (!download.wantsAll || !(download.receiving || download.isQueued)) continue;
       active++;
-      blocks += download.file.blocks - download.file.held.count;
+      blocks += download.file.blocks - download.file.stored.count;
     }
   }
 }

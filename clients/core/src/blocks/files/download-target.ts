@@ -7,7 +7,7 @@ export interface DownloadTarget {
   readonly root: Bytes;
   readonly size: number;
   readonly blocks: number;
-  readonly held: Bitfield;
+  readonly stored: Bitfield;
   verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean>;
   write(block: number, data: Bytes): Promise<void>;
 }

@@ -115,7 +115,7 @@ export class Download {
   get isQueued(): boolean {
     if (this.receiving || this.failure !== undefined || !this.wantsAll) return false;
     for (const { has, isUsable, refused } of this.#sources.values()) {
-      if (isUsable && refused.size === 0 && hasMissingBlock(this.file.held, has)) return true;
+      if (isUsable && refused.size === 0 && hasMissingBlock(this.file.stored, has)) return true;
     }
     return false;
   }
@@ -133,13 +133,13 @@ export class Download {
    * blocks where both meet come twice, and neither waits for the other.
    */
   *blocksToShare(): Iterable<number> {
-    const { blocks, held } = this.file;
-    const secondsLeft = this.speed.secondsLeft((blocks - held.count) * BLOCK_BYTES) ?? Infinity;
+    const { blocks, stored } = this.file;
+    const secondsLeft = this.speed.secondsLeft((blocks - stored.count) * BLOCK_BYTES) ?? Infinity;
     if (!this.wantsAll || this.notToRequest !== undefined || secondsLeft * 1000 <= SLOW_PEERS_MS)
       return;
     for (let step = blocks - 1; step >= 0; step--) {
       const block = (this.#searchStart + step) % blocks;
-      if (!held.has(block) && !this.#pending.has(block)) yield block;
+      if (!stored.has(block) && !this.#pending.has(block)) yield block;
     }
   }
 
@@ -194,15 +194,15 @@ export class Download {
       return this.#request(source, block);
     }
     if (!this.wantsAll || this.notToRequest?.full === true) return false;
-    const asked = (block: number) => this.#isAsked(source, block) || this.file.held.has(block);
+    const asked = (block: number) => this.#isAsked(source, block) || this.file.stored.has(block);
     const pick = this.#pickState();
     const block = pickBlock(pick, source.has, asked);
     if (block !== undefined) {
       return this.#request(source, block, source.has.full && this.#deps.hasOthers?.() === true);
     }
     // A block is requested twice only at the end. Earlier, that would waste the upload of a device that passes blocks on.
-    const { held, blocks } = this.file;
-    if (held.count + this.#pending.size + this.#inFlight.size < blocks) return false;
+    const { stored, blocks } = this.file;
+    if (stored.count + this.#pending.size + this.#inFlight.size < blocks) return false;
     const again = pickEndgame(pick, source.has, asked);
     return again !== undefined && this.#request(source, again);
   }
@@ -212,7 +212,7 @@ export class Download {
   }
 
   #isNeededFrom(source: BlockSource, block: number): boolean {
-    if (this.file.held.has(block) || this.#inFlight.has(block)) return false;
+    if (this.file.stored.has(block) || this.#inFlight.has(block)) return false;
     return source.has.has(block) && !this.#isAsked(source, block);
   }
 
@@ -239,13 +239,13 @@ export class Download {
 
   #pickState(): PickState {
     const { blocks } = this.file;
-    const held = this.notToRequest ?? this.file.held;
+    const stored = this.notToRequest ?? this.file.stored;
     // Advance past stored blocks once, not in each search.
-    while (!held.full && held.has(this.#searchStart))
+    while (!stored.full && stored.has(this.#searchStart))
       this.#searchStart = (this.#searchStart + 1) % blocks;
     const sources = [...this.#sources.values()];
     return {
-      held,
+      stored,
       inFlight: this.#inFlight,
       sourcesOf: (block) => {
         let count = 0;
@@ -344,7 +344,7 @@ export class Download {
   async #verifyAndStore(content: BlockContent, origin: Origin): Promise<void> {
     const { block, length, buffer, proof, source } = content;
     const { file } = this;
-    if (buffer === undefined || file.held.has(block)) return;
+    if (buffer === undefined || file.stored.has(block)) return;
     const input = buffer.subarray(0, LEAF_PREFIX_BYTES + length);
     try {
       const leaf = await this.#deps.platform.crypto.sha256(input);
@@ -353,7 +353,7 @@ export class Download {
         return;
       }
       if (origin === 'source') source.peer.score?.onBlock?.();
-      if (this.#isStopped || file.held.has(block)) return;
+      if (this.#isStopped || file.stored.has(block)) return;
       const data = input.subarray(LEAF_PREFIX_BYTES);
       await file.write(block, data);
       if (length === BLOCK_BYTES) this.#freeBuffers.push(buffer);
@@ -362,12 +362,12 @@ export class Download {
       this.#deps.onFailed?.(this, cause);
       return;
     }
-    if (!file.held.set(block)) return;
+    if (!file.stored.set(block)) return;
     this.notToRequest?.set(block);
     this.cancelDuplicates(block);
     this.#deps.onBlock?.(source.peer, origin === 'source' ? length : 0);
     // This runs even if the download was stopped during the write. Otherwise the complete file would never be saved.
-    if (file.held.full) {
+    if (file.stored.full) {
       this.#isStopped = true;
       this.#deps.onComplete?.();
     }

@@ -259,11 +259,11 @@ export class BlockExchange {
     if (isServed && (!this.#activity.arePeersSlow || file.draft !== undefined)) return;
     // No other block is written before the blocks of a draft are proven.
     if (file.draft !== undefined) return yield file.draft.leaves.length;
-    for (const block of reads.blocks()) if (!file.held.has(block)) yield block;
+    for (const block of reads.blocks()) if (!file.stored.has(block)) yield block;
     if (onlyForReads) return;
     if (isServed) return yield* download.blocksToShare();
     for (let block = 0; file.wanted && block < file.blocks; block++)
-      if (!file.held.has(block)) yield block;
+      if (!file.stored.has(block)) yield block;
   }
 
   /**
@@ -280,7 +280,7 @@ export class BlockExchange {
     if (fileState === undefined) return true;
     const { file } = fileState;
     const isWanted = () =>
-      !this.#isStopped && this.#registry.get(id)?.file === file && !file.held.has(block);
+      !this.#isStopped && this.#registry.get(id)?.file === file && !file.stored.has(block);
     if (block >= file.blocks || data.length !== blockLength(file.size, block)) return false;
     fileState.otherWay ??= { speed: new Speed(this.#now()), failure: undefined };
     const { otherWay } = fileState;
@@ -297,7 +297,7 @@ export class BlockExchange {
       return true;
     }
     if (!isWanted()) return true;
-    file.held.set(block);
+    file.stored.set(block);
     fileState.download?.cancelDuplicates(block);
     serveIfOffered(fileState, audiences);
     otherWay.speed.add(data.length);
@@ -337,7 +337,7 @@ export class BlockExchange {
     for (const { file } of served)
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
     // [FILE-20] The answer is the same for a file that is unknown, deleted, or here for others.
-    if (isForAll && served.every(({ file }) => file.held.count === 0)) sendLack(peer, root);
+    if (isForAll && served.every(({ file }) => file.stored.count === 0)) sendLack(peer, root);
   }
 
   /**
@@ -451,7 +451,7 @@ export class BlockExchange {
     let told = { bits: new Uint8Array(0), pools: -1 };
     const announce = () => {
       const pools = file.servedPools.size;
-      if (told.pools !== pools) told = { bits: new Uint8Array(file.held.bits.length), pools };
+      if (told.pools !== pools) told = { bits: new Uint8Array(file.stored.bits.length), pools };
       if (fileState.file === file) this.#tell(file, newHaveFrames(file, told.bits));
     };
     return this.#startDownload(fileState, file, start, {
@@ -502,7 +502,7 @@ export class BlockExchange {
   #onProgress(fileState: FileState, announce: () => void): void {
     this.#downloads.pumpSoon();
     this.#registry.awaited.update(fileState);
-    fileState.reads.update(fileState.file.held);
+    fileState.reads.update(fileState.file.stored);
     reportProgress(this.#deps.platform.clock, fileState, {
       save: () => this.#deps.save(fileState.file),
       announce: this.#peers.size > 1 ? announce : undefined,

@@ -38,9 +38,9 @@ export class FileRegistry {
     let best: FileState | undefined;
     for (const fileState of this.ofRoot(root)) {
       const { file } = fileState;
-      if (!isServedTo(peer, file) || !file.held.has(block)) continue;
+      if (!isServedTo(peer, file) || !file.stored.has(block)) continue;
       if (file.complete) return fileState;
-      if (best === undefined || file.held.count > best.file.held.count) best = fileState;
+      if (best === undefined || file.stored.count > best.file.stored.count) best = fileState;
     }
     return best;
   }
@@ -54,7 +54,7 @@ export class FileRegistry {
   add(file: SharedFile): FileState | undefined {
     const root = toHex(file.root);
     const others = this.#byRoot.get(root) ?? [];
-    if (others.length >= SIZES_PER_ROOT_MAX && file.held.count === 0) return undefined;
+    if (others.length >= SIZES_PER_ROOT_MAX && file.stored.count === 0) return undefined;
     const fileState = createFileState(file, this.#clock.nowMs());
     this.#files.set(file.id, fileState);
     this.#byRoot.set(root, [...others, fileState]);

@@ -139,7 +139,7 @@ function transferFlagsOf(fileState: FileState): TransferFacts['marks'] {
   const { use, complete } = file;
   const peopleOnline = new Set(Array.from(connectedHolders, ({ user }) => user)).size;
   return {
-    ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
+    ...(!complete && !file.wanted && use.isDeclined && file.stored.count > 0 && { isPaused: true }),
     ...(file.isLost && { isOriginalLost: true }),
     ...(complete && use.isInPlace && { isOriginal: true }),
     ...(lacksSpace(fileState) && { lacksSpace: true }),

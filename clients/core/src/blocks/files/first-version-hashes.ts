@@ -15,25 +15,25 @@ const PAGE_BYTES = PAGE_LEAVES * HASH_BYTES;
 export interface FirstVersionFile {
   readonly store: StorePort;
   readonly id: string;
-  readonly held: Bitfield;
+  readonly stored: Bitfield;
 }
 
 /** Copies the hashes into the tree and returns the keys of their rows; none if the file has the current format. */
 export async function readFirstVersionHashes(
-  { store, id, held }: FirstVersionFile,
+  { store, id, stored }: FirstVersionFile,
   into: HashTree,
 ): Promise<readonly string[]> {
-  const leaves = held.full ? await store.get(rowKeys.leaves(id)) : undefined;
-  if (leaves?.length === held.length * HASH_BYTES) {
+  const leaves = stored.full ? await store.get(rowKeys.leaves(id)) : undefined;
+  if (leaves?.length === stored.length * HASH_BYTES) {
     await fillTree(leaves, into);
     return [rowKeys.leaves(id)];
   }
   const parts = await store.list(rowKeys.treeParts(id));
   const nodes = new Map(parts.flatMap(([, part]) => decodeNodes(part)));
-  for (let block = 0; parts.length > 0 && block < held.length; block++) {
+  for (let block = 0; parts.length > 0 && block < stored.length; block++) {
     const leaf = nodes.get(`${block}-${block + 1}`);
-    const proof = siblingRanges(block, held.length).flatMap((range) => nodes.get(range) ?? []);
-    if (held.has(block) && leaf !== undefined) await into.addProof(block, leaf, proof);
+    const proof = siblingRanges(block, stored.length).flatMap((range) => nodes.get(range) ?? []);
+    if (stored.has(block) && leaf !== undefined) await into.addProof(block, leaf, proof);
   }
   return parts.map(([key]) => key);
 }

@@ -11,22 +11,22 @@ const PAGE_BYTES = 32 * 1024;
 const GAP_BYTES = 128;
 
 /** The frames that tell another device which blocks of a file are stored here. */
-export function haveFrames({ root, size, held, complete }: SharedFile): readonly Have[] {
-  const blocks = held.count;
+export function haveFrames({ root, size, stored, complete }: SharedFile): readonly Have[] {
+  const blocks = stored.count;
   if (blocks === 0 && size > 0) return [];
   if (complete) return [{ type: 'have', root, blocks, from: 0, bits: new Uint8Array(0) }];
   const frames: Have[] = [];
-  for (let at = 0; at < held.bits.length; at += PAGE_BYTES) {
-    const bits = held.bits.slice(at, at + PAGE_BYTES);
+  for (let at = 0; at < stored.bits.length; at += PAGE_BYTES) {
+    const bits = stored.bits.slice(at, at + PAGE_BYTES);
     frames.push({ type: 'have', root, blocks, from: at * 8, bits });
   }
   return frames;
 }
 
 /** The frames for the blocks of an incomplete file that are not in `told`. Adds them to `told`. */
-export function newHaveFrames({ root, held }: SharedFile, told: Bytes): readonly Have[] {
+export function newHaveFrames({ root, stored }: SharedFile, told: Bytes): readonly Have[] {
   const frames: Have[] = [];
-  const { bits, count } = held;
+  const { bits, count } = stored;
   for (let first = 0; first < bits.length; first++) {
     if (bits[first] === told[first]) continue;
     const end = Math.min(bits.length, first + PAGE_BYTES);

@@ -42,7 +42,7 @@ export async function importFile(
     const root = await copyAndHash(platform, source, state);
     const file = new SharedFile(root, state.size, blob, stores);
     file.use.isInPlace = state.isInPlace;
-    file.held.fill();
+    file.stored.fill();
     return file;
   } catch (cause) {
     await treeOf(state)

@@ -5,7 +5,7 @@ import { PICK_SCAN_BLOCKS_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 
 export interface PickState {
-  readonly held: Bitfield;
+  readonly stored: Bitfield;
   /** Number of open requests per block; blocks without one have no entry. */
   readonly inFlight: ReadonlyMap<number, number>;
   /** Number of connected sources that have the block. */
@@ -43,8 +43,8 @@ function findBlock(
   copiesMax: number,
   asked: (block: number) => boolean,
 ): number | undefined {
-  const { held, inFlight, start } = state;
-  const count = held.length;
+  const { stored, inFlight, start } = state;
+  const count = stored.length;
   let best: number | undefined;
   let bestScore = Number.POSITIVE_INFINITY;
   let seen = 0;
@@ -52,12 +52,12 @@ function findBlock(
     const block = (start + step) % count;
     // Skip eight blocks at once if the source has none of the missing ones: large files have millions of
     // blocks.
-    if (block % 8 === 0 && !hasMissing(held, source, block / 8)) {
+    if (block % 8 === 0 && !hasMissing(stored, source, block / 8)) {
       step += Math.min(7, count - 1 - block);
       continue;
     }
     const copies = inFlight.get(block) ?? 0;
-    if (copies > copiesMax || held.has(block) || !source.has(block) || asked(block)) continue;
+    if (copies > copiesMax || stored.has(block) || !source.has(block) || asked(block)) continue;
     seen++;
     const score = state.sourcesOf(block) + copies * 65_536;
     if (score < bestScore) {
@@ -71,10 +71,10 @@ function findBlock(
 }
 
 /** Whether a source has any block that is missing here. */
-export function hasMissingBlock(held: Bitfield, source: Bitfield): boolean {
-  return source.bits.some((_, byte) => hasMissing(held, source, byte));
+export function hasMissingBlock(stored: Bitfield, source: Bitfield): boolean {
+  return source.bits.some((_, byte) => hasMissing(stored, source, byte));
 }
 
-function hasMissing(held: Bitfield, source: Bitfield, byte: number): boolean {
-  return ((source.bits[byte] ?? 0) & ~(held.bits[byte] ?? 0)) !== 0;
+function hasMissing(stored: Bitfield, source: Bitfield, byte: number): boolean {
+  return ((source.bits[byte] ?? 0) & ~(stored.bits[byte] ?? 0)) !== 0;
 }

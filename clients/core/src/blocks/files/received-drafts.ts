@@ -68,7 +68,7 @@ export class ReceivedDrafts {
   get bytes(): number {
     let bytes = 0;
     for (const { download, ended, acceptedBytes } of this.#drafts.values())
-      if (download && !ended) bytes += acceptedBytes - download.file.held.count * BLOCK_BYTES;
+      if (download && !ended) bytes += acceptedBytes - download.file.stored.count * BLOCK_BYTES;
     return bytes;
   }
 
@@ -104,7 +104,7 @@ export class ReceivedDrafts {
     draft.download.stop();
     // The file's last block is left out and fetched with its proof, so that there is always a proof for the draft's blocks.
     let blocks = 0;
-    while (draft.download.file.held.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
+    while (draft.download.file.stored.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
     const cancelTimer = this.#deps.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));
     draft.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
   }
@@ -178,7 +178,7 @@ export class ReceivedDrafts {
       root: id,
       size,
       blocks,
-      held: new Bitfield(blocks),
+      stored: new Bitfield(blocks),
       verifyLeaf: async (block: number, leaf: Bytes) => {
         leaves[block] = leaf;
         return true;

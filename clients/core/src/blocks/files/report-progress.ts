@@ -27,7 +27,7 @@ export function reportProgress(clock: Clock, fileState: FileState, reports: Repo
   if (!fileState.isAnnouncing && announce !== undefined) {
     fileState.isAnnouncing = true;
     // Block lists of large files are large, so compare them less often to keep the work constant.
-    const share = Math.max(1, fileState.file.held.bits.length / HAVE_BYTES_PER_UPDATE);
+    const share = Math.max(1, fileState.file.stored.bits.length / HAVE_BYTES_PER_UPDATE);
     clock.after(HAVE_UPDATE_MS * share, () => {
       fileState.isAnnouncing = false;
       if (isLoading()) announce();

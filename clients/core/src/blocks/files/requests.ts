@@ -27,7 +27,7 @@ export class BlockRequests {
   send(request: BlockRequest): number | undefined {
     if (this.#open.size >= REQUESTS_PER_PEER_MAX) return undefined;
     const transfer = this.#next;
-    const { root, blocks, held, size } = request.download.file;
+    const { root, blocks, stored, size } = request.download.file;
     const { block, isAnyWelcome } = request;
     if (this.#limits?.take('down', blockLength(size, block)) === false) return undefined;
     const via = this.#leastBusy();
@@ -35,7 +35,7 @@ export class BlockRequests {
     if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;
     this.#next = (this.#next + 1) % 2 ** 32;
     this.#open.set(transfer, { request, via });
-    const expected = Math.max(this.#open.size, blocks - held.count);
+    const expected = Math.max(this.#open.size, blocks - stored.count);
     if (via === this.#peer && expected >= EXTRA_BLOCKS_MIN) this.#peer.extra?.open();
     return transfer;
   }

@@ -17,13 +17,13 @@ export function sampleBlocks({ blob, blocks }: SharedFile): readonly number[] {
 export function sampleOf(file: SharedFile): DownloadTarget {
   const { root, size, blocks } = file;
   const sample = sampleBlocks(file);
-  const held = new Bitfield(blocks);
-  for (let block = 0; block < blocks; block++) if (!sample.includes(block)) held.set(block);
+  const stored = new Bitfield(blocks);
+  for (let block = 0; block < blocks; block++) if (!sample.includes(block)) stored.set(block);
   return {
     root,
     size,
     blocks,
-    held,
+    stored,
     verifyLeaf: (block, leaf, proof) => file.verifyLeaf(block, leaf, proof),
     write: async () => {},
   };

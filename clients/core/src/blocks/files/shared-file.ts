@@ -72,7 +72,7 @@ export class SharedFile {
   readonly size: number;
   readonly blocks: number;
   readonly blob: string;
-  readonly held: Bitfield;
+  readonly stored: Bitfield;
   /** The file was requested, or is downloaded automatically. */
   wanted = false;
   use = newFileUse();
@@ -102,13 +102,13 @@ export class SharedFile {
     this.size = size;
     this.blob = blob;
     this.blocks = blockCount(size);
-    this.held = new Bitfield(this.blocks);
+    this.stored = new Bitfield(this.blocks);
     this.#stores = stores;
     this.#hashes = new HashTree(stores.pages, blob, this.blocks);
   }
 
   get complete(): boolean {
-    return this.held.full;
+    return this.stored.full;
   }
 
   /** The original was moved, changed or deleted. Nothing may be written to this file. */
@@ -118,8 +118,8 @@ export class SharedFile {
 
   get bytesHeld(): number {
     const last = this.blocks - 1;
-    if (last < 0 || !this.held.has(last)) return this.held.count * BLOCK_BYTES;
-    return (this.held.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
+    if (last < 0 || !this.stored.has(last)) return this.stored.count * BLOCK_BYTES;
+    return (this.stored.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
   }
 
   /** The space that the file takes in this device's store. */
@@ -161,7 +161,7 @@ export class SharedFile {
     await draft.written;
     const proofOf = draftProofs(draft.leaves, this.blocks, next);
     for (const [block, leaf] of draft.leaves.entries()) {
-      if (await this.verifyLeaf(block, leaf, proofOf(block))) this.held.set(block);
+      if (await this.verifyLeaf(block, leaf, proofOf(block))) this.stored.set(block);
     }
     this.draft = undefined;
   }
@@ -256,7 +256,7 @@ export class SharedFile {
   async #rewriteFirstVersionHashes(): Promise<void> {
     const { store, writer } = this.#stores;
     const keys = await readFirstVersionHashes(
-      { store, id: this.id, held: this.held },
+      { store, id: this.id, stored: this.stored },
       this.#hashes,
     );
     if (keys.length === 0) return;
@@ -275,7 +275,7 @@ export class SharedFile {
       v: 1,
       size: this.size,
       blob: this.blob,
-      bits: this.held.bits,
+      bits: this.stored.bits,
       users: [...this.users]
         .slice(0, USERS_STORED_MAX)
         .flatMap((id) => [fromHex(id) ?? new Uint8Array(32)]),
@@ -308,7 +308,7 @@ export class SharedFile {
     if (file.use.isInPlace && (await stores.blobs.size(file.blob)) !== file.size)
       return file.withoutOriginal();
     if (stored.size > 0 && !(await hasContent(stored.blob))) return file;
-    file.held.merge(0, stored.bits);
+    file.stored.merge(0, stored.bits);
     for (const user of stored.users) file.users.add(toHex(user));
     for (const pool of stored.pools) file.servedPools.add(toHex(pool));
     file.bytesThroughServer = stored.throughServer;

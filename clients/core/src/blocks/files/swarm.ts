@@ -125,7 +125,8 @@ export class Swarm {
     this.#stopped = true;
     this.exchange.stop();
     for (const { reads } of this.#registry.all()) reads.cancel();
-    for (const { file } of this.#registry.awaited.all()) if (file.held.count > 0) this.#save(file);
+    for (const { file } of this.#registry.awaited.all())
+      if (file.stored.count > 0) this.#save(file);
     await Promise.allSettled(this.#writes);
   }
 
@@ -370,7 +371,7 @@ export class Swarm {
     if (!fileState.file.complete) {
       const [first, end] = [offset / BLOCK_BYTES, (offset + length) / BLOCK_BYTES];
       const arrived = fileState.reads.wait(clock, Math.floor(first), Math.ceil(end));
-      fileState.reads.update(fileState.file.held);
+      fileState.reads.update(fileState.file.stored);
       if (!fileState.reads.isEmpty) this.#downloadReads(fileState);
       if (!(await arrived)) throw new Error('no connected device sends this part of the file');
     }
@@ -439,7 +440,7 @@ export class Swarm {
     this.exchange.endDownload(fileState);
     fileState.file = file;
     fileState.moved = undefined;
-    fileState.reads.update(file.held);
+    fileState.reads.update(file.stored);
     if (!file.complete && !fileState.reads.isEmpty) this.#downloadReads(fileState);
     this.#registry.awaited.update(fileState);
     this.#deps.onChanged(file.id);

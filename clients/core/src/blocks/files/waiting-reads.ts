@@ -47,9 +47,9 @@ export class WaitingReads {
   }
 
   /** To be called after each new block. */
-  update(held: Bitfield): void {
+  update(stored: Bitfield): void {
     for (const read of this.#reads) {
-      while (read.next < read.end && held.has(read.next)) read.next++;
+      while (read.next < read.end && stored.has(read.next)) read.next++;
       if (read.next === read.end) read.finish(true);
       else read.restartTimer();
     }

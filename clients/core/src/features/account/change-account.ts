@@ -18,8 +18,8 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
+import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserChainEntry } from '../../identity/submit-chain-entry.ts';
 import type { Id } from '../../view/entries.ts';

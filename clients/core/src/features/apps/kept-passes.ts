@@ -21,7 +21,7 @@ import { logOf } from '../../base/log.ts';
 import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { endRetiredKeys } from '../../identity/sign-out.ts';
 import type { Id } from '../../view/entries.ts';
 import { type AppPassView, failed } from './api.ts';

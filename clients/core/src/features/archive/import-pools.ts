@@ -110,7 +110,7 @@ async function importParts(
       for (const { record, body } of part.records) bytes += record.length + (body?.length ?? 0);
       part = await readKnownPart(file, counts);
     }
-    counts.present += batch.filter((wire) => isHeldText(openPool, wire)).length;
+    counts.present += batch.filter((wire) => isStoredText(openPool, wire)).length;
     const { stored, refused } = await openPool.peers.sync.import(batch);
     counts.messages += stored.filter(({ header, wire }) => isText(header, wire)).length;
     counts.refusedMessages += refused.length;
@@ -123,7 +123,7 @@ function isText({ kind }: AnyHeader, { body }: WireRecord): boolean {
   return kind === 'text' && body !== undefined;
 }
 
-function isHeldText({ logs }: OpenPool, wire: WireRecord): boolean {
+function isStoredText({ logs }: OpenPool, wire: WireRecord): boolean {
   const signed = decodeAnyRecord(wire.record);
   if (!signed.ok || !isText(signed.value.header, wire)) return false;
   const { device, incarnation, seq } = signed.value.header;
@@ -137,20 +137,20 @@ class ArchivedChainEntries {
 
   /** False if there are too many. */
   add([, id]: Ref, chainEntries: readonly StoredChainEntry[]): boolean {
-    const held = this.#chainEntries.get(toHex(id)) ?? [];
-    this.#chainEntries.set(toHex(id), held);
+    const stored = this.#chainEntries.get(toHex(id)) ?? [];
+    this.#chainEntries.set(toHex(id), stored);
     for (const chainEntry of chainEntries) {
-      held.push(chainEntry);
+      stored.push(chainEntry);
       this.#bytes += chainEntry.envelope.length;
     }
     return this.#bytes <= IMPORTED_CHAIN_ENTRY_BYTES_MAX;
   }
 
   readonly ask: Ask = async (request) => {
-    const held = request.type === 'fetch' && this.#chainEntries.get(toHex(request.ref[1]));
-    if (!held) return 'offline';
+    const stored = request.type === 'fetch' && this.#chainEntries.get(toHex(request.ref[1]));
+    if (!stored) return 'offline';
     const { chain, ref, from } = request;
-    const chainEntries = held.slice(from);
+    const chainEntries = stored.slice(from);
     return {
       ok: true,
       value: { type: 'chain', re: 0, chain, ref, from, links: chainEntries, more: 0 },

@@ -1,5 +1,5 @@
 import { type Ref, toHex } from '@rockpool/protocol';
-import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 
 /** The members and former members of a pool, each once. */
 export function usersOf({ states }: PoolChain): Iterable<Ref> {

@@ -5,7 +5,7 @@ import { countBefore } from '../../base/sorted-index.ts';
 import { isDroppable } from '../../pool/entries/entry-window.ts';
 import type { PoolEntries } from '../../pool/entries/pool-entries.ts';
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
-import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
+import { type StoredRecord, sizeOf } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import type { Entry, PersonView } from '../../view/entries.ts';
@@ -19,9 +19,9 @@ const RECENT_MESSAGES = 1_000;
 const OBJECT_BYTES = 800;
 
 interface OpenLog {
-  readonly record: HeldRecord;
+  readonly record: StoredRecord;
   readonly key: TimelineKey;
-  readonly rest: AsyncIterator<HeldRecord>;
+  readonly rest: AsyncIterator<StoredRecord>;
 }
 
 /** Covers the records that are stored when it is constructed, except those that are retracted later. */
@@ -65,7 +65,7 @@ export class WholeHistory {
   }
 
   /** All records, oldest first. The records of one log stay in order, whatever times its author claims. */
-  async *#records(): AsyncIterable<HeldRecord> {
+  async *#records(): AsyncIterable<StoredRecord> {
     /** The log with the oldest next record is last. */
     const open: OpenLog[] = [];
     const advance = async (rest: OpenLog['rest']) => {
@@ -82,7 +82,7 @@ export class WholeHistory {
     }
   }
 
-  async *#recordsOf(key: string, length: number): AsyncIterator<HeldRecord> {
+  async *#recordsOf(key: string, length: number): AsyncIterator<StoredRecord> {
     const count = this.#lengths.size <= FEW_LOGS ? RECORDS_PER_READ : RECORDS_PER_SHORT_READ;
     for (let from = 0; from < length; from += count) {
       yield* await this.#logs.reader.read(key, from, Math.min(length, from + count));
@@ -94,7 +94,7 @@ export class WholeHistory {
     this.#kept = {};
     let kept: { entries: Entry[]; wires: WireRecord[] } | undefined = { entries: [], wires: [] };
     let bytes = 0;
-    const keep = (record: HeldRecord) => {
+    const keep = (record: StoredRecord) => {
       // A text is in the record and in its entry.
       bytes += 2 * sizeOf(record) + OBJECT_BYTES;
       if (bytes > keptBytesMax) kept = undefined;
@@ -132,7 +132,7 @@ export class WholeHistory {
     this.#hasNotes = true;
   }
 
-  async *#allEntries(onRecord: (record: HeldRecord) => void): AsyncIterable<Entry> {
+  async *#allEntries(onRecord: (record: StoredRecord) => void): AsyncIterable<Entry> {
     if (!this.#hasNotes) await this.#readNotes();
     const recent = new Map<string, Entry>();
     const oldest = recent.keys();

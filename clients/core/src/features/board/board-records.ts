@@ -3,7 +3,7 @@
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
-import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { keyOf } from '../../records/timeline.ts';
@@ -56,12 +56,12 @@ export class BoardRecords implements BoardSource {
   }
 
   /** Reads a record of any kind. */
-  add(record: HeldRecord): void {
+  add(record: StoredRecord): void {
     const update = this.#watchers.size > 0 ? this.#updateOf(record) : undefined;
     if (update !== undefined) for (const watcher of this.#watchers) watcher.onUpdate(update);
   }
 
-  remove(record: HeldRecord): void {
+  remove(record: StoredRecord): void {
     if (record.header.kind !== 'board' || record.wire.body === undefined) return;
     // Otherwise each stroke of the eraser would make all viewers read the board again.
     if (!this.#openPool.logs.isRetracted(record)) this.#outdate();
@@ -101,7 +101,7 @@ export class BoardRecords implements BoardSource {
   }
 
   /** [BOARD-2] */
-  #updateOf(record: HeldRecord): BoardUpdate | undefined {
+  #updateOf(record: StoredRecord): BoardUpdate | undefined {
     const { rules, authors, logs } = this.#openPool;
     const { header, logKey } = record;
     const body = header.kind === 'board' ? secondBodyOf(record) : undefined;
@@ -118,7 +118,7 @@ export class BoardRecords implements BoardSource {
 }
 
 /** [BOARD-3] */
-function orderOf(record: HeldRecord): number {
+function orderOf(record: StoredRecord): number {
   const { header, arrivedMs } = record;
   // Records from a clock that is far ahead may all have arrived in one millisecond.
   const counter = arrivedMs === undefined ? header.counter : header.seq;

@@ -190,7 +190,7 @@ export async function openFile(
     mediaType: entry.mediaType,
     ...(file.complete
       ? { blobName: file.blob }
-      : { verified: { blobName: file.blob, bytes: file.held.leadingCount * BLOCK_BYTES } }),
+      : { verified: { blobName: file.blob, bytes: file.stored.leadingCount * BLOCK_BYTES } }),
     read: (offset, length) => swarm.read(id, offset, length),
   });
 }

@@ -6,7 +6,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { asEmoji } from '../reactions/emoji.ts';
@@ -20,13 +20,13 @@ export function start({ platform, session }: FeatureContext): DevicePluginOf<typ
       // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.
       const sinceMs = session.nowMs();
       let unpublished: readonly LateChange[] = [];
-      const report = async (record: HeldRecord) => {
+      const report = async (record: StoredRecord) => {
         const change = await changeIn(openPool, record);
         if (change === undefined || unpublished.length >= LATE_ENTRIES_MAX) return;
         unpublished = [...unpublished, change];
         openPool.changed();
       };
-      const add = (record: HeldRecord, isNew: boolean) => {
+      const add = (record: StoredRecord, isNew: boolean) => {
         if (isNew && openPool.entries.window.hasOlder && shownTime(record).ms >= sinceMs)
           logOf(platform, 'late-changes').spawn(report(record), 'An older text was not read.');
       };
@@ -43,7 +43,7 @@ export function start({ platform, session }: FeatureContext): DevicePluginOf<typ
 
 async function changeIn(
   { entries, authors }: PoolForChanges,
-  record: HeldRecord,
+  record: StoredRecord,
 ): Promise<LateChange | undefined> {
   const body = secondBodyOf(record);
   if (body?.kind !== 'edit' && body?.kind !== 'reaction') return undefined;

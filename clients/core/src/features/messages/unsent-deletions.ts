@@ -2,7 +2,7 @@
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
@@ -19,7 +19,7 @@ export class UnsentDeletions implements RecordReader {
     this.#openPool = openPool;
   }
 
-  add({ logKey, header: { kind, seq, ms } }: HeldRecord): void {
+  add({ logKey, header: { kind, seq, ms } }: StoredRecord): void {
     if (kind !== 'retract') return;
     const { members, deviceId, deps } = this.#openPool;
     if (members.deviceInUse(deviceOf(logKey), deps.session.nowMs()) !== deviceId) return;

@@ -4,7 +4,7 @@ import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-deps.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -42,7 +42,7 @@ export class Reports {
   }
 
   /** Reads a record of any kind. */
-  add(record: HeldRecord): void {
+  add(record: StoredRecord): void {
     const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'report') return;
     const signer = toHex(body.signer);

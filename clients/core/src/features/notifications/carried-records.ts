@@ -9,7 +9,7 @@ import {
 } from '@rockpool/protocol/push';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { deviceOf, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { FileEntry, TextEntry } from '../../view/entries.ts';
 import {
   PUSH_EARLIER_MESSAGES_MAX,
@@ -20,7 +20,7 @@ import {
 type PushWithRecords = Parameters<typeof encodePushWithRecords>[0];
 type Message = TextEntry | FileEntry;
 
-type Group = readonly HeldRecord[];
+type Group = readonly StoredRecord[];
 type About = {
   message: PushPayload;
   call: PushedCall | undefined;
@@ -31,11 +31,11 @@ type About = {
 export class CarriedRecords {
   readonly #openPool: OpenPool;
   /** Both are by entry id. */
-  readonly #read = new Map<string, Promise<readonly HeldRecord[]>>();
+  readonly #read = new Map<string, Promise<readonly StoredRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
   /** By all that they are made of. */
   readonly #payloads = new Map<string, Bytes | undefined>();
-  #retractions: Promise<readonly HeldRecord[]> | undefined;
+  #retractions: Promise<readonly StoredRecord[]> | undefined;
 
   constructor(openPool: OpenPool) {
     this.#openPool = openPool;
@@ -47,7 +47,7 @@ export class CarriedRecords {
    */
   async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#openPool;
-    const isLacking = (it: HeldRecord) => !entries.holders.has(device, ...positionOf(it));
+    const isLacking = (it: StoredRecord) => !entries.holders.has(device, ...positionOf(it));
     const groups: Group[] = [];
     for (const all of await kept(this.#groups, entry.id, () => this.#groupsOf(entry))) {
       const sent = await keeping.sentTo(device, groups.length === 0 ? all : all.filter(isLacking));
@@ -85,9 +85,9 @@ export class CarriedRecords {
   }
 
   /** The record of a message, and this device's notes on it. The one with the present text comes first. */
-  #withNotes({ id }: Message): Promise<readonly HeldRecord[]> {
+  #withNotes({ id }: Message): Promise<readonly StoredRecord[]> {
     const { logs, deviceId } = this.#openPool;
-    const isOwn = ({ logKey, wire }: HeldRecord) => wire.body && deviceOf(logKey) === deviceId;
+    const isOwn = ({ logKey, wire }: StoredRecord) => wire.body && deviceOf(logKey) === deviceId;
     const read = async () => {
       const record = await this.#openPool.record(id);
       if (record === undefined) return [];
@@ -100,7 +100,7 @@ export class CarriedRecords {
   }
 
   /** An earlier push may have carried a message that is retracted by now. */
-  #recentRetractions(): Promise<readonly HeldRecord[]> {
+  #recentRetractions(): Promise<readonly StoredRecord[]> {
     const { logs } = this.#openPool;
     const [, key = ''] = logs.ownKeys;
     const length = logs.log(key)?.length ?? 0;

@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol/push';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { TimelineKey } from '../../records/timeline.ts';
@@ -41,7 +41,7 @@ export class PushRecords {
   }
 }
 
-export function pushRecordIn(record: HeldRecord): readonly [string, PushRecord] | undefined {
+export function pushRecordIn(record: StoredRecord): readonly [string, PushRecord] | undefined {
   const body = record.header.kind === 'push' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'push') return undefined;
   return [toHex(record.header.device), { ...body, key: keyOf(record) }];

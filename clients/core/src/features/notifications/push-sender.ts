@@ -310,8 +310,8 @@ export class PushSender {
 
   #listUnpushed(): void {
     const ids = new Set([...this.#early.keys(), ...this.#unborrowed.keys()]);
-    for (const { messages, held } of this.#due.values())
-      for (const it of messages) if (!held?.messages.includes(it)) ids.add(it.entryId);
+    for (const { messages, held: current } of this.#due.values())
+      for (const it of messages) if (!current?.messages.includes(it)) ids.add(it.entryId);
     const before = this.unpushed;
     this.unpushed = reuseIfEqual(before, [...ids]);
     if (this.unpushed !== before) this.#pool.openPool.changed();
@@ -353,8 +353,9 @@ export class PushSender {
     const steps: Step[] = [];
     for (const [key, due] of this.#due) {
       const current = targets?.get(key);
-      const held = due.held && due.held.atMs > nowMs ? due.heldFor : undefined;
-      const target = current && held && !equalRefs(held.pool, current.pool) ? held : current;
+      const existing = due.held && due.held.atMs > nowMs ? due.heldFor : undefined;
+      const target =
+        current && existing && !equalRefs(existing.pool, current.pool) ? existing : current;
       if (target === undefined || this.#gone.has(target.record)) {
         this.#due.delete(key);
         continue;

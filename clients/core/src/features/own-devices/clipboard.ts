@@ -12,7 +12,7 @@ import type { Marker } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { note } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -36,7 +36,7 @@ export const CLIPBOARD_MARKER: Marker = {
   },
 };
 
-function copyIn(record: HeldRecord) {
+function copyIn(record: StoredRecord) {
   const body = record.header.kind === 'clipboard' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'clipboard') return undefined;
   const device = toHex(record.header.device);

@@ -9,7 +9,7 @@ import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
@@ -54,9 +54,9 @@ export async function removeWithMessages(
   const isTheirs = (logKey: string) => authors.userOf(deviceOf(logKey)) === userId;
   const expiredMs = rules.expiredBeforeMs(engine.session.nowMs());
   // Headers decide, because a body may be hidden here. Other kinds stay, because some hold the secrets of a folder.
-  const isMessage = ({ header: { kind, ms } }: HeldRecord) =>
+  const isMessage = ({ header: { kind, ms } }: StoredRecord) =>
     (kind === 'text' || kind === 'file') && ms >= expiredMs;
-  const retract = (records: readonly HeldRecord[]) =>
+  const retract = (records: readonly StoredRecord[]) =>
     Promise.all(
       records
         .filter((it) => isMessage(it) && !logs.showsRetraction(it))

@@ -9,7 +9,7 @@ import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Lengths } from '../../pool/unread/read-marks.ts';
 import { withMessage } from '../../pool/write-message.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
@@ -32,7 +32,7 @@ export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typ
 }
 
 class Receipts implements PoolPluginOf<typeof receipts> {
-  readonly readers = [{ add: (record: HeldRecord) => this.#add(record) }];
+  readonly readers = [{ add: (record: StoredRecord) => this.#add(record) }];
   readonly marker: Marker = {
     notes: [ACKNOWLEDGE],
     fields: ['seenBy'],
@@ -56,7 +56,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     );
   }
 
-  #add(record: HeldRecord): void {
+  #add(record: StoredRecord): void {
     const { authors, entries, userId } = this.#openPool;
     this.#seen.add(record, authors.authorOf, (logKey, from, to) => {
       const isOwn = authors.userOf(deviceOf(logKey)) === userId;

@@ -4,7 +4,7 @@
 import { fromHex, type SecondBodies } from '@rockpool/protocol';
 import { SEEN_LOGS_MAX } from '@rockpool/protocol/conversation';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
-import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
+import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 
 export class SeenLengths {
@@ -13,8 +13,8 @@ export class SeenLengths {
 
   /** Reads a record of any kind. `onSeen` gets each range [from, to) that is new for its author. */
   add(
-    record: HeldRecord,
-    authorOf: (record: HeldRecord) => string | undefined,
+    record: StoredRecord,
+    authorOf: (record: StoredRecord) => string | undefined,
     onSeen: (logKey: string, from: number, to: number) => void,
   ): void {
     const body = record.header.kind === 'seen' ? secondBodyOf(record) : undefined;

@@ -13,7 +13,7 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
 import { type AccountChange, changeAccount } from '../account/change-account.ts';
 import { refuseInvite } from '../sign-in/sign-in.ts';

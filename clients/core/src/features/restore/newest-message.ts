@@ -10,7 +10,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { Box, endOf, type Slice } from '../../mailbox/box.ts';
 import { recordsIn } from '../../mailbox/fetch-records.ts';
 import { KeyReader, type PoolForKeys } from '../../mailbox/key-reader.ts';

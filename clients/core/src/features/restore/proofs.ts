@@ -11,8 +11,8 @@ import {
 } from '@rockpool/protocol';
 import type { CryptoPort, KeyPair } from '../../base/ports.ts';
 import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
+import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
 import { stillCounts } from '../../identity/person/person-keys.ts';
 import { decoded } from '../../mailbox/forms.ts';

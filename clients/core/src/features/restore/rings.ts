@@ -12,7 +12,7 @@ import {
 import type { KeyPair } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { headOf, newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { headOf, newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { type Opener, type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
 import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
@@ -99,8 +99,8 @@ export class Rings {
     const { crypto } = this.#engine.platform;
     const vouched = await those(openers, (it) => isVouchedFor(crypto, it, chain));
     const added = await those(pairs, async (it) => !this.#pairOf(it.pub) && isWhole(crypto, it));
-    const { own: held, ...before } = this.#row;
-    const [oldest] = [held, own]
+    const { own: stored, ...before } = this.#row;
+    const [oldest] = [stored, own]
       .flatMap((it) => (it && stillCounts(it, chain) ? [it] : []))
       .sort(byAge);
     const inUse = added.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));

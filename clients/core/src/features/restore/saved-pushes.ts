@@ -13,7 +13,7 @@ import type { Push } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import type { KeyPair } from '../../base/ports.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { UserChain } from '../../identity/chains/held-chain.ts';
+import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Box, Stream } from '../../mailbox/box.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';

@@ -21,7 +21,7 @@ import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { KeyPair } from '../../base/ports.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { pointId } from '../../identity/person/person-keys.ts';
 import { Section } from '../../identity/values/section.ts';
 import type { Item, Stream } from '../../mailbox/box.ts';
@@ -155,9 +155,9 @@ export class SavedValues {
       const name = concatBytes(nameOf(...records.map(({ record }) => record)), openPool.ref[1]);
       wanted.set(toHex(name), { name, content: () => ({ records }) });
     }
-    for (const [section, held] of this.#signIn.values.sections) {
-      if (section === UNSAVED_SECTION || held.values.size === 0) continue;
-      for (const part of section === SPLIT_SECTION ? partsOf(held) : [held]) {
+    for (const [section, stored] of this.#signIn.values.sections) {
+      if (section === UNSAVED_SECTION || stored.values.size === 0) continue;
+      for (const part of section === SPLIT_SECTION ? partsOf(stored) : [stored]) {
         const name = nameOf(part.digest, utf8(section));
         wanted.set(toHex(name), {
           name,

@@ -5,7 +5,7 @@ import { type Bytes, encodeCbor, equalBytes } from '@rockpool/protocol';
 import type { PasskeyFailure } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { UserChain } from '../../identity/chains/held-chain.ts';
+import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import {
   type Opener,
   openerChallenge,

@@ -3,8 +3,8 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { UserChain } from '../../identity/chains/held-chain.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
+import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
 import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';

@@ -5,7 +5,7 @@ import type { FolderDefinition } from '@rockpool/protocol/live';
 import { Soon } from '../../base/soon.ts';
 import type { ToldChange } from '../../pool/entries/setting-lines.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { FolderTurn } from '../../view/entries.ts';
@@ -24,7 +24,7 @@ const GATHER_MS = 100;
 
 export function showLines(
   openPool: OpenPool,
-  stepIn: (record: HeldRecord) => FolderStep | undefined,
+  stepIn: (record: StoredRecord) => FolderStep | undefined,
 ) {
   const { members, deps, authors } = openPool;
   const arrived = new WeakSet<Step>();

@@ -7,7 +7,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { refusalIfSilenced } from '../../pool/write-message.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -243,7 +243,7 @@ export class FolderRecords {
     await this.#openPool.writeSecond('folderBackup', { v: 1, definition, on: isOn ? 1 : 0 });
   }
 
-  #readStep(record: HeldRecord): FolderStep | undefined {
+  #readStep(record: StoredRecord): FolderStep | undefined {
     const [, told] = this.#readTold(record) ?? [];
     if (told === undefined) return this.#readBackedUp(record)?.[1];
     const { id, definition, device, copy } = told;
@@ -255,7 +255,7 @@ export class FolderRecords {
     };
   }
 
-  #readBackedUp(record: HeldRecord): readonly [string, BackedUp] | undefined {
+  #readBackedUp(record: StoredRecord): readonly [string, BackedUp] | undefined {
     const body = record.header.kind === 'folderBackup' ? secondBodyOf(record) : undefined;
     const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderBackup' || !user) return undefined;
@@ -267,7 +267,7 @@ export class FolderRecords {
     return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }
 
-  #readTold(record: HeldRecord): readonly [string, Told] | undefined {
+  #readTold(record: StoredRecord): readonly [string, Told] | undefined {
     const body = record.header.kind === 'folder' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'folder') return undefined;
     const { definition, copy } = body;
@@ -279,7 +279,7 @@ export class FolderRecords {
     return [`${id} ${device}`, { id, device, definition, copy, isAllBackedUp, timeMs }];
   }
 
-  #readKept(record: HeldRecord): readonly [string, Kept] | undefined {
+  #readKept(record: StoredRecord): readonly [string, Kept] | undefined {
     const body = record.header.kind === 'folderKept' ? secondBodyOf(record) : undefined;
     const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderKept' || user === undefined) return undefined;

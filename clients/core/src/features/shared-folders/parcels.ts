@@ -7,7 +7,7 @@ import { logOf } from '../../base/log.ts';
 import { fileId } from '../../blocks/files/shared-file.ts';
 import { FREE_BYTES_RESERVED } from '../../blocks/limits.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -130,7 +130,7 @@ export class Parcels implements RecordReader {
     return deps.session.nowMs() > timeMs + lifeMs * lifeShare;
   }
 
-  add(record: HeldRecord): void {
+  add(record: StoredRecord): void {
     if (record.header.kind === 'parcelTaken') this.#addReceipt(record);
     const body = record.header.kind === 'parcel' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'parcel' || this.#known.has(toHex(record.id))) return;
@@ -156,7 +156,7 @@ export class Parcels implements RecordReader {
     read().catch(this.#openPool.onReadFailed);
   }
 
-  remove(record: HeldRecord): void {
+  remove(record: StoredRecord): void {
     const body = record.header.kind === 'parcel' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'parcel') return;
     this.#forget(toHex(record.id));
@@ -280,7 +280,7 @@ export class Parcels implements RecordReader {
     return this.isCovered(parcel) ? [] : waiting.map(({ device }) => device);
   }
 
-  #addReceipt(record: HeldRecord): void {
+  #addReceipt(record: StoredRecord): void {
     const body = secondBodyOf(record);
     if (body?.kind !== 'parcelTaken') return;
     const [parcel, device] = [this.#known.get(toHex(body.of)), deviceOf(record.logKey)];

@@ -19,7 +19,7 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
-import { headOf, newestState } from '../../identity/chains/held-chain.ts';
+import { headOf, newestState } from '../../identity/chains/stored-chain.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import {
   failure,

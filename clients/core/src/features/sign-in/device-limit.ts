@@ -20,7 +20,7 @@ import { type Failure, reworded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import type { Id } from '../../view/entries.ts';
 import { allIdsOf } from '../account/shut-out.ts';

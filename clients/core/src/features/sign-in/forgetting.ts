@@ -3,7 +3,7 @@
 import { findDevice, toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { FORGETTING_DAYS_MIN, FORGETTING_WINDOW_DAYS } from './limits.ts';
 
 const DAY_MS = 86_400_000;

@@ -25,7 +25,7 @@ import {
 } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { decodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import {
   failure,

@@ -70,9 +70,9 @@ export async function finishAccount(
   if (known === 'closed' || !known.ok) return failedBy(known === 'closed' ? 'offline' : known);
   const { chains, session } = engine;
   await chains.refreshUser(account.user, askOver(connection));
-  const held = chains.user(account.user)?.entries.length ?? 0;
-  if (held === 0) return failedBy('offline');
-  if (held === 1) {
+  const stored = chains.user(account.user)?.entries.length ?? 0;
+  if (stored === 0) return failedBy('offline');
+  if (stored === 1) {
     const envelope = unfinished.change;
     const request = { type: 'statement', chain: 'user', ref: account.user, envelope } as const;
     const sent = await requestWithRetries(engine, connection, request);
@@ -111,10 +111,10 @@ export function whileResuming(engine: FeatureContext): Promise<unknown> | undefi
 async function resume(engine: FeatureContext): Promise<ActionResult> {
   const unfinished = await load(engine);
   if (unfinished === undefined) return succeeded();
-  const held = engine.account();
-  if (held && equalRefs(held.user, unfinished.account.user))
+  const stored = engine.account();
+  if (stored && equalRefs(stored.user, unfinished.account.user))
     return applyChoices(engine, unfinished);
-  if (held) return storeUnfinished(engine, undefined).then(() => succeeded());
+  if (stored) return storeUnfinished(engine, undefined).then(() => succeeded());
   await Promise.all([engine.prepareSignIn(), untilOnline(engine)]);
   const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return failedBy('offline');

@@ -4,12 +4,12 @@ import { toHex } from '@rockpool/protocol';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import {
-  heldStandingRecords,
   isStanding,
   recordToPassOn,
+  storedStandingRecords,
   withLinkingHeaders,
 } from '../../pool/standing-records.ts';
-import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import { messageOf, monthOf } from '../../records/logs/expiring-notes.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -20,16 +20,16 @@ import { ANSWER_MONTHS, ANSWERS_MAX, MESSAGE_ITEMS_MAX, RECENT_MESSAGES_MAX } fr
 
 export interface Content {
   readonly layer: Layer;
-  readonly record: HeldRecord;
+  readonly record: StoredRecord;
   /** In the layer `messages`: the record itself, or the one that it is a note on. */
-  readonly message?: HeldRecord | undefined;
+  readonly message?: StoredRecord | undefined;
 }
 
 export class Contents {
   readonly #openPool: OpenPool;
   #standing: readonly Content[] | undefined;
   /** By entry: the notes on a message, and then the message, which must not be shown without its edits. */
-  #messages = new Map<string, readonly HeldRecord[]>();
+  #messages = new Map<string, readonly StoredRecord[]>();
   #isStandingOutdated = false;
   /** The messages (record ids in hex) that have got notes since they were read. Undefined if all must be read. */
   #noted: Set<string> | undefined;
@@ -44,7 +44,7 @@ export class Contents {
   }
 
   /** Returns whether a welcome may need the new record. */
-  onRecord(record: HeldRecord): boolean {
+  onRecord(record: StoredRecord): boolean {
     const message = messageOf(record);
     if (message !== undefined) this.#noted?.add(toHex(message));
     if ((this.#noted?.size ?? 0) > RECENT_MESSAGES_MAX) this.#noted = undefined;
@@ -55,7 +55,7 @@ export class Contents {
   async standing(): Promise<readonly Content[]> {
     if (this.#isStandingOutdated) this.#standing = undefined;
     this.#isStandingOutdated = false;
-    this.#standing ??= (await heldStandingRecords(this.#openPool)).map((record) => ({
+    this.#standing ??= (await storedStandingRecords(this.#openPool)).map((record) => ({
       layer: record.wire.body ? 'standing' : 'headers',
       record,
     }));
@@ -80,8 +80,8 @@ export class Contents {
     });
     const all = await Promise.all(read);
     this.#messages = new Map(all.map(([{ id }, records]) => [id, records]));
-    const messages = new Map<HeldRecord, HeldRecord | undefined>();
-    const answers: { record: HeldRecord; message: HeldRecord | undefined; date: string }[] = [];
+    const messages = new Map<StoredRecord, StoredRecord | undefined>();
+    const answers: { record: StoredRecord; message: StoredRecord | undefined; date: string }[] = [];
     for (const [entry, records] of all) {
       const message = records.at(-1);
       for (const record of records) {
@@ -105,11 +105,11 @@ export class Contents {
     }));
   }
 
-  async #read(entry: Message): Promise<readonly HeldRecord[]> {
+  async #read(entry: Message): Promise<readonly StoredRecord[]> {
     const { logs, keeping } = this.#openPool;
     const message = await recordToPassOn(this.#openPool, recordPlace(entry.id));
     if (message?.wire.body === undefined || keeping.isPrivate(message.header)) return [];
-    const counts = (note: HeldRecord) =>
+    const counts = (note: StoredRecord) =>
       toHex(messageOf(note) ?? note.id) === toHex(message.id) &&
       !logs.isUnconfirmed(positionOf(note));
     // Loose notes are returned for every month.
@@ -129,7 +129,7 @@ function newestForAll(entries: readonly Entry[]): readonly Message[] {
   return newest;
 }
 
-function answeredDate(record: HeldRecord): string | undefined {
+function answeredDate(record: StoredRecord): string | undefined {
   const body = record.header.kind === 'eventAnswer' ? secondBodyOf(record) : undefined;
   return body !== undefined && 'date' in body ? body.date : undefined;
 }

@@ -6,7 +6,7 @@ import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { allItemsOf, type Slice } from '../../mailbox/box.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
-import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Contents } from './contents.ts';
 import { type Listing, placeOf, seqsIn, welcomesIn } from './forms.ts';
@@ -87,10 +87,10 @@ export class WelcomeDrops {
       const logKey = byTag.get(toHex(it.log));
       // Another account may keep the message, which must not be shown without its edits.
       if (!oldest || logKey === undefined || (it.of && listing.has('messages', ...it.of))) continue;
-      const held = await this.#components.openPool.logs.reader.readAt(
+      const stored = await this.#components.openPool.logs.reader.readAt(
         seqsIn(it).map((seq) => [logKey, seq]),
       );
-      for (const { header } of held.filter(
+      for (const { header } of stored.filter(
         (record) => compareKeys(keyOf(record), keyOf(oldest)) < 0 && !wanted.has(toHex(record.id)),
       ))
         old.push({ stream: it.stream, range: [header.seq, header.seq + 1] });
@@ -145,7 +145,7 @@ export class WelcomeDrops {
     return marks;
   }
 
-  async #lacksEdit({ tagOf }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
+  async #lacksEdit({ tagOf }: Invite, listing: Listing, message: StoredRecord): Promise<boolean> {
     const { logs, authors } = this.#components.openPool;
     const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
     return edits

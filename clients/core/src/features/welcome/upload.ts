@@ -8,7 +8,7 @@ import type { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { FOR_ALL } from '../../mailbox/key-rules.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
 import { lifeOf } from '../../mailbox/upload-records.ts';
-import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
+import { type StoredRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
 import type { Content, Contents } from './contents.ts';
 import { Listing, placeOf, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
@@ -53,7 +53,7 @@ function nextDue(
   all: readonly Content[],
 ) {
   const { openPool, counts } = components;
-  const tagFor = ({ logKey }: HeldRecord) => invite.tagOf(logKey);
+  const tagFor = ({ logKey }: StoredRecord) => invite.tagOf(logKey);
   // A header may link both a name and a message.
   const due = new Map<string, Due>();
   let messages = listing.messageItems;

@@ -12,7 +12,7 @@ import type { Visitor } from '../../mailbox/scheduler.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { welcome } from './api.ts';
 import { Contents } from './contents.ts';
@@ -32,7 +32,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof welcome> {
 
 class WelcomeInPool implements PoolPlugin, BoxUser, Visitor {
   readonly readers = [
-    { add: (record: HeldRecord, isNew: boolean) => isNew && this.#onRecord(record) },
+    { add: (record: StoredRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];
   readonly urgent: readonly Task[];
   readonly #openPool: OpenPool;
@@ -140,7 +140,7 @@ class WelcomeInPool implements PoolPlugin, BoxUser, Visitor {
     this.onServiceChanged();
   }
 
-  #onRecord(record: HeldRecord): void {
+  #onRecord(record: StoredRecord): void {
     const isRevision = ['retract', 'edit'].includes(record.header.kind);
     if (isRevision) this.#drops.outdate();
     if (!this.#contents.onRecord(record) && !isRevision) return;

@@ -4,7 +4,7 @@ import { type Bytes, concatBytes, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord, type Position } from '../../records/logs/device-log.ts';
+import { deviceOf, type Position, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
@@ -16,7 +16,7 @@ export class PersonGrants {
   /** The tags (hex) of the whispers for which this person has written one. */
   readonly #written = new Set<string>();
   /** Those that `#pairs` have not opened. */
-  readonly #unopened: HeldRecord[] = [];
+  readonly #unopened: StoredRecord[] = [];
   #pairs: object;
 
   constructor(openPool: OpenPool, keys: WhisperKeys) {
@@ -66,7 +66,7 @@ export class PersonGrants {
   }
 
   /** Resolves with the whispers that it may open. */
-  async open(record: HeldRecord): Promise<readonly Position[]> {
+  async open(record: StoredRecord): Promise<readonly Position[]> {
     const { authors, userId, deviceId, personKeys, deps } = this.#openPool;
     const [body, author = ''] = [secondBodyOf(record), authors.authorOf(record)];
     if (body?.kind !== 'personGrant') return [];
@@ -84,7 +84,7 @@ export class PersonGrants {
   }
 
   /** The grants to try again, because this device has got more of the person's keys. */
-  takeUnopened(): readonly HeldRecord[] {
+  takeUnopened(): readonly StoredRecord[] {
     if (this.#pairs === this.#openPool.personKeys.pairs) return [];
     this.#pairs = this.#openPool.personKeys.pairs;
     return this.#unopened.splice(0);

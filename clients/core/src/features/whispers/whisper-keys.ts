@@ -28,11 +28,11 @@ import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
-import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
+import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
 import { openGrant, openWhisper, sealWhisper, slotOf } from './seal-whisper.ts';
@@ -63,7 +63,7 @@ export class WhisperKeys {
   }
 
   /** Reads a whisper or a grant, whomever it is for. */
-  add({ logKey, header }: HeldRecord): void {
+  add({ logKey, header }: StoredRecord): void {
     this.#ends.set(logKey, Math.max(this.endOf(logKey), header.seq + 1));
   }
 
@@ -128,7 +128,7 @@ export class WhisperKeys {
   }
 
   /** Undefined unless this person wrote the whisper or it is for them. */
-  async open(record: HeldRecord): Promise<WhisperContent | 'newer' | undefined> {
+  async open(record: StoredRecord): Promise<WhisperContent | 'newer' | undefined> {
     const [platform, { self }] = [this.#platform, this.#openPool];
     const body = secondBodyOf(record);
     if (body?.kind !== 'whisper') return undefined;
@@ -171,7 +171,7 @@ export class WhisperKeys {
   }
 
   /** Reads a grant, if it is by or for this person. Returns the whispers that it may open. */
-  async openGrant(record: HeldRecord): Promise<readonly Position[]> {
+  async openGrant(record: StoredRecord): Promise<readonly Position[]> {
     const body = secondBodyOf(record);
     if (body?.kind !== 'grant') return [];
     const { key, isStored, author, isOwn, contexts } = await this.#findKey(record, body);
@@ -198,7 +198,7 @@ export class WhisperKeys {
     return this.#takeUnopened((_, tag) => named.has(tag));
   }
 
-  async #findKey(record: HeldRecord, body: Sealed) {
+  async #findKey(record: StoredRecord, body: Sealed) {
     const [platform, { ref: pool, self }] = [this.#platform, this.#openPool];
     const author = this.#openPool.authors.authorOf(record) ?? '';
     const isOwn = author === toHex(self.user[1]);
@@ -216,7 +216,7 @@ export class WhisperKeys {
   }
 
   /** If the store fails, the key is found in the same way at the next start. */
-  #keep({ id }: HeldRecord, key: Bytes): void {
+  #keep({ id }: StoredRecord, key: Bytes): void {
     const { deps, values } = this.#openPool;
     deps.writer.putUnawaited(rowKeys.whisperKey(id), key);
     if (this.#sharedKey(toHex(id)) !== undefined) return;
@@ -239,7 +239,7 @@ export class WhisperKeys {
    * reads the chain first nor notes its seq.
    */
   async #sealedFor(
-    { header }: HeldRecord,
+    { header }: StoredRecord,
     tag: Bytes,
     other: string,
   ): Promise<Omit<Seal, 'position'>> {
@@ -269,12 +269,12 @@ export class WhisperKeys {
   /**
    * Returns true once for a whisper whose key came separately. It is new to this device, even if its record was stored before.
    */
-  takeOpenedLate({ id }: HeldRecord): boolean {
+  takeOpenedLate({ id }: StoredRecord): boolean {
     return this.#openedLate.delete(toHex(id));
   }
 
   /** Whether this device has opened the whisper, whose body may be deleted by now. */
-  async wasOpened({ id }: HeldRecord): Promise<boolean> {
+  async wasOpened({ id }: StoredRecord): Promise<boolean> {
     return (await this.#platform.store.get(rowKeys.whisperKey(id))) !== undefined;
   }
 

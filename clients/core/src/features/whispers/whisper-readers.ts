@@ -4,7 +4,7 @@
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 
 /** A record that has the key of a whisper for the devices in the other person's chain up to link `seq`. */

@@ -7,11 +7,11 @@ import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
-import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
@@ -34,7 +34,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   readonly #grants: GrantWriter;
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
-  readonly #opening = new Map<string, HeldRecord>();
+  readonly #opening = new Map<string, StoredRecord>();
   readonly #personGrants: PersonGrants;
   readonly #personWrites = new Turns();
   readonly #writes = new Turns();
@@ -93,7 +93,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     return id;
   }
 
-  add(record: HeldRecord, isNew: boolean): void {
+  add(record: StoredRecord, isNew: boolean): void {
     const { kind, seq } = record.header;
     if (kind !== 'whisper' && kind !== 'grant' && kind !== 'personGrant') return;
     const id = entryId(record.logKey, seq);
@@ -117,7 +117,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     this.#keys.readers.remove(recordPlace(id));
   }
 
-  async #show(id: string, record: HeldRecord, isNew: boolean): Promise<void> {
+  async #show(id: string, record: StoredRecord, isNew: boolean): Promise<void> {
     const content = await this.#open(record).catch(
       this.#log.warning('A whisper was not opened. That is tried again at the next start.'),
     );
@@ -129,12 +129,12 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
       this.#grants.checkSoon();
   }
 
-  async #open(record: HeldRecord): Promise<WhisperContent | 'newer' | 'deleted' | undefined> {
+  async #open(record: StoredRecord): Promise<WhisperContent | 'newer' | 'deleted' | undefined> {
     if (record.wire.body !== undefined) return this.#keys.open(record);
     return (await this.#keys.wasOpened(record)) ? 'deleted' : undefined;
   }
 
-  async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
+  async #useGrant(id: string, grant: StoredRecord, isNew: boolean): Promise<void> {
     const openPool = this.#openPool;
     const opening =
       grant.header.kind === 'grant' ? this.#keys.openGrant(grant) : this.#personGrants.open(grant);
@@ -151,7 +151,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     openPool.changed();
   }
 
-  async contentOf(record: HeldRecord): Promise<WhisperContent | undefined> {
+  async contentOf(record: StoredRecord): Promise<WhisperContent | undefined> {
     const content = await this.#keys.open(record);
     return content === 'newer' ? undefined : content;
   }
@@ -165,7 +165,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   }
 
   /** Another device may have got a grant, and may now be able to read more whispers. */
-  onHeld(): void {
+  onStored(): void {
     if (this.#keys.readers.hasGrants) this.#openPool.entries.recountPrivate();
   }
 

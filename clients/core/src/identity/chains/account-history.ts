@@ -8,8 +8,8 @@ import {
   USER_DEVICES_MAX,
 } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
-import type { UserChain } from './held-chain.ts';
 import { renewedBy } from './renewed-devices.ts';
+import type { UserChain } from './stored-chain.ts';
 
 export interface AccountHistory {
   /** For each device that goes on with new keys: its next id. */

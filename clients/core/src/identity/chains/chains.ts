@@ -32,6 +32,7 @@ import {
   fetchFirstPages,
   readEach,
 } from './fetch-chain-entries.ts';
+import { ownPoolChain } from './own-pool-chain.ts';
 import {
   type AuthorAt,
   type Extension,
@@ -41,8 +42,7 @@ import {
   newestState,
   type PoolChain,
   type UserChain,
-} from './held-chain.ts';
-import { ownPoolChain } from './own-pool-chain.ts';
+} from './stored-chain.ts';
 import { StoredChains } from './stored-chains.ts';
 
 export interface ChainsDeps {
@@ -197,10 +197,10 @@ export class Chains {
   /** Fetches the new links of a user's chain. `first` is a page that was received already. */
   refreshUser(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     return this.#runInOrder(`user/${toHex(ref[1])}`, async () => {
-      const held = this.user(ref);
-      const chain: UserChain = held ?? { ref, entries: [], states: [] };
-      const fetched = await fetchChainEntries(ask, 'user', ref, refetchSeq(held), first);
-      this.#updateServerHead('user', ref, held, fetched);
+      const stored = this.user(ref);
+      const chain: UserChain = stored ?? { ref, entries: [], states: [] };
+      const fetched = await fetchChainEntries(ask, 'user', ref, refetchSeq(stored), first);
+      this.#updateServerHead('user', ref, stored, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
       const before = chain.entries.length;
       const extension = await extendUser(chain, fetched.value, this.verify);
@@ -216,10 +216,10 @@ export class Chains {
   refreshPool(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
-      const held = this.pool(ref);
-      const chain: PoolChain = held ?? { ref, entries: [], states: [] };
-      const fetched = await fetchChainEntries(ask, 'pool', ref, refetchSeq(held), first);
-      this.#updateServerHead('pool', ref, held, fetched);
+      const stored = this.pool(ref);
+      const chain: PoolChain = stored ?? { ref, entries: [], states: [] };
+      const fetched = await fetchChainEntries(ask, 'pool', ref, refetchSeq(stored), first);
+      this.#updateServerHead('pool', ref, stored, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
       // Another source, such as an archive, answers only `fetch`.
       if (ask === this.#deps.ask) await this.readAuthors(fetched.value);
@@ -357,10 +357,10 @@ export class Chains {
     this.#deps.onChanged(name, ref);
   }
 
-  #updateServerHead(name: ChainName, ref: Ref, held: unknown, fetched: Fetched): void {
+  #updateServerHead(name: ChainName, ref: Ref, stored: unknown, fetched: Fetched): void {
     const id = `${name}/${toHex(ref[1])}`;
     if (fetched === 'offline') return;
-    const isUnknown = !fetched.ok && fetched.code === 'CHAIN_UNKNOWN' && held !== undefined;
+    const isUnknown = !fetched.ok && fetched.code === 'CHAIN_UNKNOWN' && stored !== undefined;
     const serverHead = fetched.ok ? fetched.head : isUnknown ? 'unknown' : undefined;
     if (serverHead === undefined) this.#serverHeads.delete(id);
     else this.#serverHeads.set(id, serverHead);

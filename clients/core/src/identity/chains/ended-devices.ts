@@ -3,8 +3,8 @@
 
 import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
-import type { UserChain } from './held-chain.ts';
 import { renewedBy } from './renewed-devices.ts';
+import type { UserChain } from './stored-chain.ts';
 
 export interface Ending {
   /** Seq of the link that ended the id, or the device from which it comes. */

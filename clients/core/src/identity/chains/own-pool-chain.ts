@@ -1,7 +1,7 @@
 // A person's own pool has no chain. It has the user's id, the user as its only member, and the heads of the user's chain.
 
 import type { PoolState, UserState } from '@rockpool/protocol';
-import type { PoolChain, UserChain } from './held-chain.ts';
+import type { PoolChain, UserChain } from './stored-chain.ts';
 
 const derived = new WeakMap<UserChain, PoolChain>();
 

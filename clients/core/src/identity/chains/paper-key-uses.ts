@@ -3,7 +3,7 @@
 
 import { deviceId, peekUserStatement, type Signature, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
-import type { UserChain } from './held-chain.ts';
+import type { UserChain } from './stored-chain.ts';
 
 /** Stands for the paper key among the ids of devices and passkeys. */
 export const PAPER_KEY: Id = 'paperKey';

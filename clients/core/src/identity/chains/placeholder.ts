@@ -8,7 +8,7 @@ import {
   type UserState,
   utf8,
 } from '@rockpool/protocol';
-import { newestState, type UserChain } from './held-chain.ts';
+import { newestState, type UserChain } from './stored-chain.ts';
 
 export const PLACEHOLDER_ID = utf8('rockpool/placeholder');
 /** The links of an account that has just been made with a paper key. */

@@ -2,7 +2,7 @@
 
 import { type Bytes, findDevice, peekUserStatement, toHex } from '@rockpool/protocol';
 import { DEVICE_RENEWAL_MS } from '../limits.ts';
-import type { UserChain } from './held-chain.ts';
+import type { UserChain } from './stored-chain.ts';
 
 /**
  * The device (hex) whose keys this link replaces; undefined if it adds another device. Devices renew themselves only shortly

@@ -16,7 +16,7 @@ import type { Clock } from '../../base/ports.ts';
 import type { ChainName } from '../../base/store/row-keys.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import type { Chains } from './chains.ts';
-import { newestState, type PoolChain, type UserChain } from './held-chain.ts';
+import { newestState, type PoolChain, type UserChain } from './stored-chain.ts';
 
 /** Links and evidence per frame. Frames may have twice that size. */
 const OFFER_BYTES_MAX = EVIDENCE_BYTES_MAX;

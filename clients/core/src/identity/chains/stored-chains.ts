@@ -14,7 +14,7 @@ import {
   uint,
 } from '@rockpool/protocol';
 import { idOf } from '../../base/id-of.ts';
-import type { ChainPosition, HeldChain } from './held-chain.ts';
+import type { ChainPosition, StoredChain } from './stored-chain.ts';
 
 const ROW_BYTES_MAX = 16 * 1024;
 const rowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
@@ -26,7 +26,7 @@ type Validate<State> = (
 
 export class StoredChains<State extends ChainPosition> {
   /** By id (hex): the chain, or its rows until it is used. */
-  readonly #chains = new Map<string, HeldChain<State> | [Bytes, ...Bytes[]]>();
+  readonly #chains = new Map<string, StoredChain<State> | [Bytes, ...Bytes[]]>();
   readonly #validate: Validate<State>;
   readonly #onNewer: (id: string) => void;
 
@@ -39,38 +39,38 @@ export class StoredChains<State extends ChainPosition> {
   load(rows: Iterable<readonly [string, Bytes]>): void {
     for (const [key, row] of rows) {
       const [, , id = ''] = key.split('/');
-      const held = this.#chains.get(id);
-      if (held === undefined) this.#chains.set(id, [row]);
-      else if (Array.isArray(held)) held.push(row);
+      const stored = this.#chains.get(id);
+      if (stored === undefined) this.#chains.set(id, [row]);
+      else if (Array.isArray(stored)) stored.push(row);
     }
   }
 
-  get(ref: Ref): HeldChain<State> | undefined {
+  get(ref: Ref): StoredChain<State> | undefined {
     const id = idOf(ref);
-    const held = this.#chains.get(id);
-    if (!Array.isArray(held)) return held;
-    const chain = this.#replay(id, held);
+    const stored = this.#chains.get(id);
+    if (!Array.isArray(stored)) return stored;
+    const chain = this.#replay(id, stored);
     if (chain === undefined) this.#chains.delete(id);
     else this.#chains.set(id, chain);
     return chain;
   }
 
   /** A chain without links is not kept. */
-  keep(chain: HeldChain<State>): void {
+  keep(chain: StoredChain<State>): void {
     if (chain.states.length > 0) this.#chains.set(idOf(chain.ref), chain);
   }
 
   refs(): readonly Ref[] {
-    return [...this.#chains.values()].flatMap((held) => {
-      if (!Array.isArray(held)) return [held.ref];
-      const first = decodeCbor(held[0], rowShape, ROW_BYTES_MAX);
+    return [...this.#chains.values()].flatMap((stored) => {
+      if (!Array.isArray(stored)) return [stored.ref];
+      const first = decodeCbor(stored[0], rowShape, ROW_BYTES_MAX);
       return first.ok ? [first.value.ref] : [];
     });
   }
 
   /** Links are validated again, but not their signatures, which were verified before storing. What is damaged is fetched again. */
-  #replay(id: string, rows: readonly Bytes[]): HeldChain<State> | undefined {
-    let chain: HeldChain<State> | undefined;
+  #replay(id: string, rows: readonly Bytes[]): StoredChain<State> | undefined {
+    let chain: StoredChain<State> | undefined;
     for (const row of rows) {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       if (!decoded.ok) break;

@@ -4,7 +4,7 @@ import { type Bytes, type Ref, taggedHash } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
 import type { KeyPair } from '../../base/ports.ts';
 import { deviceEndings } from '../chains/ended-devices.ts';
-import type { UserChain } from '../chains/held-chain.ts';
+import type { UserChain } from '../chains/stored-chain.ts';
 
 const ID_BYTES = 16;
 

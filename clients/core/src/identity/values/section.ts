@@ -21,15 +21,15 @@ export class Section {
   /** Returns the keys that have changed: the value's own key, and the keys that were removed to make room for it. */
   merge(value: SharedValue): readonly string[] {
     const [key] = value;
-    const held = this.values.get(key);
-    if (held !== undefined && !isNewer(value, held)) return [];
-    this.#bytes += sizeOf(value) - (held === undefined ? 0 : sizeOf(held));
+    const stored = this.values.get(key);
+    if (stored !== undefined && !isNewer(value, stored)) return [];
+    this.#bytes += sizeOf(value) - (stored === undefined ? 0 : sizeOf(stored));
     this.values.set(key, value);
     const changed = new Set([key]);
     while (this.values.size > SHARED_SECTION_VALUES_MAX || this.#bytes > SHARED_SECTION_BYTES_MAX) {
       changed.add(this.#removeOldest(value));
     }
-    if (held === undefined && !this.values.has(key)) changed.delete(key);
+    if (stored === undefined && !this.values.has(key)) changed.delete(key);
     this.#digest = undefined;
     return [...changed];
   }

@@ -109,9 +109,9 @@ export class SharedValues {
     const keys = [...new Set(values.flatMap((value) => section.merge(value)))];
     if (keys.length === 0) return;
     const writes = keys.map((key) => {
-      const held = section.values.get(key);
-      const write = replacesWords(name, held) ? 'erase' : 'put';
-      return this.#deps.writer[write](`${this.#prefix}${name}/${key}`, rowOf(held));
+      const stored = section.values.get(key);
+      const write = replacesWords(name, stored) ? 'erase' : 'put';
+      return this.#deps.writer[write](`${this.#prefix}${name}/${key}`, rowOf(stored));
     });
     this.#deps.onChanged(name, keys, from);
     await Promise.all(writes);
@@ -125,12 +125,13 @@ export class SharedValues {
 }
 
 /** Whether the value before was a draft, or had a file's name or a welcome's secrets that are now forgotten. */
-function replacesWords(section: string, held: SharedValue | undefined): boolean {
+function replacesWords(section: string, stored: SharedValue | undefined): boolean {
   return (
-    section === 'draft' || (['transfer', 'link', 'welcome'].includes(section) && !held?.[2].length)
+    section === 'draft' ||
+    (['transfer', 'link', 'welcome'].includes(section) && !stored?.[2].length)
   );
 }
 
-function rowOf(held: SharedValue | undefined): Bytes | undefined {
-  return held && encodeCbor({ v: 1, version: held[1], value: held[2] });
+function rowOf(stored: SharedValue | undefined): Bytes | undefined {
+  return stored && encodeCbor({ v: 1, version: stored[1], value: stored[2] });
 }

@@ -46,17 +46,17 @@ export async function fetchNewest(components: Components): Promise<void> {
 
 function endsOf({ openPool: { logs }, index }: Components, logKey: string) {
   const sources = index.ofLog(logKey).filter(({ layer }) => layer === 'whole');
-  const held = logs.log(logKey)?.length ?? 0;
-  const listed = Math.max(held, ...sources.map(({ stream }) => endOf(stream)));
+  const stored = logs.log(logKey)?.length ?? 0;
+  const listed = Math.max(stored, ...sources.map(({ stream }) => endOf(stream)));
   const end = Math.min(listed, logs.endOf(logKey)?.count ?? listed);
-  const newest = Math.max(held, end - NEWEST_RECORDS);
+  const newest = Math.max(stored, end - NEWEST_RECORDS);
   const ranges: readonly Range[] = [
-    [held, Math.min(FIRST_RECORDS, newest)],
+    [stored, Math.min(FIRST_RECORDS, newest)],
     [newest, end],
   ];
   return {
     device: deviceOf(logKey),
-    lacking: end - held,
+    lacking: end - stored,
     writtenMs: Math.max(0, ...sources.map(({ stream }) => stream.writtenMs ?? 0)),
     ends: ranges.flatMap((range) => slicesIn({ index }, logKey, range)),
   };

@@ -7,7 +7,7 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PluginSummary } from '../../pool/sleep/summary.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -34,7 +34,7 @@ declare module '../../pool/sleep/summary.ts' {
 
 export class BackupInPool implements PoolPlugin, Visitor {
   readonly readers = [
-    { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
+    { add: (record: StoredRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
   readonly components: Components;
   readonly urgent: readonly Task[];
@@ -143,7 +143,7 @@ export class BackupInPool implements PoolPlugin, Visitor {
     for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
   }
 
-  #onRecord(record: HeldRecord, isNew: boolean): void {
+  #onRecord(record: StoredRecord, isNew: boolean): void {
     const { keys, drops, needs, setting } = this.components;
     const { own, upkeep, read } = this.#visit.tasks;
     const { kind } = record.header;

@@ -4,7 +4,7 @@
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { recordIn } from '../../records/logs/loose-records.ts';
 import { allItemsOf, endOf, type Item } from '../box.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
@@ -111,13 +111,13 @@ export class Rewriter {
           () => true,
           (cause: unknown) => {
             // The deletion must not wait for room. This device uploads the other records again once there is some.
-            const isHeld = (openPool.logs.log(slice.logKey)?.length ?? 0) >= item.to;
-            if (!(cause instanceof NotNow && cause.reason === 'full' && isHeld)) throw cause;
+            const isStored = (openPool.logs.log(slice.logKey)?.length ?? 0) >= item.to;
+            if (!(cause instanceof NotNow && cause.reason === 'full' && isStored)) throw cause;
           },
         );
         cleaned.add(place);
         // Nobody has deleted anything here, and the other records may be all that names a folder's files.
-        const isRoutine = (it: HeldRecord) => !this.#isRetracted(it) || isParcel(it);
+        const isRoutine = (it: StoredRecord) => !this.#isRetracted(it) || isParcel(it);
         if (!isStored && records.every(isRoutine)) continue;
         if (!isStored || !this.#isOwn(slice))
           replaced.push({ ...slice, range: [item.from, item.to] });
@@ -126,7 +126,10 @@ export class Rewriter {
     }
   }
 
-  async #put({ stream: { kind, name }, key }: LogSlice, all: readonly HeldRecord[]): Promise<void> {
+  async #put(
+    { stream: { kind, name }, key }: LogSlice,
+    all: readonly StoredRecord[],
+  ): Promise<void> {
     const { openPool, box, index } = this.#components;
     const records = all.map((it) =>
       this.#isRetracted(it) ? { ...it, wire: { record: it.wire.record } } : it,
@@ -138,7 +141,7 @@ export class Rewriter {
     await index.update();
   }
 
-  #isRetracted(record: HeldRecord): boolean {
+  #isRetracted(record: StoredRecord): boolean {
     return record.wire.body !== undefined && this.#components.openPool.logs.isRetracted(record);
   }
 
@@ -156,11 +159,11 @@ export class Rewriter {
   }
 }
 
-function isParcel({ header }: HeldRecord): boolean {
+function isParcel({ header }: StoredRecord): boolean {
   return header.kind === 'parcel' || header.kind === 'backupParcel';
 }
 
-async function open(item: Item, slice: LogSlice): Promise<readonly HeldRecord[] | undefined> {
+async function open(item: Item, slice: LogSlice): Promise<readonly StoredRecord[] | undefined> {
   const records = (await recordsIn(item, slice))?.map((wire) => recordIn({ wire }));
   return records?.every((it) => it !== undefined) ? records : undefined;
 }

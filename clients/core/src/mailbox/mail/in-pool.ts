@@ -8,7 +8,7 @@ import type { Peer } from '../../net/mesh/peer.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PluginPeerHandlers, PoolPlugin } from '../../pool/pool-plugin.ts';
 import type { PluginSummary } from '../../pool/sleep/summary.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { BackupRoute, MailRoute } from '../file-routes.ts';
@@ -24,7 +24,7 @@ import { Writer } from './writer.ts';
 
 export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
   readonly readers = [
-    { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
+    { add: (record: StoredRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
   readonly ref: Ref;
   readonly components: Components;
@@ -264,7 +264,7 @@ export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
     this.#writer.tasks.files.hurry();
   }
 
-  #onRecord(record: HeldRecord, isNew: boolean): void {
+  #onRecord(record: StoredRecord, isNew: boolean): void {
     const { openPool, keys, drops, needs } = this.components;
     const { own, upkeep } = this.#writer.tasks;
     if (record.header.kind === 'setting') keys.outdate();

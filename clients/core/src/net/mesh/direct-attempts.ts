@@ -277,9 +277,9 @@ export class DirectAttempts {
       if (this.#isClosed) return;
       const info = signalInfo(pool[1], self.device, remote.device);
       const body = await sealSignal(mesh.platform.crypto, signal, remote.ecdh, info);
-      const held = this.#route;
-      const isCurrent = held && this.#nowMs() - held.sinceMs < CONNECT_TIMEOUT_MS;
-      const way = isCurrent ? held.way : this.#take(routes.choose(remote.device, 0));
+      const current = this.#route;
+      const isCurrent = current && this.#nowMs() - current.sinceMs < CONNECT_TIMEOUT_MS;
+      const way = isCurrent ? current.way : this.#take(routes.choose(remote.device, 0));
       await routes.send(way, remote.device, body);
     };
     this.#sending = this.#sending
@@ -310,8 +310,8 @@ export class DirectAttempts {
   }
 
   #onRestart(back: Route): void {
-    const isNew = (held?: DeviceConnection) =>
-      held !== undefined && this.#nowMs() - held.createdMs < RESTART_AFTER_MS;
+    const isNew = (current?: DeviceConnection) =>
+      current !== undefined && this.#nowMs() - current.createdMs < RESTART_AFTER_MS;
     // Nobody signs a `restart`, so the member who brought it may have made it up.
     const role = relayTo(toHex(this.#deps.remote.device));
     if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;

@@ -337,8 +337,8 @@ export class PoolMesh {
   }
 
   #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {
-    const held = this.targets.get(id);
-    if (held !== undefined || this.#isStopped) return held;
+    const current = this.targets.get(id);
+    if (current !== undefined || this.#isStopped) return current;
     const { mesh, scores, hasSpace, makeSpace } = this.#components;
     const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
     if (!remote || mesh.isAsleep(this.#pool) || this.#choice.isAvoided(id)) return undefined;

@@ -13,9 +13,9 @@ export class SignalQueues {
 
   /** Drops the signal if a limit is reached. The sender retries. */
   add(sender: string, handle: () => Promise<void>): void {
-    const held = this.#queues.get(sender);
-    if (held === undefined && this.#queues.size >= SIGNAL_SENDERS_MAX) return;
-    const queue = held ?? { length: 0, tail: Promise.resolve() };
+    const current = this.#queues.get(sender);
+    if (current === undefined && this.#queues.size >= SIGNAL_SENDERS_MAX) return;
+    const queue = current ?? { length: 0, tail: Promise.resolve() };
     if (queue.length >= SIGNALS_QUEUED_MAX) return;
     queue.length++;
     this.#queues.set(sender, queue);

@@ -21,8 +21,8 @@ export class Spares {
   ): readonly string[] {
     const promising = neighbours.filter((device) => reachOf(device) !== 'failed');
     const needed = Math.max(0, DIRECT_NEIGHBOURS_MIN - promising.length);
-    const held = this.#chosen.filter((device) => !neighbours.includes(device));
-    const having = (reach: Reach) => held.filter((device) => reachOf(device) === reach);
+    const current = this.#chosen.filter((device) => !neighbours.includes(device));
+    const having = (reach: Reach) => current.filter((device) => reachOf(device) === reach);
     for (const device of having('failed')) this.#failed.add(device);
     this.#failures += having('failed').length;
     const kept = having('direct').slice(0, needed);
@@ -30,7 +30,7 @@ export class Spares {
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? Number.POSITIVE_INFINITY : 1;
     const attempts = Math.min(pace, (needed - kept.length) * ATTEMPTS_PER_MISSING);
     const tried = having('trying').slice(0, attempts);
-    const isNew = (device: string) => !neighbours.includes(device) && !held.includes(device);
+    const isNew = (device: string) => !neighbours.includes(device) && !current.includes(device);
     const others = tried.length < attempts ? this.#untried(candidates().filter(isNew)) : [];
     this.#chosen = [...kept, ...tried, ...others.slice(0, attempts - tried.length)];
     return this.#chosen;

@@ -19,7 +19,7 @@ export class Suspects {
   }
 
   add(relay: Peer): void {
-    const others = this.#recent().filter((held) => held.relay.device !== relay.device);
+    const others = this.#recent().filter((current) => current.relay.device !== relay.device);
     this.#suspects = [...others, { relay, sinceMs: this.#clock.nowMs() }];
   }
 

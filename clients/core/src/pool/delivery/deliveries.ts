@@ -43,9 +43,9 @@ export interface DeliveriesDeps {
 
 interface Listener {
   /** By log: how much of it the device had when it last said so. */
-  readonly held: Map<string, number>;
+  readonly stored: Map<string, number>;
   /** By log: the newest change, and what the device held, when it was last told. */
-  readonly told: Map<string, { readonly change: number; readonly held: number }>;
+  readonly told: Map<string, { readonly change: number; readonly stored: number }>;
 }
 
 interface Claim {
@@ -100,7 +100,7 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    this.#listeners.set(peer, { told: new Map(), held: new Map() });
+    this.#listeners.set(peer, { told: new Map(), stored: new Map() });
   }
 
   removePeer(peer: Peer): void {
@@ -114,7 +114,7 @@ export class Deliveries {
   }
 
   /** A connected device (hex) has this much of these logs. It now accepts claims up to these lengths, so they are sent to it. */
-  onHeld(holder: string, lengths: readonly LogLength[]): void {
+  onStored(holder: string, lengths: readonly LogLength[]): void {
     if (this.#deps.recipients.all().size === 0) return;
     const recipient = this.#deps.recipients.ofDevice(holder);
     if (recipient === undefined || !this.#deps.recipients.all().has(recipient)) return;
@@ -122,7 +122,7 @@ export class Deliveries {
     for (const [logKey, length] of lengths) {
       this.#raise(logKey, [[recipient, length]]);
       if (listener === undefined || !this.knows(logKey)) continue;
-      listener.held.set(logKey, length);
+      listener.stored.set(logKey, length);
       this.#due.add(logKey);
     }
     this.#flushSoon();
@@ -144,12 +144,12 @@ export class Deliveries {
   /** Takes over the lengths that have grown, and passes only those on. Returns false if none has. */
   #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
     const recipients = this.#deps.recipients.all();
-    const held = this.#deps.lengthOf(logKey);
+    const stored = this.#deps.lengthOf(logKey);
     const change = (this.#changes.get(logKey) ?? 0) + 1;
     let isRaised = false;
     for (const [recipient, claimed] of claims) {
       // Otherwise one false claim would cover all messages that are not written yet.
-      const length = Math.min(claimed, held);
+      const length = Math.min(claimed, stored);
       if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
       const lengths = this.#lengths.get(logKey) ?? new Map<number, Claim>();
       this.#lengths.set(logKey, lengths.set(recipient, { length, change, from }));
@@ -197,18 +197,18 @@ export class Deliveries {
   }
 
   /** Returns the logs for which the channel had no room. */
-  #tell(peer: Peer, { held, told }: Listener, keys: readonly string[]): readonly string[] {
+  #tell(peer: Peer, { stored, told }: Listener, keys: readonly string[]): readonly string[] {
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
       if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
       const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX).flatMap((key) => {
-        const before = told.get(key) ?? { change: -1, held: 0 };
-        const now = { change: this.#changes.get(key) ?? 0, held: held.get(key) ?? 0 };
-        if (now.change === before.change && now.held === before.held) return [];
+        const before = told.get(key) ?? { change: -1, stored: 0 };
+        const now = { change: this.#changes.get(key) ?? 0, stored: stored.get(key) ?? 0 };
+        if (now.change === before.change && now.stored === before.stored) return [];
         told.set(key, now);
         // A device cuts a claim to the length of its own log, so it is told again when that log has grown.
         const isUntold = ({ length, change, from }: Claim) =>
           from !== peer.device &&
-          (change > before.change || Math.min(length, now.held) > before.held);
+          (change > before.change || Math.min(length, now.stored) > before.stored);
         return [this.#logOf(key, isUntold)];
       });
       const logs = page.filter(([, , lengths]) => lengths.length > 0);

@@ -131,16 +131,16 @@ export class RecordHolders {
     return this.#deps.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
   }
 
-  /** Updates what a device stores. `onNewlyHeld` gets the range [from, to) of new records in each log. */
+  /** Updates what a device stores. `onNewlyStored` gets the range [from, to) of new records in each log. */
   update(
     device: string,
     lengths: readonly LogLength[],
-    onNewlyHeld: (logKey: string, from: number, to: number) => void,
+    onNewlyStored: (logKey: string, from: number, to: number) => void,
   ): void {
     if (device === this.#self) return;
     for (const [logKey, length] of lengths) {
       const before = this.#update(device, logKey, length);
-      if (before !== undefined) onNewlyHeld(logKey, before, length);
+      if (before !== undefined) onNewlyStored(logKey, before, length);
     }
     if (this.#unsaved.size > 0) this.#saveSoon();
   }

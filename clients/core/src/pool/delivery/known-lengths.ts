@@ -6,7 +6,7 @@ import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 
 const rowShape = array(tuple(text(128), uint()), RECORD_LOGS_MAX);
@@ -36,7 +36,7 @@ export class KnownLengths {
     if (decoded?.ok) this.#lengths = new Map(decoded.value);
   }
 
-  addEarly({ logKey, header }: HeldRecord): void {
+  addEarly({ logKey, header }: StoredRecord): void {
     if (header.flags !== undefined || header.seq < (this.#lengths.get(logKey) ?? 0)) return;
     this.#lengths.set(logKey, header.seq + 1);
     this.#saveSoon();

@@ -2,7 +2,7 @@
 // are only in the store. To get more of them, the window reads backwards in the log whose next record is the newest.
 
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
-import type { DeviceLog, HeldRecord } from '../../records/logs/device-log.ts';
+import type { DeviceLog, StoredRecord } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import {
   compareKeys,
@@ -31,7 +31,7 @@ export interface EntryWindowDeps {
   unshownSize(): number;
   lengthOf(logKey: string): number;
   /** Reads records, and inserts their entries before it resolves. */
-  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]>;
   /** Records from before this time need not be read. */
   startMs(): number;
   /** Whether a message stays in memory, however old it is. */
@@ -222,7 +222,7 @@ export class EntryWindow {
   }
 
   /** Notes that this record and all later ones of its log are in memory. */
-  #setOlder(logKey: string, record: HeldRecord): void {
+  #setOlder(logKey: string, record: StoredRecord): void {
     const length = record.header.seq;
     if (length === 0) this.#older.delete(logKey);
     else this.#older.set(logKey, { logKey, length, newest: keyOf(record) });

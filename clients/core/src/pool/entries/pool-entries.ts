@@ -8,9 +8,9 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import { fileId } from '../../blocks/files/shared-file.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { Account } from '../../identity/account.ts';
-import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 import type { Position } from '../../records/logs/device-log.ts';
-import { type HeldRecord, type LogLength, logKeyOf } from '../../records/logs/device-log.ts';
+import { type LogLength, logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
@@ -56,7 +56,7 @@ export interface PrivateMessages {
     rowsOf?: RecordBatch['rowsOf'],
   ): Promise<Id | undefined>;
   /** Undefined unless the record is such a message, and this person can read it. */
-  contentOf(record: HeldRecord): Promise<WhisperContent | undefined>;
+  contentOf(record: StoredRecord): Promise<WhisperContent | undefined>;
   /** The key of such a message that this person has opened. */
   keyOf(position: Position): Bytes | undefined;
   /** On how many devices the recipient (hex) can read this person's message. */
@@ -64,7 +64,7 @@ export interface PrivateMessages {
   /** The length of a log up to its newest record that such a message needs. */
   endOf(logKey: string): number;
   /** Another device has reported more records of a second log. */
-  onHeld(): void;
+  onStored(): void;
   /** An entry of any kind has left the memory. */
   onRemoved(entryId: Id): void;
 }
@@ -259,14 +259,14 @@ export class PoolEntries {
   }
 
   /** Adds a new record. Returns its entry, if its kind has one, also if that is too old to be shown. */
-  add(record: HeldRecord, wasEarly: boolean): Entry | undefined {
+  add(record: StoredRecord, wasEarly: boolean): Entry | undefined {
     this.#addNames([record], false);
     this.#addMoved(record);
     return this.addEarly(record, !wasEarly);
   }
 
   /** Adds a record that is not stored yet. A name or a private message in it counts only once the record is stored. */
-  addEarly(record: HeldRecord, isNew = true): Entry | undefined {
+  addEarly(record: StoredRecord, isNew = true): Entry | undefined {
     this.marks.addRecord(record);
     const item = this.isShown(record) ? undefined : this.#publicItem(record);
     this.#insert(item === undefined ? [] : [item]);
@@ -275,7 +275,7 @@ export class PoolEntries {
   }
 
   /** Adds records from the store, unless their entries are here. */
-  addStored(records: readonly HeldRecord[]): void {
+  addStored(records: readonly StoredRecord[]): void {
     this.#addNames(records, true);
     for (const record of records) this.marks.addRecord(record);
     const byId = new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it]));
@@ -283,12 +283,12 @@ export class PoolEntries {
     this.#insert(unknown.flatMap((record) => this.#publicItem(record) ?? []).map(markStored));
   }
 
-  isShown({ logKey, header }: HeldRecord): boolean {
+  isShown({ logKey, header }: StoredRecord): boolean {
     return this.#timeline.has(entryId(logKey, header.seq));
   }
 
   /** Undefined if the record has no entry, or is a private message. */
-  #publicItem(record: HeldRecord): TimelineItem | undefined {
+  #publicItem(record: StoredRecord): TimelineItem | undefined {
     return this.#itemOf(record, bareEntry(this.#records, record));
   }
 
@@ -297,7 +297,7 @@ export class PoolEntries {
    * this device. Returns whether the message has an entry.
    */
   addPrivate(
-    record: HeldRecord,
+    record: StoredRecord,
     content: WhisperContent | 'newer' | 'deleted',
     isNew: boolean,
   ): boolean {
@@ -318,7 +318,7 @@ export class PoolEntries {
     return true;
   }
 
-  #itemOf(record: HeldRecord, bare: BareEntry | undefined, whisper?: WhisperContent) {
+  #itemOf(record: StoredRecord, bare: BareEntry | undefined, whisper?: WhisperContent) {
     if (bare === undefined) return undefined;
     const origin = this.#originOf(record, bare.entry, whisper);
     if (bare.file === undefined)
@@ -334,7 +334,7 @@ export class PoolEntries {
     return { key: origin.key, entry: this.marks.add<Entry>({ ...bare.entry, transfer }, origin) };
   }
 
-  #originOf(record: HeldRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
+  #originOf(record: StoredRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
     const { image: _image, ...preview } = whisper?.preview ?? { v: 1 };
     return {
       ...(whisper?.preview && { preview }),
@@ -348,7 +348,7 @@ export class PoolEntries {
   }
 
   /** [REC-11] Reads the former ids of moved records. The copies may already be shown when this device learns these ids. */
-  #addMoved(record: HeldRecord): void {
+  #addMoved(record: StoredRecord): void {
     const body = record.header.kind === 'moved' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'moved') return;
     const logKey = logKeyOf(record.header.device, body.to[0]);
@@ -364,7 +364,7 @@ export class PoolEntries {
     this.#deps.changed();
   }
 
-  remove(record: HeldRecord): void {
+  remove(record: StoredRecord): void {
     this.#names.remove(record);
     this.#showNewNames();
     this.marks.removeRecord(record, toHex(record.id));
@@ -372,7 +372,10 @@ export class PoolEntries {
   }
 
   /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
-  async deleteFileOf(record: HeldRecord, ready: (root: Bytes) => Promise<unknown>): Promise<void> {
+  async deleteFileOf(
+    record: StoredRecord,
+    ready: (root: Bytes) => Promise<unknown>,
+  ): Promise<void> {
     const from = this.#deps.authors.authorOf(record);
     const content = await this.#deps.privateMessages()?.contentOf(record);
     const offer = record.header.kind === 'file' ? bareEntry(this.#records, record) : content;
@@ -453,7 +456,7 @@ export class PoolEntries {
   updateHolders(device: string, lengths: readonly LogLength[]): void {
     // If more records have changed than there are entries, it is faster to recount all entries.
     let stepsLeft = this.#timeline.length;
-    let isSecondHeld = false;
+    let isSecondStored = false;
     const [openingLog, openingSeq = -1] = this.#deps.rules.opened ?? [];
     this.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#deps.logs().reachOf(logKey));
@@ -463,13 +466,13 @@ export class PoolEntries {
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
       }
-      isSecondHeld ||= this.#deps.logs().isSecond(logKey);
+      isSecondStored ||= this.#deps.logs().isSecond(logKey);
       this.#deps.changed();
     });
     if (stepsLeft < 0) this.#recountAll();
-    if (!isSecondHeld) return;
+    if (!isSecondStored) return;
     this.marks.outdateUnreached();
-    this.#deps.privateMessages()?.onHeld();
+    this.#deps.privateMessages()?.onStored();
   }
 
   heardOf(device: string, ms: number): void {
@@ -549,7 +552,7 @@ export class PoolEntries {
     return this.#deps.logs().log(logKey)?.length ?? 0;
   }
 
-  #addNames(records: readonly HeldRecord[], wasStored: boolean): void {
+  #addNames(records: readonly StoredRecord[], wasStored: boolean): void {
     this.#isAddingStored = wasStored;
     for (const record of records) this.#names.add(record, wasStored);
     this.#isAddingStored = false;

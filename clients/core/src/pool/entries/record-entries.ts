@@ -3,7 +3,7 @@
 import { decodeRecordBody, type FileBody, FLAG_SHOWN, toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import { offeredFolder } from '../../blocks/folders/folder-type.ts';
-import { deviceOf, type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { Entry, FileEntry, PersonView } from '../../view/entries.ts';
@@ -12,12 +12,12 @@ export interface RecordEntriesDeps {
   /** This person (hex). */
   readonly self: string;
   /** The member (hex) who wrote the record. */
-  authorOf(record: HeldRecord): string | undefined;
+  authorOf(record: StoredRecord): string | undefined;
   person(user: string): PersonView;
   /** The link by which this person last joined. */
   joining(): { readonly seq: number; readonly timeMs: number } | undefined;
-  heldByOthers(record: HeldRecord): number;
-  isRetracted(record: HeldRecord): boolean;
+  heldByOthers(record: StoredRecord): number;
+  isRetracted(record: StoredRecord): boolean;
 }
 
 /** The entry of a file still needs the state of its transfer. */
@@ -26,7 +26,7 @@ export type BareEntry =
   | { readonly entry: Omit<FileEntry, 'transfer'>; readonly file: FileBody };
 
 /** Undefined if the record has no entry, or its author is unknown. Not for whispers. */
-export function bareEntry(deps: RecordEntriesDeps, record: HeldRecord): BareEntry | undefined {
+export function bareEntry(deps: RecordEntriesDeps, record: StoredRecord): BareEntry | undefined {
   const { header, wire } = record;
   if (header.flags !== undefined) {
     const isShown = header.flags % 2 === FLAG_SHOWN && secondBodyOf(record)?.kind === 'unknown';
@@ -44,7 +44,7 @@ export function bareEntry(deps: RecordEntriesDeps, record: HeldRecord): BareEntr
 
 export function whisperEntry(
   deps: RecordEntriesDeps,
-  record: HeldRecord,
+  record: StoredRecord,
   content: WhisperContent,
 ): BareEntry | undefined {
   const base = baseOf(deps, record);
@@ -55,14 +55,17 @@ export function whisperEntry(
 /** The entry for a record that only a newer version can read. */
 export function unreadableEntry(
   deps: RecordEntriesDeps,
-  record: HeldRecord,
+  record: StoredRecord,
 ): BareEntry | undefined {
   const base = baseOf(deps, record);
   return base && { entry: { ...base, kind: 'unreadable' } };
 }
 
 /** The entry for a record whose body was deleted. */
-export function retractedEntry(deps: RecordEntriesDeps, record: HeldRecord): BareEntry | undefined {
+export function retractedEntry(
+  deps: RecordEntriesDeps,
+  record: StoredRecord,
+): BareEntry | undefined {
   const base = deps.isRetracted(record) ? baseOf(deps, record) : undefined;
   return base && { entry: { ...base, kind: 'retracted' } };
 }
@@ -82,7 +85,7 @@ function messageEntry(
   };
 }
 
-function baseOf(deps: RecordEntriesDeps, record: HeldRecord) {
+function baseOf(deps: RecordEntriesDeps, record: StoredRecord) {
   const user = deps.authorOf(record);
   if (user === undefined) return undefined;
   const [joining, timeMs] = [deps.joining(), shownTime(record).ms];

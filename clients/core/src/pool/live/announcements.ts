@@ -16,7 +16,7 @@ import {
 } from './limits.ts';
 import type { AnnounceOptions, LiveDeps, LivePeer } from './topic.ts';
 
-interface Held {
+interface StoredAnnouncement {
   readonly frame: LiveAnnouncement;
   readonly heardMs: number;
   /** Set until the announcement ends. Its frame is kept afterwards, so that a copy does not count as new. */
@@ -39,7 +39,7 @@ export class Announcements {
   readonly #peers: ReadonlyMap<string, LivePeer>;
   readonly #onChanged: (topic: string, device: string) => void;
   /** By device and topic. */
-  readonly #held = new Map<string, Map<string, Held>>();
+  readonly #stored = new Map<string, Map<string, StoredAnnouncement>>();
   readonly #own = new Map<string, Own>();
   readonly #limit: MinuteLimit;
   readonly #forged: MinuteLimit;
@@ -65,10 +65,10 @@ export class Announcements {
   /** The bodies of the other devices. */
   of(topic: string): ReadonlyMap<string, Bytes> {
     const bodies = new Map<string, Bytes>();
-    for (const [device, topics] of this.#held) {
-      const held = topics.get(topic);
-      if (held?.cancelEnd && device !== this.#deps.self && this.#deps.device(device))
-        bodies.set(device, held.frame.body);
+    for (const [device, topics] of this.#stored) {
+      const stored = topics.get(topic);
+      if (stored?.cancelEnd && device !== this.#deps.self && this.#deps.device(device))
+        bodies.set(device, stored.frame.body);
     }
     return bodies;
   }
@@ -86,7 +86,7 @@ export class Announcements {
 
   onPeer(peer: LivePeer): void {
     const { clock, self, isReachable } = this.#deps;
-    for (const [device, topics] of this.#held) {
+    for (const [device, topics] of this.#stored) {
       // The receiver restarts the lifetime, so forwarding would keep an offline device's announcement alive.
       const isThere = device === self || isReachable(device);
       for (const { frame, heardMs } of topics.values()) {
@@ -163,29 +163,29 @@ export class Announcements {
   }
 
   #isNew({ from, topic, time }: LiveAnnouncement): boolean {
-    const topics = this.#held.get(toHex(from));
-    const held = topics?.get(topic)?.frame;
+    const topics = this.#stored.get(toHex(from));
+    const stored = topics?.get(topic)?.frame;
     if (this.#deps.scope.isClosed) return false;
-    if (held === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
+    if (stored === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
     // A time far ahead was written before a clock was put right.
-    return time > held.time || held.time > this.#deps.serverMs() + ANNOUNCEMENT_SKEW_MS;
+    return time > stored.time || stored.time > this.#deps.serverMs() + ANNOUNCEMENT_SKEW_MS;
   }
 
   #keep(frame: LiveAnnouncement, sender?: LivePeer): void {
     const { clock, scope, self } = this.#deps;
     const [device, { topic, body }] = [toHex(frame.from), frame];
-    const topics = this.#held.get(device) ?? new Map<string, Held>();
+    const topics = this.#stored.get(device) ?? new Map<string, StoredAnnouncement>();
     const before = topics.get(topic);
-    const held: Held = { frame, heardMs: clock.nowMs() };
+    const stored: StoredAnnouncement = { frame, heardMs: clock.nowMs() };
     const changed = () => {
       if (device !== self) this.#onChanged(topic, device);
       this.#deps.changed();
     };
-    this.#held.set(device, topics.set(topic, held));
+    this.#stored.set(device, topics.set(topic, stored));
     before?.cancelEnd?.();
     if (body.length > 0) {
-      held.cancelEnd = scope.after(frame.life, () => {
-        held.cancelEnd = undefined;
+      stored.cancelEnd = scope.after(frame.life, () => {
+        stored.cancelEnd = undefined;
         changed();
       });
     }
@@ -199,8 +199,8 @@ export class Announcements {
     if (!equalBytes(before?.cancelEnd ? before.frame.body : WITHDRAWN, body)) changed();
   }
 
-  #all(): readonly Held[] {
-    return [...this.#held.values()].flatMap((topics) => [...topics.values()]);
+  #all(): readonly StoredAnnouncement[] {
+    return [...this.#stored.values()].flatMap((topics) => [...topics.values()]);
   }
 }
 

@@ -107,12 +107,12 @@ export class MemberViews {
     return isSuspended ? undefined : member;
   }
 
-  #view(id: string, { entry: member, devices: held }: Member): MemberView {
+  #view(id: string, { entry: member, devices: stored }: Member): MemberView {
     const { people, deviceNames, selfUser, selfDevice } = this.#deps;
     const nowMs = this.#deps.nowMs();
     const devices: DeviceView[] = [];
     const isDeleted = this.#deps.isDeleted(member.user);
-    for (const [deviceId, { entry }] of isDeleted ? [] : held) {
+    for (const [deviceId, { entry }] of isDeleted ? [] : stored) {
       const isThis = deviceId === selfDevice;
       const isActive = this.#deps.members.activeDevice(deviceId, nowMs) !== undefined;
       if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);

@@ -16,7 +16,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceEndings, type Ending } from '../../identity/chains/ended-devices.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { OpenInviteView } from '../../view/pool.ts';
 

@@ -1,7 +1,7 @@
 // What a link of a pool's chain tells people about a membership.
 
 import { type Bytes, findMember, peekPoolStatement, toHex } from '@rockpool/protocol';
-import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 import type { TimelineItem } from '../../records/timeline.ts';
 import type { JoinEntry, MembershipEntry } from '../../view/entries.ts';
 import type { People } from './people.ts';

@@ -26,8 +26,8 @@ export class People {
   }
 
   person(userId: string): PersonView {
-    const held = this.#views.get(userId);
-    if (held !== undefined) return held;
+    const stored = this.#views.get(userId);
+    if (stored !== undefined) return stored;
     const { name: usual, hue } = this.usual(userId);
     const name = this.aliases.of(userId) ?? usual;
     const isNameUnknown = !this.#tags.has(userId) && name === usual;

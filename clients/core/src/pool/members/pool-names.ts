@@ -1,7 +1,7 @@
 // The names of a pool and of its people, from the records that set them. Those come in any order, and more than once.
 
 import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
-import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -24,7 +24,7 @@ export class PoolNames {
   readonly #deps: PoolNamesDeps;
   readonly #renames = new Renames();
   /** By id (hex). */
-  readonly #records = new Map<string, HeldRecord>();
+  readonly #records = new Map<string, StoredRecord>();
   /** By the id of the record that has the shortened name. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #pool: ToldChange | undefined;
@@ -38,7 +38,7 @@ export class PoolNames {
     return this.#pool;
   }
 
-  add(record: HeldRecord, wasStored = false): void {
+  add(record: StoredRecord, wasStored = false): void {
     const { header, wire } = record;
     this.#addFullName(record, wasStored);
     this.#addAlias(record);
@@ -65,15 +65,15 @@ export class PoolNames {
   }
 
   /** The current names stay until newer records replace them. */
-  remove(record: HeldRecord): void {
+  remove(record: StoredRecord): void {
     const id = entryId(record.logKey, record.header.seq);
     if (record.header.kind === 'alias') this.#removeAliases((other) => other === id);
     if (!isName(record)) return;
-    const held = this.#records.get(toHex(record.id));
+    const stored = this.#records.get(toHex(record.id));
     const user = this.#deps.userOf(record.header.device);
     this.#records.delete(toHex(record.id));
-    if (held === undefined || user === undefined) return;
-    for (const rename of this.#renames.remove(user, keyOf(held))) this.#deps.show(rename);
+    if (stored === undefined || user === undefined) return;
+    for (const rename of this.#renames.remove(user, keyOf(stored))) this.#deps.show(rename);
   }
 
   /** Removes the records of a log from seq `length` on. */
@@ -90,7 +90,7 @@ export class PoolNames {
       for (const it of this.people.onMemberChanged(user)) this.#deps.onRenamed(it);
   }
 
-  #addAlias(record: HeldRecord): void {
+  #addAlias(record: StoredRecord): void {
     const { logKey, header } = record;
     const body = header.kind === 'alias' ? secondBodyOf(record) : undefined;
     const user = body && this.#deps.userOf(header.device);
@@ -109,7 +109,7 @@ export class PoolNames {
     for (const it of people.aliases.renames(user, people.usual(user).name)) this.#deps.show(it);
   }
 
-  #addFullName(record: HeldRecord, wasStored: boolean): void {
+  #addFullName(record: StoredRecord, wasStored: boolean): void {
     const body = record.header.kind === 'name' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'name' || this.#fullNames.has(toHex(body.of))) return;
     this.#fullNames.set(toHex(body.of), { device: record.header.device, name: body.name });
@@ -120,19 +120,19 @@ export class PoolNames {
   }
 
   /** The full name, if the device that wrote the short one has written it. */
-  #inFull({ id, header }: HeldRecord, short: string): string {
+  #inFull({ id, header }: StoredRecord, short: string): string {
     const full = this.#fullNames.get(toHex(id));
     return full !== undefined && equalBytes(full.device, header.device) ? full.name : short;
   }
 }
 
-function isName({ header: { flags, kind } }: HeldRecord): boolean {
+function isName({ header: { flags, kind } }: StoredRecord): boolean {
   return flags === undefined && (kind === 'profile' || kind === 'pool');
 }
 
 /** The name that a device (hex) gives itself with this record. */
 export function deviceNameIn(
-  record: HeldRecord,
+  record: StoredRecord,
 ): readonly [device: string, name: string] | undefined {
   const body = record.header.kind === 'device' ? secondBodyOf(record) : undefined;
   return body?.kind === 'device' ? [toHex(record.header.device), body.name] : undefined;

@@ -3,7 +3,7 @@
 
 import { type Bytes, equalBytes, toHex, VERSION } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords, NewestRule } from '../../records/readers.ts';
 import type { DeviceView } from '../../view/pool.ts';
@@ -78,13 +78,13 @@ export class Programs {
   }
 }
 
-function programIn(record: HeldRecord): readonly [device: string, Named] | undefined {
+function programIn(record: StoredRecord): readonly [device: string, Named] | undefined {
   const { kind, device, incarnation } = record.header;
   const body = kind === 'program' ? secondBodyOf(record) : undefined;
   return body?.kind === 'program' ? [toHex(device), { ...body, incarnation }] : undefined;
 }
 
-function withdrawalIn(record: HeldRecord): readonly [device: string, ms: number] | undefined {
+function withdrawalIn(record: StoredRecord): readonly [device: string, ms: number] | undefined {
   const body = record.header.kind === 'program' ? secondBodyOf(record) : undefined;
   const isAnew = body?.kind === 'program' && body.anew === 1;
   return isAnew ? [toHex(record.header.device), shownTime(record).ms] : undefined;

@@ -3,12 +3,12 @@
 import { findMember, type PoolState, type Ref, toHex } from '@rockpool/protocol';
 import { countBefore } from '../../base/sorted-index.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
-import type { UserChain } from '../../identity/chains/held-chain.ts';
+import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import {
   deviceOf,
-  type HeldRecord,
   type Position,
   positionOf,
+  type StoredRecord,
 } from '../../records/logs/device-log.ts';
 import { joinsWithoutHistory } from '../rules/hiding-invite.ts';
 import { chatIn, type OpenedChat } from './chat-chain.ts';
@@ -58,14 +58,15 @@ export class RecordAuthors {
     return user && toHex(user[1]);
   };
 
-  readonly authorOf = ({ logKey }: HeldRecord): string | undefined => this.userOf(deviceOf(logKey));
+  readonly authorOf = ({ logKey }: StoredRecord): string | undefined =>
+    this.userOf(deviceOf(logKey));
 
   /** Whether the record has an owner's rights. */
-  readonly isByOwner = (record: HeldRecord): boolean =>
+  readonly isByOwner = (record: StoredRecord): boolean =>
     this.citesOwnership(record) && !this.isUnconfirmed(positionOf(record));
 
   /** Whether its author was an owner at the link that it cites. Only records of second logs cite the newest link. */
-  citesOwnership({ logKey, header }: Pick<HeldRecord, 'logKey' | 'header'>): boolean {
+  citesOwnership({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     const user = this.#members.device(deviceOf(logKey))?.user;
     const state = this.#states[header.poolSeq];
     return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';

@@ -27,7 +27,7 @@ export class Renames {
   add(record: NameRecord): readonly Rename[] {
     const records = this.#records.get(record.user) ?? [];
     this.#records.set(record.user, records);
-    const at = countBefore(records, (held) => compareKeys(held.key, record.key) <= 0);
+    const at = countBefore(records, (stored) => compareKeys(stored.key, record.key) <= 0);
     records.splice(at, 0, record);
     return renamesBetween(records, at, at + 2);
   }
@@ -35,9 +35,9 @@ export class Renames {
   /** Removes a name. Returns the change for the next one. */
   remove(user: string, key: TimelineKey): readonly Rename[] {
     const records = this.#records.get(user) ?? [];
-    const at = countBefore(records, (held) => compareKeys(held.key, key) <= 0) - 1;
-    const held = records[at];
-    if (held === undefined || compareKeys(held.key, key) !== 0) return [];
+    const at = countBefore(records, (stored) => compareKeys(stored.key, key) <= 0) - 1;
+    const stored = records[at];
+    if (stored === undefined || compareKeys(stored.key, key) !== 0) return [];
     records.splice(at, 1);
     return renamesBetween(records, at, at + 1);
   }

@@ -3,7 +3,7 @@
 // if a marker keeps it, as with a pinned message.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Timeline, TimelineKey } from '../../records/timeline.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
@@ -92,7 +92,7 @@ export class EntryMarks {
   }
 
   /** Reads a record of any kind. */
-  addRecord(record: HeldRecord): void {
+  addRecord(record: StoredRecord): void {
     const added = record.header.flags === undefined ? undefined : this.#notes.add(record);
     if (added === undefined) return;
     const [id, note, kind] = added;
@@ -102,7 +102,7 @@ export class EntryMarks {
     if (isLacking || kind.fetchesMessage?.(note)) this.#want(id);
   }
 
-  removeRecord(record: HeldRecord, id: string): void {
+  removeRecord(record: StoredRecord, id: string): void {
     const noted = this.#notes.remove(record);
     if (noted !== undefined) this.#onNoted(noted);
     this.#setQuote(id, {});

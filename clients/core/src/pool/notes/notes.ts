@@ -3,7 +3,7 @@
 
 import type { Bytes, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
-import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
+import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { NOTES_PER_PERSON_MAX } from '../limits.ts';
@@ -51,8 +51,8 @@ export function noteKind<Kind extends KindOfNote, Value>(
 
 export interface NotesDeps {
   /** The member (hex) who wrote the record. */
-  authorOf(record: HeldRecord): string | undefined;
-  isByOwner(record: HeldRecord): boolean;
+  authorOf(record: StoredRecord): string | undefined;
+  isByOwner(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
 }
 
@@ -80,7 +80,7 @@ export class Notes {
   }
 
   /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
-  add(record: HeldRecord): readonly [id: string, note: Note, kind: NoteKind] | undefined {
+  add(record: StoredRecord): readonly [id: string, note: Note, kind: NoteKind] | undefined {
     const { kind, body, id } = this.#parse(record) ?? {};
     const user = body && this.#deps.authorOf(record);
     const value = body && kind?.read(body);
@@ -103,7 +103,7 @@ export class Notes {
   }
 
   /** `id` is that of the message (hex). */
-  #parse(record: HeldRecord) {
+  #parse(record: StoredRecord) {
     const kind = this.#kinds.get(record.header.kind);
     const body = kind && secondBodyOf(record);
     const of = body && 'of' in body ? body.of : undefined;
@@ -111,7 +111,7 @@ export class Notes {
   }
 
   /** Returns the id of the message whose note the record was. */
-  remove(record: HeldRecord): string | undefined {
+  remove(record: StoredRecord): string | undefined {
     const id = this.#parse(record)?.id;
     const isOther = ([key, seq]: Position) => key !== record.logKey || seq !== record.header.seq;
     return id !== undefined && this.#keep(id, isOther) ? id : undefined;

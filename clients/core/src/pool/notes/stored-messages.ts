@@ -1,7 +1,7 @@
 // Reads single messages with their marks, however old, without keeping them in memory.
 
 import { fromHex, toHex } from '@rockpool/protocol';
-import { type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
+import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
@@ -12,9 +12,9 @@ export interface StoredMessagesDeps {
   /** The entry, if it is in memory. */
   find(entryId: string): Entry | undefined;
   /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
-  entryOf(record: HeldRecord, quote: (id: string) => Quote): Entry | undefined;
+  entryOf(record: StoredRecord, quote: (id: string) => Quote): Entry | undefined;
   idsWithUnreadNotes(entryId: string): readonly string[];
-  addNotes(records: readonly HeldRecord[]): void;
+  addNotes(records: readonly StoredRecord[]): void;
 }
 
 export class StoredMessages {
@@ -71,7 +71,7 @@ export class StoredMessages {
     return record && this.#withoutQuote(record);
   }
 
-  async #find(id: string): Promise<HeldRecord | undefined> {
+  async #find(id: string): Promise<StoredRecord | undefined> {
     const { logs, addNotes } = this.#deps;
     const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
     addNotes(edits);
@@ -80,16 +80,16 @@ export class StoredMessages {
   }
 
   /** [FILE-26] A file has an entry only in memory, and a settled offer is not there until somebody needs it. */
-  async #showOffer(record: HeldRecord): Promise<void> {
+  async #showOffer(record: StoredRecord): Promise<void> {
     const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
     if (isUnread) await this.#deps.logs().reader.showAt([positionOf(record)]);
   }
 
-  #shown({ logKey, header }: HeldRecord): Entry | undefined {
+  #shown({ logKey, header }: StoredRecord): Entry | undefined {
     return this.#deps.find(entryId(logKey, header.seq));
   }
 
-  #withoutQuote(record: HeldRecord): Entry | undefined {
+  #withoutQuote(record: StoredRecord): Entry | undefined {
     return this.#shown(record) ?? this.#deps.entryOf(record, () => ({}));
   }
 
@@ -97,7 +97,7 @@ export class StoredMessages {
    * Undefined for a file or whisper, which have entries only in memory. `known` has messages by their record ids (hex), which
    * need not be read to be quoted.
    */
-  async of(record: HeldRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
+  async of(record: StoredRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
     let answers: string | undefined;
     const entry = this.#deps.entryOf(record, (id) => {
       const quoted = known?.get(id);

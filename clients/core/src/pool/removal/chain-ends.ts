@@ -199,8 +199,9 @@ export class ChainEnds {
     const ends =
       logs.get(logKey) ?? logs.get(toHex(mixedName(logKey))) ?? logs.get(incarnation) ?? [];
     const head = ends.length > 1 ? this.#headOf(logKey) : undefined;
-    const held = ends.find(({ id }) => head !== undefined && equalBytes(id, head));
-    if (held || ends.length < 2 || !this.#deps.isReplaced(deviceOf(logKey))) return held ?? ends[0];
+    const stored = ends.find(({ id }) => head !== undefined && equalBytes(id, head));
+    if (stored || ends.length < 2 || !this.#deps.isReplaced(deviceOf(logKey)))
+      return stored ?? ends[0];
     const among = ends.flatMap(({ count, id }) => (count > 0 ? [id] : []));
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }

@@ -21,7 +21,7 @@ function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
 }
 
 /** The member may have named an end beyond a log's last record, so their remover repeats only as much of it as is held here. */
-function heldPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEnd[] {
+function storedPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEnd[] {
   const [device, incarnation, count] = end;
   const log = openPool.logs.log(logKeyOf(device, incarnation));
   if (!log || Math.min(log.length, count) <= openPool.chainEnds.lastingCount(log.key)) return [];
@@ -45,7 +45,7 @@ export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[
 /** `user` is hex. */
 export function entriesOfMember(openPool: OpenPool, user: string, rulings: readonly Bytes[]) {
   const ends = endsOf(openPool, user).flatMap((end) =>
-    user === openPool.userId ? [end] : heldPart(openPool, end),
+    user === openPool.userId ? [end] : storedPart(openPool, end),
   );
   return {
     logs: ends.slice(0, LOG_ENDS_MAX - rulings.length),

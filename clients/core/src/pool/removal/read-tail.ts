@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import type { Platform } from '../../base/ports.ts';
-import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
+import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { isSigned } from '../../records/logs/is-signed.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -39,7 +39,7 @@ export interface Tail extends End {
   /** False if a program has written all of it by itself. */
   readonly hasContent: boolean;
   /** The first of its texts, files, edits and deletions. */
-  readonly messages: readonly (readonly [HeldRecord, UnconfirmedMessage])[];
+  readonly messages: readonly (readonly [StoredRecord, UnconfirmedMessage])[];
   /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
   readonly more: number;
   /** The number of its votes and pins, and of its messages that came without their words. */
@@ -55,9 +55,9 @@ export interface Tail extends End {
 export interface TailDeps {
   readonly platform: Platform;
   signingPoint(device: Bytes): Bytes | undefined;
-  citesOwnership(record: HeldRecord): boolean;
+  citesOwnership(record: StoredRecord): boolean;
   /** Whether the record is deleted for everybody, or has expired. */
-  isGone(record: HeldRecord): boolean;
+  isGone(record: StoredRecord): boolean;
   /** Who wrote the message with this record id, and when. Undefined unless this device has it. */
   messageWithId(
     id: Bytes,
@@ -69,9 +69,9 @@ export async function readTail(
   deps: TailDeps,
   witness: Witness,
   { logKey, end, length }: { logKey: string; end: End; length: number },
-  onRecord?: (record: HeldRecord) => void,
+  onRecord?: (record: StoredRecord) => void,
 ): Promise<Tail> {
-  const messages: [HeldRecord, UnconfirmedMessage][] = [];
+  const messages: [StoredRecord, UnconfirmedMessage][] = [];
   const tail = {
     ...end,
     from: end.count,
@@ -110,13 +110,13 @@ export async function readTail(
   return tail;
 }
 
-function poolNameIn({ header, wire }: HeldRecord): Pick<Tail, 'poolName'> {
+function poolNameIn({ header, wire }: StoredRecord): Pick<Tail, 'poolName'> {
   const isName = header.kind === 'pool' && header.flags === undefined;
   const body = isName && wire.body ? decodeRecordBody('pool', wire.body) : undefined;
   return body?.ok ? { poolName: body.value.name } : {};
 }
 
-function switchIn(record: HeldRecord): Pick<Tail, 'hasMailbox'> {
+function switchIn(record: StoredRecord): Pick<Tail, 'hasMailbox'> {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   const isSwitch = body?.kind === 'setting' && body.key === MAILBOX_SETTING;
   return isSwitch ? { hasMailbox: body.value === 'on' } : {};
@@ -127,7 +127,7 @@ async function nextRecord(
   wire: WireRecord,
   logKey: string,
   end: End,
-): Promise<HeldRecord | undefined> {
+): Promise<StoredRecord | undefined> {
   const signed = decodeAnyRecord(wire.record);
   if (!signed.ok || !validateBody(signed.value, wire).ok) return undefined;
   const { header, headerBytes } = signed.value;
@@ -139,7 +139,7 @@ async function nextRecord(
 
 async function messageOf(
   deps: TailDeps,
-  record: HeldRecord,
+  record: StoredRecord,
 ): Promise<UnconfirmedMessage | undefined> {
   const { header, wire } = record;
   const nowMs = deps.platform.clock.nowMs();

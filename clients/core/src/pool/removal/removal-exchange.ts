@@ -2,9 +2,9 @@
 // removal that it has sent is verified. So what is written after a removal reaches only devices that know of the removal.
 
 import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { Peer, PeerHandlers } from '../../net/mesh/peer.ts';
-import { DEVICE_REMOVALS_TOLD_MAX, FRAMES_HELD_MAX } from './limits.ts';
+import { DEVICE_REMOVALS_TOLD_MAX, FRAMES_BUFFERED_MAX } from './limits.ts';
 import type { StoredChains } from './signed-removal.ts';
 import type { Suspensions } from './suspensions.ts';
 
@@ -60,7 +60,7 @@ export class RemovalExchange {
     };
     const onFrame: PeerHandlers['onFrame'] = (frame, via) => {
       if (waiting !== undefined) {
-        if (waiting.push([frame, via]) > FRAMES_HELD_MAX) peer.close();
+        if (waiting.push([frame, via]) > FRAMES_BUFFERED_MAX) peer.close();
       } else if (frame.type === 'removal') {
         const verified = this.#deps.suspensions.add(frame.envelope);
         if (verified === undefined) return;

@@ -15,11 +15,11 @@ import type { Turns } from '../../base/turns.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   deviceOf,
-  type HeldRecord,
   type LogLength,
   logIdOf,
   logKeyOf,
   type Position,
+  type StoredRecord,
 } from '../../records/logs/device-log.ts';
 import { type End, entryOf } from '../../records/logs/log-ends.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
@@ -43,7 +43,7 @@ export interface ReviewDeps extends TailDeps {
   /** Whether its own person has removed a device (hex). */
   isShutOut(device: string): boolean;
   /** The records as a device (hex) gets them. */
-  sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
   /** The unconfirmed settings that this device applies. */
   unconfirmedRules(): readonly Position[];
   /** Messages from before this time have expired. */
@@ -135,19 +135,21 @@ export class Review {
 
   /** Those of these devices (hex) that this one must meet, because they may rule on what it holds. */
   wantedAmong(devices: () => Iterable<string>): readonly string[] {
-    const held = this.#deps.logs.unconfirmed.awaitingRuling();
-    if (held.length === 0) return [];
-    return [...devices()].filter((device) => held.some(([key]) => this.#deps.hasSay(device, key)));
+    const stored = this.#deps.logs.unconfirmed.awaitingRuling();
+    if (stored.length === 0) return [];
+    return [...devices()].filter((device) =>
+      stored.some(([key]) => this.#deps.hasSay(device, key)),
+    );
   }
 
   #tell(peer: Peer, neighbour: Neighbour): void {
     const { logs, hasSay } = this.#deps;
     this.#tellRules(peer, neighbour).catch(this.#deps.failed);
     const all = logs.unconfirmed.awaitingRuling().filter(([key]) => hasSay(peer.device, key));
-    const held = all.slice(0, RULING_LOGS_MAX);
-    if (held.join() === neighbour.told) return;
-    neighbour.told = held.join();
-    const entries = held.map(([key, length]) => [...logIdOf(key), length] as const);
+    const stored = all.slice(0, RULING_LOGS_MAX);
+    if (stored.join() === neighbour.told) return;
+    neighbour.told = stored.join();
+    const entries = stored.map(([key, length]) => [...logIdOf(key), length] as const);
     if (entries.length > 0) peer.send({ type: 'unconfirmed', logs: entries });
   }
 
@@ -162,8 +164,13 @@ export class Review {
   async #answer(peer: Peer, logKey: string, from: number): Promise<void> {
     const { logs, hasSay, sentTo } = this.#deps;
     const mayRead = hasSay(peer.device, logKey) && !this.#deps.scope.isClosed;
-    const held = mayRead ? await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX) : [];
-    peer.send({ type: 'unconfirmedRecords', records: firstPage(await sentTo(peer.device, held)) });
+    const stored = mayRead
+      ? await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX)
+      : [];
+    peer.send({
+      type: 'unconfirmedRecords',
+      records: firstPage(await sentTo(peer.device, stored)),
+    });
   }
 
   #ask(peer: Peer, logKey: string, from: number): Promise<readonly WireRecord[]> {

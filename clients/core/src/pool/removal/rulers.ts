@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
-import type { HeldRecord } from '../../records/logs/device-log.ts';
+import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { deviceOf, shownTime } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Members } from '../members/members.ts';
@@ -26,7 +26,7 @@ interface OpenPool {
  */
 export function mayRule(
   { chainEnds, members, authors }: OpenPool,
-  ruling: Pick<HeldRecord, 'header' | 'logKey'>,
+  ruling: Pick<StoredRecord, 'header' | 'logKey'>,
   logKey: string,
 ): boolean {
   const { header } = ruling;

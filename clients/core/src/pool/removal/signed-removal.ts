@@ -16,7 +16,7 @@ import {
 } from '@rockpool/protocol';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 
 export interface SignedRemoval {
   readonly envelope: Bytes;

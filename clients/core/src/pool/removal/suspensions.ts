@@ -38,7 +38,7 @@ const ROW_BYTES_MAX = 2 * ENVELOPE_BYTES_MAX;
 export class Suspensions {
   readonly #deps: SuspensionsDeps;
   readonly #onChanged: () => void;
-  readonly #held = new Map<string, SignedRemoval>();
+  readonly #stored = new Map<string, SignedRemoval>();
 
   constructor(deps: SuspensionsDeps, onChanged: () => void) {
     this.#deps = deps;
@@ -51,18 +51,18 @@ export class Suspensions {
     for (const [, row] of await platform.store.list(rowKeys.suspensions)) {
       const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
       const removal = decoded.ok ? readRemoval(chains, decoded.value.envelope) : undefined;
-      if (removal !== undefined) this.#held.set(removal.id, removal);
+      if (removal !== undefined) this.#stored.set(removal.id, removal);
     }
     this.onChainChanged();
   }
 
   all(): readonly SignedRemoval[] {
-    return [...this.#held.values()];
+    return [...this.#stored.values()];
   }
 
   /** Whether a device (hex) of this user is suspended. Without a pool, only the removals of devices count. */
   has(pool: Ref | undefined, user: Ref, device: string): boolean {
-    return isSuspended(this.#held.values(), pool, user, device);
+    return isSuspended(this.#stored.values(), pool, user, device);
   }
 
   /**
@@ -90,8 +90,8 @@ export class Suspensions {
       if (session.online) await (pool ? chains.refreshPool(pool) : chains.refreshUser(user));
       return isSettled(chains, removal);
     };
-    if (!isValid || this.#held.size >= SUSPENSIONS_MAX) return readChain();
-    this.#held.set(id, removal);
+    if (!isValid || this.#stored.size >= SUSPENSIONS_MAX) return readChain();
+    this.#stored.set(id, removal);
     this.#onChanged();
     this.#save(id, encodeCbor({ v: 1, envelope }));
     // The suspension holds whether or not the chain can be read, and the next authentication reads it again.
@@ -108,7 +108,7 @@ export class Suspensions {
     const forced = this.all().filter(({ isSignOut }) => !isSignOut);
     const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it, forced));
     for (const { id } of over) {
-      this.#held.delete(id);
+      this.#stored.delete(id);
       this.#save(id, undefined);
     }
     if (over.length > 0) this.#onChanged();

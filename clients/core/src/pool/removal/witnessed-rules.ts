@@ -2,7 +2,7 @@
 // delete what they keep. So it takes such rules from a witness, as unconfirmed.
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
-import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
+import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { parseRule } from '../rules/rules.ts';
@@ -24,7 +24,7 @@ export async function takeWitnessedRules(
 }
 
 /** Whether a time limit is longer than the one before, only `Rules` can tell. */
-function mayBeCautious(record: Pick<HeldRecord, 'header' | 'wire'>): boolean {
+function mayBeCautious(record: Pick<StoredRecord, 'header' | 'wire'>): boolean {
   const body = secondBodyOf(record);
   const rule = body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
   return rule?.history === 'sinceJoining' || rule?.keptDays !== undefined;

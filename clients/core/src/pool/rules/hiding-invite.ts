@@ -2,7 +2,7 @@
 // newcomer, while the `setting` record comes only from other members.
 
 import { equalBytes, type PoolInvite, peekPoolStatement } from '@rockpool/protocol';
-import type { PoolChain } from '../../identity/chains/held-chain.ts';
+import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 
 /** Releases up to 0.5.0 had no `hides`, and signed exactly this lifetime instead. */
 const HIDING_LIFE_MS = 604_679_999;

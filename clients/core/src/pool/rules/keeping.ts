@@ -19,7 +19,7 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
-import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
+import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
 import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import {
@@ -124,13 +124,13 @@ export class Keeping {
   /**
    * [CON-5] Judges by the record's own time. A note is later than its message, and is deleted with the message if that is here.
    */
-  isExpired(record: HeldRecord): boolean {
+  isExpired(record: StoredRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
     return hasContent(record) || isExpiringNote(record);
   }
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */
-  isWithheld(record: HeldRecord, device = this.#deps.device): boolean {
+  isWithheld(record: StoredRecord, device = this.#deps.device): boolean {
     const { authorOf, userOf } = this.#deps.authors;
     const isHidden = this.isHiddenFrom(device, record.header) && hasContent(record);
     // A person may have written before they heard that they were out.
@@ -190,7 +190,7 @@ export class Keeping {
   }
 
   /** The records as a device (hex) gets them. */
-  async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
+  async sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (this.#hiddenAbsences(device).length === 0 && !this.#deps.authors.openedChat) return records;
     const sent = records.map(async (record) => {
       const whole = wholeOf(record);
@@ -317,7 +317,7 @@ export class Keeping {
 }
 
 /** Whether the body has a person's words, as opposed to names, rules and notes. */
-export function hasContent({ header }: HeldRecord): boolean {
+export function hasContent({ header }: StoredRecord): boolean {
   return meaningOf(header).isContent === true;
 }
 

@@ -2,7 +2,7 @@
 
 import { POOL_NAME_BYTES_MAX, toCleanLine } from '@rockpool/protocol';
 import { nameFailure } from '../../base/text/name-failure.ts';
-import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
+import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { DEFAULT_RULES } from '../../view/default-rules.ts';
@@ -47,13 +47,13 @@ export function parseRule(name: string, value: string): Partial<PoolRules> | und
 }
 
 /** What a record of any kind sets, whoever has written it. */
-export function ruleIn(record: HeldRecord): Partial<PoolRules> | undefined {
+export function ruleIn(record: StoredRecord): Partial<PoolRules> | undefined {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   return body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
 }
 
 /** Undefined for a record of another kind, and if this version does not know the key or the value. */
-export function settingOf(record: HeldRecord): Setting | undefined {
+export function settingOf(record: StoredRecord): Setting | undefined {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'setting') return undefined;
   const { key, value } = body;
@@ -70,15 +70,15 @@ export function settingOf(record: HeldRecord): Setting | undefined {
 }
 
 export interface RulesDeps {
-  authorOf(record: HeldRecord): string | undefined;
-  citesOwnership(record: HeldRecord): boolean;
+  authorOf(record: StoredRecord): string | undefined;
+  citesOwnership(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
   /** `at` gives the same rules as before for all times before `sinceMs`. */
   changed(sinceMs: number): void;
 }
 
 /** The link that a record cites, and its time. They tell whether it was written before somebody joined. */
-export type Written = Pick<HeldRecord['header'], 'poolSeq' | 'ms'>;
+export type Written = Pick<StoredRecord['header'], 'poolSeq' | 'ms'>;
 
 export class Rules {
   readonly #deps: RulesDeps;
@@ -161,7 +161,7 @@ export class Rules {
   }
 
   /** Reads a record of any kind. */
-  add(record: HeldRecord, isNew = false): void {
+  add(record: StoredRecord, isNew = false): void {
     const setting = settingOf(record);
     if (setting === undefined || this.#all.some((it) => isOf(it, record))) return;
     const author = this.#deps.authorOf(record);
@@ -172,7 +172,7 @@ export class Rules {
     this.#use([...this.#all, { ...change, setting, author, wasStored: !isNew }]);
   }
 
-  remove(record: HeldRecord): void {
+  remove(record: StoredRecord): void {
     if (record.header.kind === 'setting') this.#use(this.#all.filter((it) => !isOf(it, record)));
   }
 
@@ -234,6 +234,6 @@ function hidesHistory(changes: readonly Change[], joinedSeq: number): boolean | 
   return since !== undefined && since.poolSeq < joinedSeq;
 }
 
-function isOf({ position }: Change, { logKey, header }: HeldRecord): boolean {
+function isOf({ position }: Change, { logKey, header }: StoredRecord): boolean {
   return position[0] === logKey && position[1] === header.seq;
 }

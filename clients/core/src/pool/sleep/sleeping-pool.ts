@@ -3,7 +3,7 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Account } from '../../identity/account.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { DeviceView, MemberView, PoolView } from '../../view/pool.ts';

@@ -12,7 +12,7 @@ import {
   VERSION,
 } from '@rockpool/protocol';
 import type { Chains } from '../../identity/chains/chains.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 
@@ -100,8 +100,8 @@ export function unopenedSummary(
 /** JSON, because a view has fractions and booleans, and browsers read 500 of these in a few milliseconds. */
 export function encodeSummary(summary: Summary): Bytes {
   function replace(this: Record<string, unknown>, key: string, value: unknown) {
-    const held = this[key];
-    return held instanceof Uint8Array ? { [BYTES]: toHex(held) } : value;
+    const stored = this[key];
+    return stored instanceof Uint8Array ? { [BYTES]: toHex(stored) } : value;
   }
   return utf8(FORMAT + JSON.stringify(summary, replace));
 }

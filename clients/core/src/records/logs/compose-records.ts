@@ -12,7 +12,7 @@ import {
   recordSignInput,
   SALT_BYTES,
 } from '@rockpool/protocol';
-import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { DeviceLog, StoredRecord } from './device-log.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
 /** Kind and body; `flags` only in a second log. */
@@ -31,7 +31,7 @@ export function composeRecords(
   deps: ComposingDeps,
   log: DeviceLog,
   contents: readonly RecordContent[],
-): Promise<readonly HeldRecord[]> {
+): Promise<readonly StoredRecord[]> {
   const { platform, pool, clock, sign } = deps;
   const [poolSeq, poolHead] = citedHead(deps, log);
   let previous = log.head;

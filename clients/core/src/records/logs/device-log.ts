@@ -11,7 +11,7 @@ import {
 
 import type { HybridTime } from './hybrid-clock.ts';
 
-export interface HeldRecord {
+export interface StoredRecord {
   readonly id: Bytes;
   readonly header: AnyHeader;
   /** The record as it is sent and stored. */
@@ -28,7 +28,7 @@ export type Position = readonly [logKey: string, seq: number];
 export type LogLength = readonly [logKey: string, length: number];
 
 /** The time at which a record is shown. */
-export function shownTime({ header, arrivedMs }: HeldRecord): HybridTime {
+export function shownTime({ header, arrivedMs }: StoredRecord): HybridTime {
   return arrivedMs === undefined ? header : { ms: arrivedMs, counter: 0 };
 }
 
@@ -39,7 +39,7 @@ export interface DeviceLog {
   /** Number of stored records that count. */
   length: number;
   /** Undefined if the log is empty, or its row is damaged. */
-  newest: HeldRecord | undefined;
+  newest: StoredRecord | undefined;
   /** Id of the newest record, which the next one has as `previous`. */
   head: Bytes;
   /** Pool seq of the newest record. The next one must not have a lower one. */
@@ -66,14 +66,14 @@ export function emptyLog(device: Bytes, incarnation: Bytes): DeviceLog {
 }
 
 /** Makes a record the newest of its log. */
-export function setNewest(log: DeviceLog, record: HeldRecord): void {
+export function setNewest(log: DeviceLog, record: StoredRecord): void {
   log.length = record.header.seq + 1;
   log.newest = record;
   log.head = record.id;
   log.poolSeq = record.header.poolSeq;
 }
 
-export function positionOf({ logKey, header }: HeldRecord): Position {
+export function positionOf({ logKey, header }: StoredRecord): Position {
   return [logKey, header.seq];
 }
 
@@ -82,6 +82,6 @@ export function positionsIn(logKey: string, from: number, to: number): readonly 
   return Array.from({ length: to - from }, (_, at) => [logKey, from + at]);
 }
 
-export function sizeOf({ wire }: HeldRecord): number {
+export function sizeOf({ wire }: StoredRecord): number {
   return wire.record.length + (wire.body?.length ?? 0);
 }

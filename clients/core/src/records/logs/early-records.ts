@@ -14,7 +14,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
-import { type DeviceLog, type HeldRecord, logKeyOf, sizeOf } from './device-log.ts';
+import { type DeviceLog, logKeyOf, type StoredRecord, sizeOf } from './device-log.ts';
 import { isSigned } from './is-signed.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 import { arrivalOf } from './received-records.ts';
@@ -27,21 +27,21 @@ export interface EarlyRecordsDeps
   > {
   /** The stored log. */
   log(key: string): DeviceLog | undefined;
-  onEarly(record: HeldRecord): void;
+  onEarly(record: StoredRecord): void;
   /** An early record was replaced by the stored one, or does not count. */
-  onEarlyRemoved(record: HeldRecord): void;
+  onEarlyRemoved(record: StoredRecord): void;
 }
 
 interface PageRecord {
   readonly signed: SignedRecord<AnyHeader>;
-  readonly record: HeldRecord;
+  readonly record: StoredRecord;
 }
 
 export class EarlyRecords {
   readonly #deps: EarlyRecordsDeps;
   /** By log: consecutive records, none of which is stored. */
-  readonly #byLog = new Map<string, readonly HeldRecord[]>();
-  readonly #byId = new Map<string, HeldRecord>();
+  readonly #byLog = new Map<string, readonly StoredRecord[]>();
+  readonly #byId = new Map<string, StoredRecord>();
   #bytes = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -70,16 +70,16 @@ export class EarlyRecords {
     return isEnough ? undefined : { before: first };
   }
 
-  at(logKey: string, seq: number): HeldRecord | undefined {
+  at(logKey: string, seq: number): StoredRecord | undefined {
     const early = this.#byLog.get(logKey);
     return early?.[seq - (early[0]?.header.seq ?? 0)];
   }
 
-  all(): Iterable<HeldRecord> {
+  all(): Iterable<StoredRecord> {
     return this.#byId.values();
   }
 
-  find(id: string): HeldRecord | undefined {
+  find(id: string): StoredRecord | undefined {
     return this.#byId.get(id);
   }
 
@@ -115,7 +115,7 @@ export class EarlyRecords {
   }
 
   /** Adds a valid page before or after the early records of its log. False if it has nothing new. */
-  #join(page: readonly HeldRecord[]): boolean {
+  #join(page: readonly StoredRecord[]): boolean {
     const logKey = page[0]?.logKey ?? '';
     const log = this.#deps.log(logKey);
     const stored = log?.length ?? 0;
@@ -141,7 +141,7 @@ export class EarlyRecords {
   }
 
   /** To be called when a record was stored, which replaces the early one. Returns whether there was one. */
-  onStored(record: HeldRecord): boolean {
+  onStored(record: StoredRecord): boolean {
     const early = this.#byLog.get(record.logKey);
     const [first] = early ?? [];
     if (early === undefined || first === undefined) return false;
@@ -173,7 +173,7 @@ export class EarlyRecords {
     for (const record of early) this.#remove(record);
   }
 
-  #remove(record: HeldRecord): void {
+  #remove(record: StoredRecord): void {
     this.#bytes -= sizeOf(record);
     this.#byId.delete(toHex(record.id));
     this.#deps.onEarlyRemoved(record);
@@ -196,7 +196,7 @@ function readPage(wires: readonly WireRecord[], pool: Bytes): readonly PageRecor
 }
 
 /** Whether `next` is the record after `record` in its log. */
-function continues(record: HeldRecord | undefined, next: HeldRecord | undefined): boolean {
+function continues(record: StoredRecord | undefined, next: StoredRecord | undefined): boolean {
   if (record === undefined || next === undefined || record.logKey !== next.logKey) return false;
   return (
     next.header.seq === record.header.seq + 1 &&

@@ -2,7 +2,7 @@
 
 import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
-import { type HeldRecord, positionOf, shownTime } from './device-log.ts';
+import { positionOf, type StoredRecord, shownTime } from './device-log.ts';
 import { isPartOfMessage, messageOf } from './expiring-notes.ts';
 import type { KeptBodies, KeptBodiesDeps } from './kept-bodies.ts';
 import type { PoolLog } from './pool-log.ts';
@@ -49,7 +49,7 @@ export class ExpiredBodies {
    * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
    * want its other notes.
    */
-  #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
+  #goesWith(message: StoredRecord | undefined, noteKind: string): boolean {
     if (message === undefined) return false;
     return (
       this.#rules.isExpired(message) ||
@@ -58,7 +58,7 @@ export class ExpiredBodies {
   }
 
   /** Deletes the notes on those of these messages that have expired or are withheld. */
-  async deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
+  async deleteNotesOn(records: readonly StoredRecord[]): Promise<void> {
     const gone = records.filter((record) => this.#goesWith(record, 'edit'));
     if (gone.length === 0) return;
     const byId = new Map(gone.map((record) => [toHex(record.id), record]));

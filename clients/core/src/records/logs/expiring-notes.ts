@@ -2,22 +2,22 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
-import type { HeldRecord } from './device-log.ts';
+import type { StoredRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
 /** A retraction does not expire, because a device that keeps messages longer may still have the retracted message. */
-export function isExpiringNote({ header }: Pick<HeldRecord, 'header'>): boolean {
+export function isExpiringNote({ header }: Pick<StoredRecord, 'header'>): boolean {
   return SECOND_KINDS.get(header.kind)?.isNote === true;
 }
 
 /** The id of the message with which a record expires. Undefined for other kinds, and without a body. */
-export function messageOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | undefined {
+export function messageOf(record: Pick<StoredRecord, 'header' | 'wire'>): Bytes | undefined {
   const body = isExpiringNote(record) ? secondBodyOf(record) : undefined;
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
 }
 
 /** The month that a dated note is about, as `2027-03`. */
-export function monthOf(record: Pick<HeldRecord, 'header' | 'wire'>): string | undefined {
+export function monthOf(record: Pick<StoredRecord, 'header' | 'wire'>): string | undefined {
   const body = SECOND_KINDS.get(record.header.kind)?.isDated ? secondBodyOf(record) : undefined;
   return body !== undefined && 'date' in body ? body.date.slice(0, '2027-03'.length) : undefined;
 }
@@ -29,6 +29,6 @@ export function isPartOfMessage(kind: string): boolean {
 }
 
 /** The id of the message of which a record is such a part. */
-export function wholeOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | undefined {
+export function wholeOf(record: Pick<StoredRecord, 'header' | 'wire'>): Bytes | undefined {
   return isPartOfMessage(record.header.kind) ? messageOf(record) : undefined;
 }

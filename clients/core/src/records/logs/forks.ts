@@ -15,7 +15,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { logKeys } from '../../base/store/row-keys.ts';
-import { type HeldRecord, logKeyOf } from './device-log.ts';
+import { logKeyOf, type StoredRecord } from './device-log.ts';
 import type { End } from './log-ends.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
@@ -24,7 +24,7 @@ const rowShape = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32)
 const ROW_BYTES_MAX = 256;
 
 export interface ForksDeps extends Pick<PoolLogDeps, 'platform' | 'writer' | 'pool'> {
-  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]>;
 }
 
 interface Search {

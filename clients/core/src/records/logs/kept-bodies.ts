@@ -6,7 +6,7 @@ import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
-import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import { type Position, positionOf, type StoredRecord } from './device-log.ts';
 import { wholeOf } from './expiring-notes.ts';
 import { MissingBodies, type MissingBodiesDeps } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
@@ -20,14 +20,14 @@ export interface KeptBodiesDeps extends MissingBodiesDeps {
   readonly moved: MovedRecords;
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
-  isByOwner(record: HeldRecord): boolean;
+  isByOwner(record: StoredRecord): boolean;
   /** The loose record in the place of this one. */
-  looseAt(record: HeldRecord): HeldRecord | undefined;
+  looseAt(record: StoredRecord): StoredRecord | undefined;
   lengthOf(logKey: string): number;
   /** The record is older than this device keeps bodies. */
-  isExpired(record: HeldRecord): boolean;
+  isExpired(record: StoredRecord): boolean;
   /** Others do not send its body here, because it is from before this person joined. */
-  isWithheld(record: HeldRecord): boolean;
+  isWithheld(record: StoredRecord): boolean;
   /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
@@ -50,7 +50,7 @@ export class KeptBodies {
   }
 
   /** Whether to store the body of a record that a peer sent. */
-  keeps(record: HeldRecord): boolean {
+  keeps(record: StoredRecord): boolean {
     const { header, wire } = record;
     if (isLasting(record)) return true;
     if (this.isDeleted(record)) return false;
@@ -63,7 +63,7 @@ export class KeptBodies {
   }
 
   /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
-  add(record: HeldRecord, isNew = false): boolean {
+  add(record: StoredRecord, isNew = false): boolean {
     const body = APPLIED_KINDS.includes(record.header.kind) ? secondBodyOf(record) : undefined;
     if (body !== undefined) this.#apply(record, body);
     const isDeleted = this.dropIfDeleted(record);
@@ -79,7 +79,7 @@ export class KeptBodies {
     return !isDeleted;
   }
 
-  #apply(record: HeldRecord, body: SecondBody): void {
+  #apply(record: StoredRecord, body: SecondBody): void {
     const { header } = record;
     if (body.kind === 'retract') {
       const user = this.#deps.userOf(header.device);
@@ -95,7 +95,7 @@ export class KeptBodies {
    * Reduces a retraction to one by a plain member, or with `isWhole` cancels it. Returns its message's id if that changes
    * anything.
    */
-  async undoRetraction(record: HeldRecord, isWhole: boolean): Promise<Bytes | undefined> {
+  async undoRetraction(record: StoredRecord, isWhole: boolean): Promise<Bytes | undefined> {
     const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
     const user = this.#deps.userOf(record.header.device);
     if (body?.kind !== 'retract' || user === undefined) return undefined;
@@ -116,25 +116,25 @@ export class KeptBodies {
   }
 
   /** Like `isDeleted`, and also stops counting the body of a deleted record as missing. */
-  dropIfDeleted(record: HeldRecord): boolean {
+  dropIfDeleted(record: StoredRecord): boolean {
     const isDeleted = this.isDeleted(record);
     if (isDeleted) this.missing.delete(record.id);
     return isDeleted;
   }
 
   /** Whether a record is retracted, has expired or is withheld. */
-  isDeleted(record: HeldRecord): boolean {
+  isDeleted(record: StoredRecord): boolean {
     return (
       this.isRetracted(record) || this.#deps.isExpired(record) || this.#deps.isWithheld(record)
     );
   }
 
   /** Whether a record lacks a body that others may send. */
-  isMissing(record: HeldRecord): boolean {
+  isMissing(record: StoredRecord): boolean {
     return record.wire.body === undefined && !this.isDeleted(record);
   }
 
-  isRetracted(record: HeldRecord): boolean {
+  isRetracted(record: StoredRecord): boolean {
     // Settings cannot be retracted, so that a former owner cannot bring back earlier rules.
     const isRule = record.header.kind === 'setting';
     if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
@@ -146,6 +146,6 @@ export class KeptBodies {
   }
 }
 
-function isLasting({ header }: HeldRecord): boolean {
+function isLasting({ header }: StoredRecord): boolean {
   return meaningOf(header).isLasting === true;
 }

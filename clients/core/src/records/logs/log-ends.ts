@@ -2,7 +2,7 @@
 // lengths that the remover held. A ruling then decides about the records that other devices held beyond those lengths.
 
 import { type Bytes, type DeviceLogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
-import { deviceOf, type HeldRecord, logIdOf, logKeyOf } from './device-log.ts';
+import { deviceOf, logIdOf, logKeyOf, type StoredRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
 /** The part of a log that counts: its length, and the id of its last record. */
@@ -36,7 +36,7 @@ export interface LogEndsDeps {
   /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
   chainEndOf(logKey: string): End | undefined;
   /** Whether the author of a ruling may decide about this log. */
-  mayRule(ruling: Pick<HeldRecord, 'header' | 'logKey'>, logKey: string): boolean;
+  mayRule(ruling: Pick<StoredRecord, 'header' | 'logKey'>, logKey: string): boolean;
   /** Whether the chain had no room for the log's end, and names the ruling with this id instead. */
   chainLeavesTo(ruling: Bytes, logKey: string): boolean;
   /** The id (hex) that a device had before it renewed its keys. */
@@ -47,12 +47,12 @@ export interface LogEndsDeps {
 
 /** A `closed` record, and the ends that it names. */
 interface Closing {
-  readonly record: Pick<HeldRecord, 'id' | 'header' | 'logKey'>;
+  readonly record: Pick<StoredRecord, 'id' | 'header' | 'logKey'>;
   readonly ends: ReadonlyMap<string, End>;
 }
 
 interface Ruling extends End {
-  readonly record: Pick<HeldRecord, 'id' | 'header' | 'logKey'>;
+  readonly record: Pick<StoredRecord, 'id' | 'header' | 'logKey'>;
   readonly keeps: boolean;
 }
 
@@ -74,7 +74,7 @@ export class LogEnds {
   }
 
   /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`, or takes a `closed` back. */
-  add(record: HeldRecord): boolean {
+  add(record: StoredRecord): boolean {
     const { id, header, logKey } = record;
     const isAboutEnds = ['closed', 'ruling', 'moved'].includes(header.kind);
     const body = isAboutEnds ? secondBodyOf(record) : undefined;
@@ -148,7 +148,7 @@ export class LogEnds {
   }
 
   /** Whether a ruling has said so of this record, which no end vouches for. */
-  disowns({ logKey, header }: Pick<HeldRecord, 'logKey' | 'header'>): boolean {
+  disowns({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     return this.isDisowned(logKey) || header.seq >= (this.shownEndOf(logKey)?.count ?? Infinity);
   }
 

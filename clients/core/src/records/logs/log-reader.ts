@@ -3,7 +3,7 @@
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
-import type { HeldRecord, Position } from './device-log.ts';
+import type { Position, StoredRecord } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
 import type { Summaries } from './log-summaries.ts';
 import type { PoolLog } from './pool-log.ts';
@@ -15,7 +15,7 @@ export interface LogReaderDeps {
   readonly logs: readonly PoolLog[];
   readonly bodies: KeptBodies;
   /** Shows records that were read, maybe not for the first time. */
-  onRead(records: readonly HeldRecord[]): void;
+  onRead(records: readonly StoredRecord[]): void;
 }
 
 export class LogReader {
@@ -31,18 +31,18 @@ export class LogReader {
    * The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. [CLI-40] Only this read verifies
    * the signatures that are unverified, so other authors' records must leave the device through it.
    */
-  async read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     const records = (await this.#logOf(logKey)?.readVerified(logKey, from, to)) ?? [];
     return records.map((record) => this.#withoutDeletedBody(record));
   }
 
   /** Like `read`, and shows them. */
-  async readAndShow(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async readAndShow(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
   }
 
   /** Like `readAndShow`, but skips whiteboard records. The first record of the result shows how far back it has read. */
-  async showOlder(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async showOlder(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
     return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
   }
@@ -54,7 +54,7 @@ export class LogReader {
   }
 
   /** Returns the records at these positions that are held, in any order. */
-  async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
+  async readAt(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
     const found = await Promise.all(this.#deps.logs.map((log) => log.readAt(positions)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
@@ -65,24 +65,24 @@ export class LogReader {
   }
 
   /** The record with this id and its edits, in any order. An outdated index may yield other records. */
-  async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
+  async findAll(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await Promise.all(this.#deps.logs.map((log) => log.find(id)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
-  async find(id: Bytes): Promise<HeldRecord | undefined> {
+  async find(id: Bytes): Promise<StoredRecord | undefined> {
     return (await this.findAll(id)).find((record) => equalBytes(record.id, id));
   }
 
   /** The records that have a name or a picture, or say how to read others. */
-  async readState(): Promise<readonly HeldRecord[]> {
-    const pages: (readonly HeldRecord[])[] = [];
+  async readState(): Promise<readonly StoredRecord[]> {
+    const pages: (readonly StoredRecord[])[] = [];
     for await (const [log, page] of this.#marked('state')) pages.push(await log.readAt(page));
     return pages.flat();
   }
 
   /** The newest record of each log. */
-  newest(): readonly HeldRecord[] {
+  newest(): readonly StoredRecord[] {
     const logs = this.#deps.logs.flatMap((log) => [...log.logs()]);
     return logs.flatMap(({ newest }) => newest ?? []);
   }
@@ -147,15 +147,15 @@ export class LogReader {
   }
 
   /** Passes records to `onRead`. A retracted, expired or withheld record is passed on only once its body is deleted. */
-  readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
+  readonly show = (records: readonly StoredRecord[], isShown = (_: StoredRecord) => true): void => {
     const { bodies, onRead } = this.#deps;
     for (const { header, logKey } of records)
       if (header.kind === 'board') this.#withBoard.add(logKey);
-    const counts = (record: HeldRecord) => bodies.add(record) || record.wire.body === undefined;
+    const counts = (record: StoredRecord) => bodies.add(record) || record.wire.body === undefined;
     onRead(records.filter((record) => counts(record) && isShown(record)));
   };
 
-  #withoutDeletedBody(record: HeldRecord): HeldRecord {
+  #withoutDeletedBody(record: StoredRecord): StoredRecord {
     return this.#deps.bodies.add(record)
       ? record
       : { ...record, wire: { record: record.wire.record } };

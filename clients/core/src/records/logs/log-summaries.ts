@@ -17,7 +17,7 @@ import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { foldText } from '../../base/text/fold-text.ts';
 import { RECORDS_PER_SUMMARY } from '../limits.ts';
-import { type HeldRecord, type Position, shownTime } from './device-log.ts';
+import { type Position, type StoredRecord, shownTime } from './device-log.ts';
 import { KINDS_VERSION, secondBodyOf } from './second-body.ts';
 
 /** The summary of a record that may have an entry, or that says something about another record. */
@@ -55,7 +55,7 @@ export function pageStart(seq: number): number {
   return seq - (seq % RECORDS_PER_SUMMARY);
 }
 
-export function summariesOf(records: readonly HeldRecord[]): readonly Summary[] {
+export function summariesOf(records: readonly StoredRecord[]): readonly Summary[] {
   return records.flatMap((record) => {
     const { about = '', text = '', isOmitted } = contentOf(record);
     if (isOmitted) return [];
@@ -66,7 +66,7 @@ export function summariesOf(records: readonly HeldRecord[]): readonly Summary[] 
   });
 }
 
-function contentOf(record: HeldRecord): { about?: string; text?: string; isOmitted?: boolean } {
+function contentOf(record: StoredRecord): { about?: string; text?: string; isOmitted?: boolean } {
   const { header, wire } = record;
   if (header.flags === undefined) {
     const body =
@@ -93,7 +93,7 @@ export class LogSummaries {
   }
 
   /** The row for all records of one page. */
-  rowOf(page: readonly HeldRecord[]): Row {
+  rowOf(page: readonly StoredRecord[]): Row {
     const [first] = page;
     if (first === undefined) throw new Error('a page has records');
     const lines = summariesOf(page).map(

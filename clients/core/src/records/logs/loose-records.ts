@@ -22,7 +22,7 @@ import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
-import { type HeldRecord, logKeyOf, type Position, positionOf, sizeOf } from './device-log.ts';
+import { logKeyOf, type Position, positionOf, type StoredRecord, sizeOf } from './device-log.ts';
 import { isPartOfMessage, messageOf } from './expiring-notes.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 import { validateInPool } from './validate-record.ts';
@@ -33,18 +33,18 @@ const ROW_BYTES_MAX = 64 * 1024;
 /** A record beyond a gap, whose signature is valid if its author is known. */
 export interface BeyondGap {
   readonly signed: SignedRecord<AnyHeader>;
-  readonly record: HeldRecord;
+  readonly record: StoredRecord;
   readonly isSigned: boolean;
 }
 
 export interface LooseResult {
-  readonly added: readonly HeldRecord[];
+  readonly added: readonly StoredRecord[];
   readonly refused: readonly ErrorCode[];
   readonly needsChains: boolean;
 }
 
 interface Loose {
-  readonly record: HeldRecord;
+  readonly record: StoredRecord;
   /** The user (hex) whose share it takes. */
   readonly author: string;
   /** The id of the message, if the record is a note. */
@@ -81,7 +81,7 @@ export class LooseRecords {
     await this.#erase(stale);
   }
 
-  at([logKey, seq]: Position): HeldRecord | undefined {
+  at([logKey, seq]: Position): StoredRecord | undefined {
     return this.#byLog.get(logKey)?.get(seq)?.record;
   }
 
@@ -94,13 +94,13 @@ export class LooseRecords {
   }
 
   /** The records of one log, in its order. */
-  of(logKey: string): readonly HeldRecord[] {
+  of(logKey: string): readonly StoredRecord[] {
     const records = [...(this.#byLog.get(logKey)?.values() ?? [])].map(({ record }) => record);
     return records.sort((a, b) => a.header.seq - b.header.seq);
   }
 
   /** All records that may be read. */
-  shown(): readonly HeldRecord[] {
+  shown(): readonly StoredRecord[] {
     return [...this.logKeys()].flatMap((logKey) => this.of(logKey).filter(isShownLoose));
   }
 
@@ -130,7 +130,7 @@ export class LooseRecords {
     const withoutEnds = { endOf: () => undefined, mayGrow: () => true };
     const context = { ...this.#deps.recordContext(), ...(isWitnessed && withoutEnds) };
     const refused: ErrorCode[] = [];
-    const added: { record: HeldRecord; before: HeldRecord | undefined }[] = [];
+    const added: { record: StoredRecord; before: StoredRecord | undefined }[] = [];
     let needsChains = false;
     // The newest come first, because in a log that has ended each record vouches for the one before it.
     for (const { signed, record: whole, isSigned } of beyond.toReversed()) {
@@ -165,10 +165,10 @@ export class LooseRecords {
   }
 
   #refusalOf(
-    record: HeldRecord,
+    record: StoredRecord,
     isSigned: boolean,
     isWitnessed: boolean,
-    before?: HeldRecord,
+    before?: StoredRecord,
   ): ErrorCode | undefined {
     if (!isSigned) return 'RECORD_SIGNATURE';
     if (before !== undefined && !equalBytes(before.id, record.id)) return 'RECORD_CHAIN';
@@ -181,7 +181,7 @@ export class LooseRecords {
   }
 
   /** A removed device can still sign a record for any place in its log, so only the chain from the end shows what it wrote before. */
-  #isWithinEnd({ id, logKey, header }: HeldRecord): boolean {
+  #isWithinEnd({ id, logKey, header }: StoredRecord): boolean {
     const { endOf, mayGrow, joinedSeq } = this.#deps.recordContext();
     const end = endOf(logKey);
     if (end === undefined)
@@ -193,8 +193,8 @@ export class LooseRecords {
   }
 
   /** The records whose gap has closed, in the order of their logs. */
-  due(): readonly HeldRecord[] {
-    const due: HeldRecord[] = [];
+  due(): readonly StoredRecord[] {
+    const due: StoredRecord[] = [];
     for (const logKey of this.logKeys()) {
       let next = this.at([logKey, this.#lengthOf(logKey)]);
       for (; next !== undefined; next = this.at([logKey, next.header.seq + 1])) due.push(next);
@@ -203,7 +203,7 @@ export class LooseRecords {
     return due.filter(({ logKey, header }) => header.seq < (endOf(logKey)?.count ?? Infinity));
   }
 
-  async deleteBody(before: HeldRecord): Promise<void> {
+  async deleteBody(before: StoredRecord): Promise<void> {
     const record = { ...before, wire: { record: before.wire.record } };
     await this.#write(record);
     this.#keep(record);
@@ -211,7 +211,7 @@ export class LooseRecords {
   }
 
   /** To be called for each record that its log has stored. Returns whether the same has been shown as a loose record. */
-  onStored(record: HeldRecord): boolean {
+  onStored(record: StoredRecord): boolean {
     const loose = this.at(positionOf(record));
     if (loose === undefined || !isShownLoose(loose)) return false;
     if (!equalBytes(loose.id, record.id)) this.#deps.onLooseDropped(loose);
@@ -221,7 +221,7 @@ export class LooseRecords {
   }
 
   /** Forgets the records in whose places these are stored now. */
-  release(stored: readonly HeldRecord[]): Promise<void> {
+  release(stored: readonly StoredRecord[]): Promise<void> {
     const replaced = stored.flatMap((record) => this.at(positionOf(record)) ?? []);
     const wasUnconfirmed = replaced.some((record) => this.isUnconfirmed(positionOf(record)));
     for (const record of replaced) this.#forget(record);
@@ -233,9 +233,9 @@ export class LooseRecords {
    * Removes the records for which `isDropped` holds, and those that were moved. Of those that the end of their log does not vouch
    * for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
    */
-  async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
+  async judge(isDropped = (_: StoredRecord) => false): Promise<void> {
     const { moved, disowns } = this.#deps;
-    const dropped: HeldRecord[] = [];
+    const dropped: StoredRecord[] = [];
     let isChanged = false;
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
       const { id, logKey, header } = record;
@@ -259,13 +259,13 @@ export class LooseRecords {
     return this.#unconfirmed.size > 0 && this.#unconfirmed.has(position.join());
   }
 
-  #show(record: HeldRecord, before: HeldRecord | undefined): void {
+  #show(record: StoredRecord, before: StoredRecord | undefined): void {
     if (!isShownLoose(record)) return;
     if (before !== undefined) this.#deps.onRemoved(before);
     this.#deps.onStored(record, 'loose');
   }
 
-  #keep(record: HeldRecord): void {
+  #keep(record: StoredRecord): void {
     const before = this.#byLog.get(record.logKey)?.get(record.header.seq);
     if (before !== undefined) this.#count(before, -1);
     const loose = { record, author: this.#authorOf(record), about: messageOf(record) };
@@ -274,7 +274,7 @@ export class LooseRecords {
     this.#count(loose, 1);
   }
 
-  #forget({ logKey, header }: HeldRecord): void {
+  #forget({ logKey, header }: StoredRecord): void {
     const log = this.#byLog.get(logKey);
     const loose = log?.get(header.seq);
     if (log === undefined || loose === undefined) return;
@@ -289,15 +289,15 @@ export class LooseRecords {
     this.#bytesOf.set(author, (this.#bytesOf.get(author) ?? 0) + sign * sizeOf(record));
   }
 
-  #authorOf({ header }: HeldRecord): string {
+  #authorOf({ header }: StoredRecord): string {
     return this.#deps.userOf(header.device) ?? toHex(header.device);
   }
 
-  #keyOf(record: HeldRecord): string {
+  #keyOf(record: StoredRecord): string {
     return this.#keys.looseRecord(...positionOf(record));
   }
 
-  #write(record: HeldRecord): Promise<void> {
+  #write(record: StoredRecord): Promise<void> {
     const { wire, arrivedMs } = record;
     const row = encodeCbor({ v: 1, wire, ...(arrivedMs !== undefined && { arrivedMs }) });
     const isDeletion = this.at(positionOf(record))?.wire.body !== wire.body;
@@ -312,7 +312,7 @@ export class LooseRecords {
   }
 }
 
-function isShownLoose({ header }: HeldRecord): boolean {
+function isShownLoose({ header }: StoredRecord): boolean {
   return meaningOf(header).beyondGap !== 'waits';
 }
 
@@ -320,7 +320,7 @@ function isShownLoose({ header }: HeldRecord): boolean {
 export function recordIn(row: {
   readonly wire: WireRecord;
   readonly arrivedMs?: number;
-}): HeldRecord | undefined {
+}): StoredRecord | undefined {
   const signed = decodeAnyRecord(row.wire.record);
   if (!signed.ok) return undefined;
   const { header, headerBytes } = signed.value;

@@ -16,7 +16,7 @@ import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
-import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import { type Position, positionOf, type StoredRecord } from './device-log.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
 const rowShape = tuple(text(128), uint());
@@ -24,7 +24,7 @@ const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesDeps extends Pick<PoolLogDeps, 'writer' | 'pool'> {
   /** [CHAT-7] It was written for the two people of a chat, and this person is neither. No device sends its body. */
-  isPrivate(record: HeldRecord): boolean;
+  isPrivate(record: StoredRecord): boolean;
   onAwaitedChanged(): void;
   onWriteFailed(cause: unknown): void;
 }
@@ -78,7 +78,7 @@ export class MissingBodies {
   }
 
   /** Only a new record becomes awaited. For one that is read again, its author may already have been asked in vain. */
-  add(record: HeldRecord, isNew: boolean): void {
+  add(record: StoredRecord, isNew: boolean): void {
     if (this.#all.size >= MISSING_BODIES_MAX) return;
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });

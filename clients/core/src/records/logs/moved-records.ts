@@ -1,7 +1,7 @@
 // The records that their devices wrote again in another log, and where the copies are.
 
 import { type Bytes, type SecondBodies, toHex } from '@rockpool/protocol';
-import { deviceOf, type HeldRecord, logKeyOf, type Position } from './device-log.ts';
+import { deviceOf, logKeyOf, type Position, type StoredRecord } from './device-log.ts';
 
 /** [REC-11] In place of an incarnation: the records have no copies, because their bodies were deleted. */
 export const NO_LOG: Bytes = new Uint8Array(16);
@@ -53,7 +53,7 @@ export class MovedRecords {
   }
 
   /** The id that a record had in an earlier log of its device. */
-  formerId({ logKey, header }: HeldRecord): string | undefined {
+  formerId({ logKey, header }: StoredRecord): string | undefined {
     return this.#formerIds.get(`${logKey}/${header.seq}`);
   }
 

@@ -4,56 +4,56 @@
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
 import { composeRecords, type RecordContent } from './compose-records.ts';
-import { type DeviceLog, emptyLog, type HeldRecord, logKeyOf } from './device-log.ts';
-import type { HeldLogs, StoreRows } from './held-logs.ts';
+import { type DeviceLog, emptyLog, logKeyOf, type StoredRecord } from './device-log.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import { NOTHING } from './log-ends.ts';
 import { conflictAt } from './own-conflict.ts';
 import type { PoolLogDeps, ReceivedRecord } from './pool-log-deps.ts';
+import type { StoredLogs, StoreRows } from './stored-logs.ts';
 import { INCARNATION_BYTES } from './stored-records.ts';
 
 export class OwnLog {
   readonly #deps: PoolLogDeps;
-  readonly #held: HeldLogs;
+  readonly #stored: StoredLogs;
   #incarnation: Bytes = new Uint8Array(INCARNATION_BYTES);
 
-  constructor(deps: PoolLogDeps, held: HeldLogs) {
+  constructor(deps: PoolLogDeps, stored: StoredLogs) {
     this.#deps = deps;
-    this.#held = held;
+    this.#stored = stored;
   }
 
   async load(): Promise<void> {
-    const stored = await this.#held.rows.readOwnIncarnation();
+    const stored = await this.#stored.rows.readOwnIncarnation();
     this.#use(stored ?? this.#createIncarnation());
     if (stored === undefined) await this.#save(this.#incarnation);
   }
 
   #save(incarnation: Bytes): Promise<void> {
-    return this.#held.write([this.#held.rows.ownIncarnationRow(incarnation)]);
+    return this.#stored.write([this.#stored.rows.ownIncarnationRow(incarnation)]);
   }
 
   #use(incarnation: Bytes): void {
     this.#incarnation = incarnation;
-    this.#held.ownKey = logKeyOf(this.#deps.self, incarnation);
+    this.#stored.ownKey = logKeyOf(this.#deps.self, incarnation);
   }
 
   async write(
     contents: readonly RecordContent[],
     store?: StoreRows,
-  ): Promise<readonly HeldRecord[]> {
+  ): Promise<readonly StoredRecord[]> {
     await this.replaceLogFromFuture();
     // A device that joins a pool again begins a new log, because its former log stays ended.
-    const end = this.#deps.recordContext().endOf(this.#held.ownKey);
+    const end = this.#deps.recordContext().endOf(this.#stored.ownKey);
     if (end !== undefined && end !== NOTHING) {
       const incarnation = this.#createIncarnation();
       await this.#save(incarnation);
       this.#use(incarnation);
     }
     const log =
-      this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#deps.self, this.#incarnation);
+      this.#stored.byKey.get(this.#stored.ownKey) ?? emptyLog(this.#deps.self, this.#incarnation);
     const records = await composeRecords(this.#deps, log, contents);
     // Store the records before using them. If the store refuses them, they must not be sent or referred to.
-    await this.#held.append(records, [], store);
+    await this.#stored.append(records, [], store);
     for (const record of records) this.#deps.onStored(record);
     return records;
   }
@@ -70,8 +70,8 @@ export class OwnLog {
       const { header } = signed;
       const isFormer = this.#deps.isFormerSelf(header.device);
       if (!isFormer && !equalBytes(header.device, this.#deps.self)) continue;
-      const current = key === this.#held.ownKey;
-      const log = this.#held.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
+      const current = key === this.#stored.ownKey;
+      const log = this.#stored.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
       const from = conflictAt(log, record);
       const isBeyondClosing = isFormer && this.#isBeyondClosing(record);
       if (from === undefined || (!current && !isBeyondClosing && from === log.length)) continue;
@@ -91,17 +91,17 @@ export class OwnLog {
    * [REC-11] A backup may bring back records that this device has moved since. Others accept those no more, and so nothing that
    * follows them in their log. Moves what follows, and returns that log.
    */
-  async moveAllAfter(records: readonly HeldRecord[]): Promise<readonly DeviceLog[]> {
+  async moveAllAfter(records: readonly StoredRecord[]): Promise<readonly DeviceLog[]> {
     const { self, moved, isFormerSelf } = this.#deps;
     const shortened: DeviceLog[] = [];
     for (const { id, logKey, header } of records.toSorted((a, b) => b.header.seq - a.header.seq)) {
-      const log = this.#held.byKey.get(logKey);
+      const log = this.#stored.byKey.get(logKey);
       const isOwn = equalBytes(header.device, self) || isFormerSelf(header.device);
       if (!isOwn || log === undefined || moved.copiesOf(logKey, id).length === 0) continue;
-      const after = await this.#held.read(log, header.seq + 1, log.length);
+      const after = await this.#stored.read(log, header.seq + 1, log.length);
       const kept = after.find((it) => moved.copiesOf(logKey, it.id).length === 0);
       if (kept === undefined) continue;
-      const isCurrent = logKey === this.#held.ownKey;
+      const isCurrent = logKey === this.#stored.ownKey;
       const incarnation = isCurrent ? this.#createIncarnation() : this.#incarnation;
       await this.#moveRecords(log, kept.header.seq, incarnation);
       shortened.push(log);
@@ -113,8 +113,8 @@ export class OwnLog {
   async reopen({
     logKey,
     header,
-  }: Pick<HeldRecord, 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
-    const log = this.#held.byKey.get(logKey);
+  }: Pick<StoredRecord, 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
+    const log = this.#stored.byKey.get(logKey);
     if (log !== undefined) await this.#moveRecords(log, header.seq, this.#incarnation);
     return log;
   }
@@ -126,22 +126,22 @@ export class OwnLog {
    */
   async replaceLogFromFuture(): Promise<boolean> {
     const nowMs = this.#deps.platform.clock.nowMs();
-    const isAhead = (record: HeldRecord | undefined) =>
+    const isAhead = (record: StoredRecord | undefined) =>
       record !== undefined && isFarAhead(record.header, nowMs);
-    const log = this.#held.byKey.get(this.#held.ownKey);
+    const log = this.#stored.byKey.get(this.#stored.ownKey);
     if (log === undefined || !isAhead(log.newest)) return false;
     if (!this.#deps.isClockRight()) return false;
     let firstAhead = log.length;
     for (let to = firstAhead; to > 0 && to === firstAhead; to -= RECORDS_PER_READ) {
-      const page = await this.#held.read(log, Math.max(0, to - RECORDS_PER_READ), to);
+      const page = await this.#stored.read(log, Math.max(0, to - RECORDS_PER_READ), to);
       firstAhead = page.find(isAhead)?.header.seq ?? firstAhead;
     }
     const from = Math.max(firstAhead, this.#deps.lengthElsewhere(log.key));
     // New records may be earlier than those written with the wrong clock.
     this.#deps.clock.reset();
     this.#deps.clock.advance({ ms: nowMs, counter: 0 });
-    for (const record of await this.#held.read(log, firstAhead, from)) {
-      await this.#held.replace(record, { arrivedMs: nowMs });
+    for (const record of await this.#stored.read(log, firstAhead, from)) {
+      await this.#stored.replace(record, { arrivedMs: nowMs });
     }
     await this.#moveRecords(log, from, this.#createIncarnation());
     return true;
@@ -153,22 +153,22 @@ export class OwnLog {
    */
   async #moveRecords(log: DeviceLog, from: number, incarnation: Bytes): Promise<void> {
     const { self } = this.#deps;
-    const { rows, byKey } = this.#held;
-    const removed = await this.#held.read(log, from, log.length);
+    const { rows, byKey } = this.#stored;
+    const removed = await this.#stored.read(log, from, log.length);
     const moved = removed.filter(isCopied);
     const into = byKey.get(logKeyOf(self, incarnation)) ?? emptyLog(self, incarnation);
     const written = await composeRecords(this.#deps, into, moved.flatMap(contentOf));
-    const removal = await this.#held.removalOf(log.key, from, from + removed.length);
-    await this.#held.append(written, [...removal, rows.ownIncarnationRow(incarnation)]);
+    const removal = await this.#stored.removalOf(log.key, from, from + removed.length);
+    await this.#stored.append(written, [...removal, rows.ownIncarnationRow(incarnation)]);
     this.#use(incarnation);
-    if (removed.length > 0) await this.#held.cut(log, from);
+    if (removed.length > 0) await this.#stored.cut(log, from);
     for (const record of written) this.#deps.onStored(record);
     const [first] = written;
     if (first !== undefined) this.#deps.onMoved(moved, first);
     const dropped = removed.filter((record) => !isCopied(record));
     if (dropped.length > 0) this.#deps.onDropped(dropped);
     // The former rows are erased from the store's files now, because a later deletion of the copies would not reach them.
-    await this.#held.erase(removal);
+    await this.#stored.erase(removal);
   }
 
   #createIncarnation(): Bytes {
@@ -177,11 +177,11 @@ export class OwnLog {
 }
 
 /** A copy of `closed` would end the logs of the present keys. */
-function isCopied({ header, wire }: HeldRecord): boolean {
+function isCopied({ header, wire }: StoredRecord): boolean {
   return wire.body !== undefined && header.kind !== 'closed';
 }
 
-function contentOf({ header, wire: { body } }: HeldRecord): readonly RecordContent[] {
+function contentOf({ header, wire: { body } }: StoredRecord): readonly RecordContent[] {
   if (body === undefined) return [];
   const { kind, flags } = header;
   return [(flags === undefined ? { kind, body } : { kind, flags, body }) as RecordContent];

@@ -10,7 +10,7 @@ import type {
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
-import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { DeviceLog, StoredRecord } from './device-log.ts';
 import type { HybridClock } from './hybrid-clock.ts';
 import type { MovedRecords } from './moved-records.ts';
 import type { Proof } from './proofs.ts';
@@ -47,15 +47,15 @@ export interface PoolLogDeps {
    * A new record was verified and stored: in the order of its log, unless it is `loose`. It is not new to the person if it is from
    * an export, or has `joined` its log after it was shown as a loose record.
    */
-  onStored(record: HeldRecord, how?: RecordSource | 'loose' | 'joined'): void;
+  onStored(record: StoredRecord, how?: RecordSource | 'loose' | 'joined'): void;
   /** Whether a ruling has said that what lies beyond the end of the log is a thief's. */
-  disowns(record: HeldRecord): boolean;
+  disowns(record: StoredRecord): boolean;
   /** Loose records have become unconfirmed, or confirmed. */
   onLooseJudged(): void;
   /** A loose record does not count any more. */
-  onLooseDropped(record: HeldRecord): void;
+  onLooseDropped(record: StoredRecord): void;
   /** A record is replaced, because its body or its time has changed. `onStored` follows. */
-  onRemoved(record: HeldRecord): void;
+  onRemoved(record: StoredRecord): void;
   /**
    * The records of a log from seq `length` on do not count any more: they were written again in a new incarnation, lie
    * beyond its end, or follow a gap in a damaged store.
@@ -70,14 +70,14 @@ export interface PoolLogDeps {
   /** Whether a `closed` record ends the log. */
   isClosed(logKey: string): boolean;
   /** Whether to store the body of a record that a peer sent. */
-  keepsBody(record: HeldRecord): boolean;
+  keepsBody(record: StoredRecord): boolean;
   /** These records of this device were written again: consecutively, from `first` on. */
-  onMoved(records: readonly HeldRecord[], first: HeldRecord): void;
+  onMoved(records: readonly StoredRecord[], first: StoredRecord): void;
   /**
    * This device has removed records from its log without writing them again: their bodies are deleted, or they are `closed`
    * records.
    */
-  onDropped(records: readonly HeldRecord[]): void;
+  onDropped(records: readonly StoredRecord[]): void;
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;
 }
@@ -87,19 +87,19 @@ export interface ReceivedRecord {
   readonly wire: WireRecord;
   readonly logKey: string;
   /** Another record that is stored in its place. */
-  readonly held: HeldRecord | undefined;
+  readonly stored: StoredRecord | undefined;
   readonly isSignatureValid: Promise<boolean>;
 }
 
 export interface RecordsResult {
-  readonly stored: readonly HeldRecord[];
+  readonly stored: readonly StoredRecord[];
   /** Records that have become loose, or were loose and have got their bodies. */
-  readonly loose: readonly HeldRecord[];
+  readonly loose: readonly StoredRecord[];
   /** A record can only be validated after the chains are read again. */
   readonly needsChains: boolean;
   readonly refused: readonly ErrorCode[];
   /** Stored records that conflict with what the peer sent. Their author must receive them. */
-  readonly contradicting: readonly HeldRecord[];
+  readonly contradicting: readonly StoredRecord[];
   /** Each such conflict, as a proof whose signatures are not checked yet. */
   readonly conflicts: readonly Proof[];
   /** Records whose signature is not that of the device that they name. */

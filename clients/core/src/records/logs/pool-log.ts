@@ -5,12 +5,11 @@ import type { Bytes, WireRecord } from '@rockpool/protocol';
 import type { RecordContent } from './compose-records.ts';
 import {
   type DeviceLog,
-  type HeldRecord,
   type Position,
   positionOf,
   positionsIn,
+  type StoredRecord,
 } from './device-log.ts';
-import { HeldLogs, type StoreRows } from './held-logs.ts';
 import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
 import { LooseRecords } from './loose-records.ts';
@@ -18,16 +17,17 @@ import { OwnLog } from './own-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
+import { StoredLogs, type StoreRows } from './stored-logs.ts';
 import { VouchedRecords } from './vouched-records.ts';
 
 const APPENDS_PER_TURN = 16;
 
-type Use = (records: readonly HeldRecord[]) => void;
+type Use = (records: readonly StoredRecord[]) => void;
 
 export class PoolLog {
   readonly loose: LooseRecords;
   readonly #deps: PoolLogDeps;
-  readonly #held: HeldLogs;
+  readonly #stored: StoredLogs;
   readonly #own: OwnLog;
   readonly #received: ReceivedRecords;
   readonly #vouched: VouchedRecords;
@@ -38,51 +38,51 @@ export class PoolLog {
 
   constructor(deps: PoolLogDeps) {
     this.#deps = deps;
-    this.#held = new HeldLogs(deps);
-    this.#own = new OwnLog(deps, this.#held);
+    this.#stored = new StoredLogs(deps);
+    this.#own = new OwnLog(deps, this.#stored);
     this.loose = new LooseRecords(deps, (key) => this.log(key)?.length ?? 0);
-    this.#vouched = new VouchedRecords(deps, this.#held);
-    this.#received = new ReceivedRecords(deps, this.#held, this.#own, this.loose, this.#vouched);
+    this.#vouched = new VouchedRecords(deps, this.#stored);
+    this.#received = new ReceivedRecords(deps, this.#stored, this.#own, this.loose, this.#vouched);
   }
 
   get wasOf030(): boolean {
-    return this.#held.index.wasOf030;
+    return this.#stored.index.wasOf030;
   }
 
   /** Reads the newest record of each log. */
   async load(): Promise<void> {
     await this.#own.load();
-    await this.#held.load();
+    await this.#stored.load();
     await this.loose.load();
   }
 
   logs(): Iterable<DeviceLog> {
-    return this.#held.byKey.values();
+    return this.#stored.byKey.values();
   }
 
   log(key: string): DeviceLog | undefined {
-    return this.#held.byKey.get(key);
+    return this.#stored.byKey.get(key);
   }
 
   /** Key of the log that this device currently writes. */
   get ownKey(): string {
-    return this.#held.ownKey;
+    return this.#stored.ownKey;
   }
 
   /** The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. */
-  read(logKey: string, from: number, to: number, use?: Use): Promise<readonly HeldRecord[]> {
+  read(logKey: string, from: number, to: number, use?: Use): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => {
       const log = this.log(logKey);
-      return log === undefined ? [] : this.#held.read(log, from, to);
+      return log === undefined ? [] : this.#stored.read(log, from, to);
     }, use);
   }
 
   /** [CLI-40] Like `read`, and the signature of each record is verified. */
-  readVerified(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+  readVerified(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => {
       const log = this.log(logKey);
       if (log === undefined) return [];
-      const records = await this.#held.read(log, from, to);
+      const records = await this.#stored.read(log, from, to);
       await this.#vouched.verify(records);
       return records.filter(({ header }) => header.seq < log.length);
     });
@@ -97,13 +97,13 @@ export class PoolLog {
       const log = this.log(logKey);
       if (log === undefined || to <= from) return [];
       const start = Math.floor((to - 1) / 1000) * 1000;
-      const marked = await this.#held.index.markedFrom(mark, logKey, start);
+      const marked = await this.#stored.index.markedFrom(mark, logKey, start);
       const wanted = positionsIn(logKey, start, to)
         .filter(([, seq]) => seq === start || !marked.has(seq))
         .slice(from - to);
       const records = await this.#at(wanted);
       // `read` mends a log whose rows are damaged.
-      return records.length === wanted.length ? records : this.#held.read(log, from, to);
+      return records.length === wanted.length ? records : this.#stored.read(log, from, to);
     }, use);
   }
 
@@ -111,27 +111,27 @@ export class PoolLog {
   summarize(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
     return this.#enqueue(async () => {
       const log = this.log(logKey);
-      return log && from < log.length ? this.#held.summarize(log, from, to) : undefined;
+      return log && from < log.length ? this.#stored.summarize(log, from, to) : undefined;
     });
   }
 
   /** Returns the records at these positions that are held, in their logs or loose. */
-  readAt(positions: readonly Position[], use?: Use): Promise<readonly HeldRecord[]> {
+  readAt(positions: readonly Position[], use?: Use): Promise<readonly StoredRecord[]> {
     return this.#reading(() => this.#at(positions), use);
   }
 
   /** The record with this id and its edits. An outdated index may yield other records. */
-  find(id: Bytes): Promise<readonly HeldRecord[]> {
+  find(id: Bytes): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => this.#at(await this.#find(id)));
   }
 
   async #find(id: Bytes): Promise<readonly Position[]> {
-    return [...(await this.#held.index.find(id)), ...this.loose.find(id)];
+    return [...(await this.#stored.index.find(id)), ...this.loose.find(id)];
   }
 
   /** The positions of the notes on these messages. An outdated index may yield other positions. */
   notesOn(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
-    const { index } = this.#held;
+    const { index } = this.#stored;
     return this.#enqueue(async () => [
       ...(await Promise.all(ids.map((id) => index.notesOn(id, month)))).flat(),
       ...this.loose.notesOn(ids),
@@ -140,7 +140,7 @@ export class PoolLog {
 
   marked(mark: Mark): Promise<readonly Position[]> {
     return this.#enqueue(async () => {
-      const { index } = this.#held;
+      const { index } = this.#stored;
       const lacksNames = mark === 'state' && !this.isIndexed;
       return [
         ...(await index.marked(mark)),
@@ -154,36 +154,38 @@ export class PoolLog {
   }
 
   /** These records need not be read at the next start. */
-  removeMarks(mark: Mark, records: readonly HeldRecord[]): Promise<void> {
-    const rows = records.map((record) => this.#held.index.removalOfMark(mark, positionOf(record)));
-    return this.#enqueue(() => this.#held.write(rows));
+  removeMarks(mark: Mark, records: readonly StoredRecord[]): Promise<void> {
+    const rows = records.map((record) =>
+      this.#stored.index.removalOfMark(mark, positionOf(record)),
+    );
+    return this.#enqueue(() => this.#stored.write(rows));
   }
 
   isMarked(mark: Mark, position: Position): Promise<boolean> {
-    return this.#enqueue(() => this.#held.index.isMarked(mark, position));
+    return this.#enqueue(() => this.#stored.index.isMarked(mark, position));
   }
 
   /** [FILE-26] Says whether these offers are left out at the next start. */
   settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
-    const held = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
-    const rows = held.flatMap((offer) => this.#held.index.settling(offer, isSettled));
-    return rows.length === 0 ? Promise.resolve() : this.#enqueue(() => this.#held.write(rows));
+    const stored = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
+    const rows = stored.flatMap((offer) => this.#stored.index.settling(offer, isSettled));
+    return rows.length === 0 ? Promise.resolve() : this.#enqueue(() => this.#stored.write(rows));
   }
 
   get isIndexed(): boolean {
-    return this.#held.unindexed() === undefined;
+    return this.#stored.unindexed() === undefined;
   }
 
   /** Adds one page of records to the index, if it lacks some. */
   async indexPage(use: Use): Promise<void> {
     await this.#reading(async () => {
-      const log = this.#held.unindexed();
-      return log === undefined ? [] : this.#held.indexPage(log);
+      const log = this.#stored.unindexed();
+      return log === undefined ? [] : this.#stored.indexPage(log);
     }, use);
   }
 
   /** Appends are queued in groups, with other work in between, so that the first records are sent while the last are written. */
-  append(content: RecordContent, store?: StoreRows): Promise<HeldRecord> {
+  append(content: RecordContent, store?: StoreRows): Promise<StoredRecord> {
     const write = async () => {
       const [record] = await this.#own.write([content], store);
       if (record === undefined) throw new Error('no record was created');
@@ -214,7 +216,7 @@ export class PoolLog {
   }
 
   /** Takes back a `closed` of this device's former keys, unless it is moved already. Returns its log. */
-  reopen(closed: Pick<HeldRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
+  reopen(closed: Pick<StoredRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
     return this.#enqueue(async () => {
       const isMoved = this.#deps.moved.copiesOf(closed.logKey, closed.id).length > 0;
       return isMoved ? undefined : this.#own.reopen(closed);
@@ -224,7 +226,7 @@ export class PoolLog {
   /** Like `OwnLog.moveAllAfter`, for the records with these ids. */
   moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
     return this.#enqueue(async () => {
-      const found = await Promise.all(ids.map((id) => this.#held.index.find(id)));
+      const found = await Promise.all(ids.map((id) => this.#stored.index.find(id)));
       return this.#own.moveAllAfter(await this.#at(found.flat()));
     });
   }
@@ -238,7 +240,7 @@ export class PoolLog {
   deleteBodies(
     positions: readonly Position[],
     id: Bytes | undefined,
-    isDeleted: (record: HeldRecord) => boolean,
+    isDeleted: (record: StoredRecord) => boolean,
   ): Promise<void> {
     return this.#deleteFound(async () => {
       const found = id === undefined ? [] : await this.#find(id);
@@ -248,7 +250,7 @@ export class PoolLog {
 
   /** Deletions share a write, because each write waits for the disk. */
   readonly #deleteFound = this.#inBatches(
-    async (finders: readonly (() => Promise<readonly HeldRecord[]>)[]) => {
+    async (finders: readonly (() => Promise<readonly StoredRecord[]>)[]) => {
       const records = (await Promise.all(finders.map((find) => find()))).flat();
       const due = records.filter((it) => it.wire.body !== undefined);
       const once = new Map(due.map((record) => [positionOf(record).join(), record]));
@@ -256,19 +258,19 @@ export class PoolLog {
         [...once.values()].map((it) =>
           this.loose.at(positionOf(it))
             ? this.loose.deleteBody(it)
-            : this.#held.replace(it, { wire: { record: it.wire.record } }),
+            : this.#stored.replace(it, { wire: { record: it.wire.record } }),
         ),
       );
     },
   );
 
   /** The record with this id and its edits are retracted no more. Notes which of them lack their bodies. */
-  restoreBodies(id: Bytes, isMissing: (record: HeldRecord) => boolean): Promise<void> {
+  restoreBodies(id: Bytes, isMissing: (record: StoredRecord) => boolean): Promise<void> {
     return this.#enqueue(async () => {
-      const { index } = this.#held;
+      const { index } = this.#stored;
       for (const record of (await this.#at(await index.find(id))).filter(isMissing)) {
-        await this.#held.replace(record, {});
-        await this.#held.write(index.rowsOf(record));
+        await this.#stored.replace(record, {});
+        await this.#stored.write(index.rowsOf(record));
       }
     });
   }
@@ -277,15 +279,17 @@ export class PoolLog {
    * Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. Returns the
    * removed records.
    */
-  dropNewest(isDropped: (record: HeldRecord) => boolean): Promise<readonly HeldRecord[]> {
+  dropNewest(isDropped: (record: StoredRecord) => boolean): Promise<readonly StoredRecord[]> {
     return this.#enqueue(async () => {
-      const dropped: HeldRecord[] = [];
+      const dropped: StoredRecord[] = [];
       for (const log of [...this.logs()]) {
         const before = log.length;
         while (log.newest !== undefined && isDropped(log.newest)) {
           dropped.push(log.newest);
-          await this.#held.erase(await this.#held.removalOf(log.key, log.length - 1, log.length));
-          await this.#held.cut(log, log.length - 1);
+          await this.#stored.erase(
+            await this.#stored.removalOf(log.key, log.length - 1, log.length),
+          );
+          await this.#stored.cut(log, log.length - 1);
         }
         if (log.length < before) this.#deps.onShortened(log);
       }
@@ -297,7 +301,7 @@ export class PoolLog {
   /** Hides what lies beyond the ends of logs. To be called after they have changed. */
   hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
     return this.#enqueue(async () => {
-      for (const log of [...this.logs()]) await this.#held.hideBeyond(log, endOf(log.key));
+      for (const log of [...this.logs()]) await this.#stored.hideBeyond(log, endOf(log.key));
       await this.loose.judge();
     });
   }
@@ -307,12 +311,15 @@ export class PoolLog {
     return this.#turn.then(() => this.#queue);
   }
 
-  async #at(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
-    const held = await this.#held.at(positions);
-    return positions.flatMap((position, at) => held[at] ?? this.loose.at(position) ?? []);
+  async #at(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
+    const stored = await this.#stored.at(positions);
+    return positions.flatMap((position, at) => stored[at] ?? this.loose.at(position) ?? []);
   }
 
-  #reading(read: () => Promise<readonly HeldRecord[]>, use?: Use): Promise<readonly HeldRecord[]> {
+  #reading(
+    read: () => Promise<readonly StoredRecord[]>,
+    use?: Use,
+  ): Promise<readonly StoredRecord[]> {
     return this.#enqueue(async () => {
       const records = await read();
       use?.(records);

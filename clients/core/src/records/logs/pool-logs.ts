@@ -27,10 +27,10 @@ import { RECORDS_PER_READ } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
-  type HeldRecord,
   logIdOf,
   type Position,
   positionOf,
+  type StoredRecord,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsDeps } from './early-records.ts';
 import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
@@ -71,9 +71,9 @@ export interface PoolLogsDeps
   /** A record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
   /** Like `PoolLogDeps.onStored`. `wasEarly` tells whether the record was shown before. */
-  onStored(record: HeldRecord, wasEarly: boolean): void;
+  onStored(record: StoredRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
-  onRead(records: readonly HeldRecord[]): void;
+  onRead(records: readonly StoredRecord[]): void;
   /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
   onReplaced(place: Position, copies: readonly Position[]): void;
   /** The link of the pool's chain that new records of a log cite. */
@@ -202,22 +202,22 @@ export class PoolLogs {
     return this.#second.wasOf030;
   }
 
-  #shownLoose(): readonly HeldRecord[] {
+  #shownLoose(): readonly StoredRecord[] {
     return [...this.#second.loose.shown(), ...this.#first.loose.shown()];
   }
 
-  #isShownLoose(record: HeldRecord): boolean {
+  #isShownLoose(record: StoredRecord): boolean {
     return this.looseAt(positionOf(record))?.wire.body !== undefined;
   }
 
   /** A loose record is shown instead of the early one in its place. Returns whether there is one. */
-  #hideEarly(loose: HeldRecord): boolean {
+  #hideEarly(loose: StoredRecord): boolean {
     const early = this.early.at(...positionOf(loose));
     if (early !== undefined && loose.wire.body !== undefined) this.#deps.onEarlyRemoved(early);
     return early !== undefined;
   }
 
-  looseAt(position: Position): HeldRecord | undefined {
+  looseAt(position: Position): StoredRecord | undefined {
     return this.#first.loose.at(position) ?? this.#second.loose.at(position);
   }
 
@@ -228,12 +228,12 @@ export class PoolLogs {
   }
 
   /** The loose records of a log, in its order. */
-  looseOf(logKey: string): readonly HeldRecord[] {
+  looseOf(logKey: string): readonly StoredRecord[] {
     return [...this.#first.loose.of(logKey), ...this.#second.loose.of(logKey)];
   }
 
   /** Those of them that this device passes on. */
-  confirmedLooseOf(logKey: string): readonly HeldRecord[] {
+  confirmedLooseOf(logKey: string): readonly StoredRecord[] {
     return this.looseOf(logKey).filter((record) => !this.isUnconfirmed(positionOf(record)));
   }
 
@@ -269,7 +269,8 @@ export class PoolLogs {
     for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
     await this.unconfirmed.update();
     await this.#hideBeyondEnds();
-    const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
+    const counts = ({ logKey, header }: StoredRecord) =>
+      header.seq < (this.log(logKey)?.length ?? 0);
     // The rules come first, because they say which messages are hidden.
     this.reader.show(state.filter(counts));
     this.reader.show([...this.reader.newest(), ...this.#shownLoose()]);
@@ -277,7 +278,7 @@ export class PoolLogs {
     await this.addFromPeer([]).catch(this.#deps.onWriteFailed);
   }
 
-  #readEnds(records: readonly HeldRecord[]): void {
+  #readEnds(records: readonly StoredRecord[]): void {
     if (records.filter((record) => this.ends.add(record)).length > 0) this.#applyEnds();
   }
 
@@ -297,22 +298,22 @@ export class PoolLogs {
   }
 
   /** Whether to show a line for a retracted record. Expired and withheld records get none. */
-  showsRetraction(record: HeldRecord): boolean {
+  showsRetraction(record: StoredRecord): boolean {
     const { isExpired, isWithheld } = this.#deps;
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
   }
 
-  isRetracted(record: HeldRecord): boolean {
+  isRetracted(record: StoredRecord): boolean {
     return this.#bodies.isRetracted(record);
   }
 
   /** Whether a record is retracted, has expired or is withheld. */
-  isDeleted(record: HeldRecord): boolean {
+  isDeleted(record: StoredRecord): boolean {
     return this.#bodies.isDeleted(record);
   }
 
   /** The id (hex) that a record had in an earlier log of its device. */
-  formerId(record: HeldRecord): string | undefined {
+  formerId(record: StoredRecord): string | undefined {
     return this.#moved.formerId(record);
   }
 
@@ -333,7 +334,7 @@ export class PoolLogs {
   }
 
   /** The record with this id, or its copy if it was moved, followed by its edits. Empty if it is not stored. */
-  async findWithEdits(id: Bytes): Promise<readonly HeldRecord[]> {
+  async findWithEdits(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await this.reader.findAll(id);
     const edits = found.filter((record) => !equalBytes(record.id, id));
     const [record] =
@@ -344,13 +345,13 @@ export class PoolLogs {
   }
 
   /** The edits or previews of the message with this record id, as far as they have their bodies. */
-  async partsOf(id: Bytes): Promise<readonly HeldRecord[]> {
+  async partsOf(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await this.reader.findAll(id);
     return found.filter((record) => equalBytes(wholeOf(record) ?? new Uint8Array(0), id));
   }
 
   /** The stored notes about the message with this record id: those without a date, or those of a month. */
-  async notesOn(id: Bytes, month?: string): Promise<readonly HeldRecord[]> {
+  async notesOn(id: Bytes, month?: string): Promise<readonly StoredRecord[]> {
     return this.reader.readAt(await this.#second.notesOn([id], month));
   }
 
@@ -412,7 +413,7 @@ export class PoolLogs {
     for (const [logKey, from] of changed) if (this.isSecond(logKey)) this.#cut(logKey, from);
     for (const { key, length } of [...this.#second.logs()]) {
       if (!authors.has(author(key))) continue;
-      const isDue = (record: HeldRecord) =>
+      const isDue = (record: StoredRecord) =>
         isExpiringNote(record) || record.header.seq >= (changed.get(key) ?? Infinity);
       for (let at = 0; at < length; at += RECORDS_PER_READ) {
         await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
@@ -424,7 +425,7 @@ export class PoolLogs {
   }
 
   /** Takes a retraction back. The body of its message then counts as missing, and other devices are asked for it. */
-  async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
+  async #undoRetraction(record: StoredRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
     if (id === undefined) return;
     for (const log of [this.#first, this.#second])
@@ -474,13 +475,13 @@ export class PoolLogs {
     body: SecondBodies[K],
     flags = 0,
     rowsOf?: RecordBatch['rowsOf'],
-  ): Promise<HeldRecord> {
+  ): Promise<StoredRecord> {
     const store = storeInBatch({ rowsOf }, this.#second, this.#deps);
     return this.#second.append({ kind, flags, body: encodeCbor(body) }, store);
   }
 
   /** Deletes the body of a record on every device. Others ignore it unless this person wrote it or is an owner. */
-  async retract(record: HeldRecord): Promise<readonly HeldRecord[]> {
+  async retract(record: StoredRecord): Promise<readonly StoredRecord[]> {
     const former = this.#moved.formerId(record);
     const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
     // [CON-10] Previews are records of their own, which go with their file.
@@ -496,7 +497,7 @@ export class PoolLogs {
 
   /** Writes the `moved` records by which replies to the former ids, and retractions of them, apply to the copies. */
   async #writeMoved(
-    records: readonly HeldRecord[],
+    records: readonly StoredRecord[],
     [log, first]: SecondBodies['moved']['to'],
   ): Promise<void> {
     const bodies: SecondBodies['moved'][] = [];
@@ -516,8 +517,8 @@ export class PoolLogs {
     const ownIds = this.idsOf(toHex(self));
     for (const positions of this.#moved.doubled) {
       const own = positions.filter(([logKey]) => ownIds.includes(deviceOf(logKey)));
-      const held = own.length > 1 ? await this.reader.readAt(own) : [];
-      const copies = held.filter(({ logKey, id }) => !this.isMoved(logKey, id));
+      const stored = own.length > 1 ? await this.reader.readAt(own) : [];
+      const copies = stored.filter(({ logKey, id }) => !this.isMoved(logKey, id));
       const kept = copies.find(({ header }) => equalBytes(header.device, self));
       const body = kept?.wire.body;
       if (kept === undefined || body === undefined) continue;
@@ -532,7 +533,7 @@ export class PoolLogs {
   async #dropMoved(): Promise<void> {
     const isStored = ([key, seq]: Position) => seq < (this.log(key)?.length ?? 0);
     const isHere = (copy: Position) => equalBytes(logIdOf(copy[0])[1], NO_LOG) || isStored(copy);
-    const isReplaced = ({ logKey, id }: HeldRecord) =>
+    const isReplaced = ({ logKey, id }: StoredRecord) =>
       this.#moved.copiesOf(logKey, id).some(isHere);
     for (const log of [this.#first, this.#second]) {
       for (const record of await log.dropNewest(isReplaced)) {

@@ -15,15 +15,14 @@ import {
   type DeviceLog,
   deviceOf,
   emptyLog,
-  type HeldRecord,
   logKeyOf,
+  type StoredRecord,
   setNewest,
 } from './device-log.ts';
-import type { HeldLogs } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
 import { isSigned } from './is-signed.ts';
 import type { BeyondGap, LooseRecords } from './loose-records.ts';
-import { isHeld } from './own-conflict.ts';
+import { isStored } from './own-conflict.ts';
 import type { OwnLog } from './own-log.ts';
 import type {
   IsFromAuthor,
@@ -32,6 +31,7 @@ import type {
   RecordSource,
   RecordsResult,
 } from './pool-log-deps.ts';
+import type { StoredLogs } from './stored-logs.ts';
 import { validateBody, validateRecord } from './validate-record.ts';
 import type { VouchedRecords } from './vouched-records.ts';
 
@@ -39,20 +39,20 @@ type Unknown = Omit<ReceivedRecord, 'isSignatureValid'>;
 
 export class ReceivedRecords {
   readonly #deps: PoolLogDeps;
-  readonly #held: HeldLogs;
+  readonly #stored: StoredLogs;
   readonly #own: OwnLog;
   readonly #loose: LooseRecords;
   readonly #vouched: VouchedRecords;
 
   constructor(
     deps: PoolLogDeps,
-    held: HeldLogs,
+    stored: StoredLogs,
     own: OwnLog,
     loose: LooseRecords,
     vouched: VouchedRecords,
   ) {
     this.#deps = deps;
-    this.#held = held;
+    this.#stored = stored;
     this.#own = own;
     this.#loose = loose;
     this.#vouched = vouched;
@@ -82,18 +82,18 @@ export class ReceivedRecords {
     const unknown = await this.#unknownAmong(wires, refused);
     if (from === 'unconnected') unknown.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
     // A contradicted record becomes a proof.
-    for (const { held } of unknown)
-      if (held && !(await this.#vouched.verify([held]))) return this.#add(wires, from);
+    for (const { stored } of unknown)
+      if (stored && !(await this.#vouched.verify([stored]))) return this.#add(wires, from);
     const run = isFromAuthor && (await this.#appendRun(unknown, isFromAuthor));
     if (run) await this.#onAppended(run, from);
     const received = run
       ? []
       : unknown.map((it) => ({ ...it, isSignatureValid: this.#isSigned(it) }));
-    const pairs = received.flatMap(({ held, wire }) => (held ? [[held, wire] as const] : []));
+    const pairs = received.flatMap(({ stored, wire }) => (stored ? [[stored, wire] as const] : []));
     const rolledBack = await this.#own.recoverFromRollback(received);
     const signatures = await Promise.all(received.map(({ isSignatureValid }) => isSignatureValid));
     const context = this.#deps.recordContext();
-    const stored: HeldRecord[] = [];
+    const stored: StoredRecord[] = [];
     const beyond: BeyondGap[] = [];
     /** Copies of the logs, as they will be once the records are stored. */
     const grown = new Map<string, DeviceLog>();
@@ -121,7 +121,7 @@ export class ReceivedRecords {
         stored.push(record);
       }
     }
-    await this.#held.append(stored);
+    await this.#stored.append(stored);
     await this.#onAppended(stored, from);
     const loose = await this.#loose.add(beyond, from === 'witness');
     return {
@@ -129,7 +129,7 @@ export class ReceivedRecords {
       loose: loose.added,
       needsChains: loose.needsChains || refused.includes('RECORD_CHAIN'),
       refused: [...refused, ...loose.refused],
-      contradicting: pairs.map(([held]) => held),
+      contradicting: pairs.map(([stored]) => stored),
       conflicts: pairs.map(([{ header, wire }, { record }]) => ({
         signer: header.device,
         records: [wire.record, record],
@@ -147,7 +147,7 @@ export class ReceivedRecords {
   async #appendRun(
     run: readonly Unknown[],
     isFromAuthor: IsFromAuthor,
-  ): Promise<readonly HeldRecord[] | undefined> {
+  ): Promise<readonly StoredRecord[] | undefined> {
     const last = run.at(-1);
     if (last === undefined || run.length < RUN_RECORDS_MIN) return undefined;
     const { logKey } = last;
@@ -159,7 +159,7 @@ export class ReceivedRecords {
     if (!(await this.#vouched.mayAdd(logKey)) || !(await this.#isSigned(last))) return undefined;
     const row = await this.#vouched.add(logKey, from, header.seq);
     const context = this.#deps.recordContext();
-    const records: HeldRecord[] = [];
+    const records: StoredRecord[] = [];
     for (const { signed, wire } of run) {
       if (!validateRecord(signed, wire, log, context).ok) return undefined;
       const record = this.#recordOf(signed, wire, logKey);
@@ -167,18 +167,18 @@ export class ReceivedRecords {
       records.push(record);
     }
     const kept = records.map((record) => this.#asKept(record));
-    await this.#held.append(kept, [row]);
+    await this.#stored.append(kept, [row]);
     return kept;
   }
 
-  async #onAppended(records: readonly HeldRecord[], from?: RecordSource): Promise<void> {
+  async #onAppended(records: readonly StoredRecord[], from?: RecordSource): Promise<void> {
     for (const record of records) {
       this.#deps.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
     }
     await this.#loose.release(records);
   }
 
-  #asKept(record: HeldRecord): HeldRecord {
+  #asKept(record: StoredRecord): StoredRecord {
     const isKept = record.wire.body === undefined || this.#deps.keepsBody(record);
     return isKept ? record : { ...record, wire: { record: record.wire.record } };
   }
@@ -206,10 +206,10 @@ export class ReceivedRecords {
   }
 
   /** A record that is loose keeps its time, and its body if it comes again without one. */
-  #recordOf(signed: SignedRecord<AnyHeader>, wire: WireRecord, logKey: string): HeldRecord {
+  #recordOf(signed: SignedRecord<AnyHeader>, wire: WireRecord, logKey: string): StoredRecord {
     const { header, headerBytes } = signed;
     const loose = this.#loose.at([logKey, header.seq]);
-    if (loose && isHeld(loose, headerBytes)) return loose.wire.body ? loose : { ...loose, wire };
+    if (loose && isStored(loose, headerBytes)) return loose.wire.body ? loose : { ...loose, wire };
     const arrivedMs = arrivalOf(this.#deps, header);
     return { id: recordHash(headerBytes), header, wire, logKey, arrivedMs };
   }
@@ -223,24 +223,24 @@ export class ReceivedRecords {
       const { device, incarnation } = signed.value.header;
       return [{ signed: signed.value, wire, logKey: logKeyOf(device, incarnation) }];
     });
-    const found = await this.#held.at(decoded.map((it) => [it.logKey, it.signed.header.seq]));
+    const found = await this.#stored.at(decoded.map((it) => [it.logKey, it.signed.header.seq]));
     const unknown: Unknown[] = [];
     /** A frame may have the same record twice. */
-    const withoutBody = new Map<string, [HeldRecord, SignedRecord<AnyHeader>, WireRecord]>();
+    const withoutBody = new Map<string, [StoredRecord, SignedRecord<AnyHeader>, WireRecord]>();
     for (const [at, { signed, wire, logKey }] of decoded.entries()) {
-      const held = found[at];
+      const stored = found[at];
       if (this.#isMoved(logKey, signed)) continue;
-      if (held === undefined || !isHeld(held, signed.headerBytes)) {
-        unknown.push({ signed, wire, logKey, held });
-      } else if (held.wire.body === undefined) {
-        withoutBody.set(`${logKey}/${held.header.seq}`, [held, signed, wire]);
+      if (stored === undefined || !isStored(stored, signed.headerBytes)) {
+        unknown.push({ signed, wire, logKey, stored });
+      } else if (stored.wire.body === undefined) {
+        withoutBody.set(`${logKey}/${stored.header.seq}`, [stored, signed, wire]);
       }
     }
-    for (const [held, signed, { salt, body }] of withoutBody.values()) {
+    for (const [stored, signed, { salt, body }] of withoutBody.values()) {
       if (salt === undefined || body === undefined) continue;
-      const wire = { record: held.wire.record, salt, body };
-      const isKept = validateBody(signed, wire).ok && this.#deps.keepsBody({ ...held, wire });
-      if (isKept) await this.#held.replace(held, { wire });
+      const wire = { record: stored.wire.record, salt, body };
+      const isKept = validateBody(signed, wire).ok && this.#deps.keepsBody({ ...stored, wire });
+      if (isKept) await this.#stored.replace(stored, { wire });
     }
     return unknown;
   }
@@ -256,12 +256,12 @@ export class ReceivedRecords {
     header: AnyHeader,
     grown: ReadonlyMap<string, DeviceLog>,
   ): DeviceLog | undefined {
-    const { byKey } = this.#held;
-    const held = byKey.get(key);
-    if (held !== undefined) return { ...held };
+    const { byKey } = this.#stored;
+    const stored = byKey.get(key);
+    if (stored !== undefined) return { ...stored };
     const device = deviceOf(key);
     const added = [...grown.keys()].filter((other) => !byKey.has(other)).map(deviceOf);
-    const ofDevice = this.#held.countOf(device) + added.filter((it) => it === device).length;
+    const ofDevice = this.#stored.countOf(device) + added.filter((it) => it === device).length;
     return byKey.size + added.length < RECORD_LOGS_MAX && ofDevice < RECORD_LOGS_PER_DEVICE_MAX
       ? emptyLog(header.device, header.incarnation)
       : undefined;

@@ -4,8 +4,8 @@ import { type Bytes, encodeCbor, type SecondBodies, type SecondKind } from '@roc
 import type { Row, RowWriter } from '../../base/store/row-writer.ts';
 import type { RecordContent } from './compose-records.ts';
 import { entryId } from './entry-id.ts';
-import type { StoreRows } from './held-logs.ts';
 import type { PoolLog } from './pool-log.ts';
+import type { StoreRows } from './stored-logs.ts';
 
 /** What is stored in the batch of a record. */
 export interface RecordBatch {

@@ -17,7 +17,7 @@ import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
-import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
+import { logKeyOf, type Position, positionOf, type StoredRecord } from './device-log.ts';
 import { isPartOfMessage, messageOf, monthOf } from './expiring-notes.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
@@ -64,7 +64,7 @@ const ROW_BYTES_MAX = 128;
 const firstReleaseNamesShape = array(vectorEntryShape, 2_000);
 const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
-export function markOf({ header, wire }: HeldRecord): Mark | undefined {
+export function markOf({ header, wire }: StoredRecord): Mark | undefined {
   if (wire.body === undefined) return 'open';
   const { mark, isState } = meaningOf(header);
   return mark ?? (isState && 'state');
@@ -110,7 +110,7 @@ export class RecordIndex {
   }
 
   /** The rows that add a record to the index. */
-  rowsOf(record: HeldRecord): readonly Row[] {
+  rowsOf(record: StoredRecord): readonly Row[] {
     const { id, header } = record;
     const position = encodeCbor([header.device, header.incarnation, header.seq]);
     const rows: Row[] = [[this.#keys.byId(id), position]];
@@ -124,12 +124,12 @@ export class RecordIndex {
     return rows;
   }
 
-  removalOf(record: HeldRecord): readonly Row[] {
+  removalOf(record: StoredRecord): readonly Row[] {
     const rows = this.rowsOf(record).map(([key]): Row => [key, undefined]);
     return [...rows, ...this.removalOfSettled(record)];
   }
 
-  removalOfSettled(record: HeldRecord): readonly Row[] {
+  removalOfSettled(record: StoredRecord): readonly Row[] {
     const { header, wire } = record;
     if (header.kind !== 'file') return [];
     const body = wire.body && decodeRecordBody('file', wire.body);

@@ -1,12 +1,12 @@
 import { decodeSecondBody, type SecondBody, sha256Bytes, utf8 } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
-import type { HeldRecord } from './device-log.ts';
+import type { StoredRecord } from './device-log.ts';
 
 /** Undefined if the record is of a first log, or its body is missing or malformed. */
 export function secondBodyOf({
   header,
   wire,
-}: Pick<HeldRecord, 'header' | 'wire'>): SecondBody | undefined {
+}: Pick<StoredRecord, 'header' | 'wire'>): SecondBody | undefined {
   if (header.flags === undefined || wire.body === undefined) return undefined;
   const decoded = decodeSecondBody(header.kind, wire.body);
   if (decoded.ok) return decoded.value;

@@ -20,10 +20,10 @@ import type { Row } from '../../base/store/row-writer.ts';
 import {
   type DeviceLog,
   emptyLog,
-  type HeldRecord,
   logKeyOf,
   type Position,
   positionOf,
+  type StoredRecord,
   setNewest,
 } from './device-log.ts';
 
@@ -64,7 +64,7 @@ export class StoredRecords {
   }
 
   /** The record at each position; undefined where the row is missing or damaged. */
-  async read(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
+  async read(positions: readonly Position[]): Promise<readonly (StoredRecord | undefined)[]> {
     const keys = positions.map((position) => this.#keys.record(...position));
     const found = [...requestsFor(keys)].map(async ([prefix, only]): Promise<readonly Row[]> => {
       return only === undefined ? this.#store.list(prefix) : [[only, await this.#store.get(only)]];
@@ -74,7 +74,7 @@ export class StoredRecords {
   }
 
   /** The rows that store a record. */
-  rowsOf(record: HeldRecord): readonly Row[] {
+  rowsOf(record: StoredRecord): readonly Row[] {
     const position = positionOf(record);
     const row: Row = [this.#keys.record(...position), encodeCbor(record.wire)];
     return [row, ...this.#arrivalRows(position, record.arrivedMs)];
@@ -114,7 +114,7 @@ export class StoredRecords {
     return [this.#keys.hidden(logKey), ms === undefined ? undefined : encodeCbor({ v: 1, ms })];
   }
 
-  #decode([logKey, seq]: Position, row: Bytes | undefined): HeldRecord | undefined {
+  #decode([logKey, seq]: Position, row: Bytes | undefined): StoredRecord | undefined {
     const wire = row && decodeCbor<WireRecord>(row, wireRecordShape, ROW_BYTES_MAX);
     const signed = wire?.ok ? decodeAnyRecord(wire.value.record) : undefined;
     if (!wire?.ok || !signed?.ok) return undefined;

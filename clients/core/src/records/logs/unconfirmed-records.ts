@@ -4,7 +4,7 @@
 import { equalBytes, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import { RECORDS_PER_READ } from '../limits.ts';
-import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
+import type { DeviceLog, LogLength, Position, StoredRecord } from './device-log.ts';
 import { Forks, type ForksDeps } from './forks.ts';
 import type { End, LogEnds } from './log-ends.ts';
 
@@ -12,11 +12,11 @@ export interface UnconfirmedRecordsDeps extends ForksDeps {
   readonly ends: LogEnds;
   logs(): Iterable<DeviceLog>;
   /** Reads from the store, without any effect. */
-  read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
+  read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]>;
   /** Whether the record was written after its device was shut out. */
-  isTooLate(record: HeldRecord): boolean;
+  isTooLate(record: StoredRecord): boolean;
   /** Takes back what a disowned record has deleted. */
-  undo(record: HeldRecord): Promise<void>;
+  undo(record: StoredRecord): Promise<void>;
 }
 
 interface Tail {

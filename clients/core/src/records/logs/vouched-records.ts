@@ -14,10 +14,10 @@ import { logOf } from '../../base/log.ts';
 import { logKeys } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { RECORDS_PER_READ } from '../limits.ts';
-import type { DeviceLog, HeldRecord } from './device-log.ts';
-import type { HeldLogs } from './held-logs.ts';
+import type { DeviceLog, StoredRecord } from './device-log.ts';
 import { isSigned } from './is-signed.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
+import type { StoredLogs } from './stored-logs.ts';
 
 const ROW_BYTES_MAX = 256;
 /** All such records of a log are from seq `from` up to, but without, seq `to`. `spoiled`: one had an invalid signature. */
@@ -28,14 +28,14 @@ const ALL: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export class VouchedRecords {
   readonly #deps: PoolLogDeps;
-  readonly #held: HeldLogs;
+  readonly #stored: StoredLogs;
   readonly #prefix: string;
   /** By the key of their row. They are read when first needed, so that opening a pool costs nothing. */
   #spans: Map<string, Span> | undefined;
 
-  constructor(deps: PoolLogDeps, held: HeldLogs) {
+  constructor(deps: PoolLogDeps, stored: StoredLogs) {
     this.#deps = deps;
-    this.#held = held;
+    this.#stored = stored;
     this.#prefix = logKeys(deps.pool, deps.which).vouched;
   }
 
@@ -55,8 +55,8 @@ export class VouchedRecords {
   }
 
   /** Verifies what is unverified among these consecutive records. If that fails, their log is cut before its first invalid one. */
-  async verify(records: readonly HeldRecord[]): Promise<boolean> {
-    const log = this.#held.byKey.get(records[0]?.logKey ?? '');
+  async verify(records: readonly StoredRecord[]): Promise<boolean> {
+    const log = this.#stored.byKey.get(records[0]?.logKey ?? '');
     if (log === undefined || !this.#mayHave(log.key)) return true;
     const span = await this.#spanOf(log.key);
     const due = records.filter(({ header }) => span.from <= header.seq && header.seq < span.to);
@@ -71,7 +71,7 @@ export class VouchedRecords {
     const row = this.#set(log.key, rest);
     // Without this row the records are only verified again, so a single record is not worth a write, and nobody waits for one.
     if (due.length === 1 && rest.from < rest.to) return true;
-    this.#held
+    this.#stored
       .write([row])
       .catch(logOf(this.#deps.platform, 'records').warning('Verified records were not noted.'));
     return true;
@@ -79,10 +79,10 @@ export class VouchedRecords {
 
   /** Second logs have retractions and rules, whose effects no cut could take back. */
   #mayHave(logKey: string): boolean {
-    return this.#deps.which === 'first' && logKey !== this.#held.ownKey;
+    return this.#deps.which === 'first' && logKey !== this.#stored.ownKey;
   }
 
-  async #firstSpoiled(records: readonly HeldRecord[]): Promise<HeldRecord | undefined> {
+  async #firstSpoiled(records: readonly StoredRecord[]): Promise<StoredRecord | undefined> {
     const valid = await Promise.all(
       records.map(({ header, wire }) => {
         // A key that is not known here any more must not cost a log its records.
@@ -97,14 +97,14 @@ export class VouchedRecords {
   /** Leaves the log as if each signature had been verified on arrival, and asks other devices for the rest. */
   async #cut(log: DeviceLog, span: Span): Promise<void> {
     logOf(this.#deps.platform, 'records').warn('A stored record has an invalid signature.');
-    await this.#held.write([this.#set(log.key, { ...span, spoiled: 1 })]);
+    await this.#stored.write([this.#set(log.key, { ...span, spoiled: 1 })]);
     for (let from = span.from; from < log.length; from += RECORDS_PER_READ) {
       const spoiled = await this.#firstSpoiled(
-        await this.#held.read(log, from, from + RECORDS_PER_READ),
+        await this.#stored.read(log, from, from + RECORDS_PER_READ),
       );
       if (spoiled === undefined) continue;
-      await this.#held.eraseBetween(log.key, spoiled.header.seq, log.length);
-      await this.#held.cut(log, spoiled.header.seq);
+      await this.#stored.eraseBetween(log.key, spoiled.header.seq, log.length);
+      await this.#stored.cut(log, spoiled.header.seq);
       this.#deps.onShortened(log);
     }
   }

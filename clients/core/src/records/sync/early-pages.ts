@@ -45,7 +45,7 @@ export class EarlyPages {
   #mustWait(key: string): boolean {
     let isBusy = false;
     for (const sync of this.#deps.peers()) {
-      const page = this.#deps.early.missingPage(key, sync.heldLength(key));
+      const page = this.#deps.early.missingPage(key, sync.storedLength(key));
       if (page === undefined || sync.logsWithoutPages.has(key)) continue;
       if (sync.pagesAsked >= PAGES_ASKED_MAX) isBusy = true;
       else if (sync.askForPage(key, page)) {

@@ -22,7 +22,7 @@ import {
   RECORD_LOGS_MAX,
   RECORDS_PER_SHORT_READ,
 } from '../limits.ts';
-import { type HeldRecord, type LogLength, logIdOf, type Position } from '../logs/device-log.ts';
+import { type LogLength, logIdOf, type Position, type StoredRecord } from '../logs/device-log.ts';
 import type { LogReader } from '../logs/log-reader.ts';
 
 /** Record bytes per frame. The rest of its 64 KiB is for CBOR keys and lengths. */
@@ -36,9 +36,9 @@ export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
   storedLength(key: string): number;
   /** By log: the seq of the first record whose body this device awaits. */
   awaited(): ReadonlyMap<string, number>;
-  looseOf(key: string): readonly HeldRecord[];
+  looseOf(key: string): readonly StoredRecord[];
   /** The records as the device gets them: some may be without their bodies. */
-  asSent(records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  asSent(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
 }
 
 export class PeerSync {
@@ -54,7 +54,7 @@ export class PeerSync {
   /** Number of its frames of records that wait to be verified and stored. */
   framesUnstored = 0;
   readonly #logs: SentLogs;
-  readonly #heldLengths = new Map<string, number>();
+  readonly #storedLengths = new Map<string, number>();
   /** The logs that were longer on the device than here, when that was last compared. */
   readonly #ahead = new Set<string>();
   readonly #sentLengths = new Map<string, number>();
@@ -62,7 +62,7 @@ export class PeerSync {
   /** The logs whose loose records the device may lack. */
   readonly #queuedLoose = new Set<string>();
   /** The loose records that either side has sent. One that gets its body is another object. */
-  readonly #sharedLoose = new WeakSet<HeldRecord>();
+  readonly #sharedLoose = new WeakSet<StoredRecord>();
   readonly #askedBodies = new Set<string>();
   /** By log: the seq of the first record whose body the device awaits. */
   #awaitedThere: ReadonlyMap<string, number> = new Map();
@@ -96,16 +96,16 @@ export class PeerSync {
   }
 
   #compare(key: string): void {
-    if (this.heldLength(key) > this.#logs.storedLength(key)) this.#ahead.add(key);
+    if (this.storedLength(key) > this.#logs.storedLength(key)) this.#ahead.add(key);
     else this.#ahead.delete(key);
   }
 
-  heldLength(key: string): number {
-    return this.#heldLengths.get(key) ?? 0;
+  storedLength(key: string): number {
+    return this.#storedLengths.get(key) ?? 0;
   }
 
-  heldLengths(): readonly LogLength[] {
-    return [...this.#heldLengths];
+  storedLengths(): readonly LogLength[] {
+    return [...this.#storedLengths];
   }
 
   /**
@@ -116,17 +116,17 @@ export class PeerSync {
     this.isReady = true;
     const requestedAgain: string[] = [];
     for (const [key, next] of lengths) {
-      const before = this.#heldLengths.get(key);
-      if (before === undefined && this.#heldLengths.size >= RECORD_LOGS_MAX) continue;
+      const before = this.#storedLengths.get(key);
+      if (before === undefined && this.#storedLengths.size >= RECORD_LOGS_MAX) continue;
       if (before !== undefined && next <= before) {
         this.#sentLengths.set(key, next);
         requestedAgain.push(key);
       }
-      this.#heldLengths.set(key, next);
+      this.#storedLengths.set(key, next);
       this.#compare(key);
     }
     this.#unconfirmed = this.#unconfirmed.filter(({ key, next }) => {
-      return next > this.heldLength(key) && !requestedAgain.includes(key);
+      return next > this.storedLength(key) && !requestedAgain.includes(key);
     });
     return requestedAgain;
   }
@@ -138,8 +138,8 @@ export class PeerSync {
   }
 
   /** Marks records as stored on the device, because it sent them. */
-  markHeld(key: string, next: number): void {
-    if (next > this.heldLength(key)) this.#heldLengths.set(key, next);
+  markStored(key: string, next: number): void {
+    if (next > this.storedLength(key)) this.#storedLengths.set(key, next);
   }
 
   /** Sends the missing records of these logs, now or as the channel drains. */
@@ -150,7 +150,7 @@ export class PeerSync {
   }
 
   /** [CLI-22] Sends the loose records of these logs that the device lacks. `sentByIt` need not go back. */
-  sendLoose(keys: Iterable<string>, sentByIt: readonly HeldRecord[] = []): void {
+  sendLoose(keys: Iterable<string>, sentByIt: readonly StoredRecord[] = []): void {
     if (!this.isReady) return;
     for (const record of sentByIt) this.#sharedLoose.add(record);
     for (const key of keys) this.#queuedLoose.add(key);
@@ -197,7 +197,7 @@ export class PeerSync {
         if (!this.peer.send({ type: 'records', records })) return;
         this.#sentLengths.set(key, from + records.length);
         this.#unconfirmed.push({ key, next: from + records.length });
-        if (!this.#heldLengths.has(key)) this.#heldLengths.set(key, 0);
+        if (!this.#storedLengths.has(key)) this.#storedLengths.set(key, 0);
       }
       // The loop comes to this log again after all others.
       this.#queuedLogs.delete(key);
@@ -212,8 +212,8 @@ export class PeerSync {
     for (const key of this.#queuedLoose) {
       if (!this.#hasSpace) return;
       this.#queuedLoose.delete(key);
-      const isDue = (it: HeldRecord) =>
-        it.header.seq >= this.heldLength(key) && !this.#sharedLoose.has(it);
+      const isDue = (it: StoredRecord) =>
+        it.header.seq >= this.storedLength(key) && !this.#sharedLoose.has(it);
       const due = this.#logs.looseOf(key).filter(isDue).slice(-RECORDS_PER_FRAME_MAX).reverse();
       const records = firstPage(await this.#logs.asSent(due)).toReversed();
       if (records.length === 0 || !this.peer.send({ type: 'loose', records })) continue;
@@ -223,7 +223,7 @@ export class PeerSync {
   }
 
   #nextSeq(key: string): number {
-    return Math.max(this.heldLength(key), this.#sentLengths.get(key) ?? 0);
+    return Math.max(this.storedLength(key), this.#sentLengths.get(key) ?? 0);
   }
 
   /** Reads a few records first, because one large record fills a frame. */
@@ -278,7 +278,7 @@ export class PeerSync {
   onAwaited(firsts: readonly Position[]): readonly LogLength[] {
     const before = [...this.#awaitedThere.keys()];
     this.#awaitedThere = new Map(firsts);
-    return before.map((key) => [key, this.heldLength(key)]);
+    return before.map((key) => [key, this.storedLength(key)]);
   }
 
   /** These lengths of the device's logs, cut before the first body that it awaits. */
@@ -348,7 +348,7 @@ export class PeerSync {
   }
 
   /** [CLI-21] A record without its body tells a device that awaits it that the body will not come from here. */
-  #isAnswer({ logKey, header, wire }: HeldRecord): boolean {
+  #isAnswer({ logKey, header, wire }: StoredRecord): boolean {
     return wire.body !== undefined || header.seq >= (this.#awaitedThere.get(logKey) ?? Infinity);
   }
 
@@ -375,7 +375,7 @@ export function idsOf(records: readonly WireRecord[]): readonly Bytes[] {
 }
 
 /** As many of the records as fit into one frame. */
-export function firstPage(records: readonly HeldRecord[]): readonly WireRecord[] {
+export function firstPage(records: readonly StoredRecord[]): readonly WireRecord[] {
   const page: WireRecord[] = [];
   let pageBytes = 0;
   for (const { wire } of records.slice(0, RECORDS_PER_FRAME_MAX)) {

@@ -23,12 +23,12 @@ import {
 import {
   type DeviceLog,
   deviceOf,
-  type HeldRecord,
   type LogLength,
   logIdOf,
   logKeyOf,
   type Position,
   positionOf,
+  type StoredRecord,
   shownTime,
 } from '../logs/device-log.ts';
 import type { IsFromAuthor, RecordSource, RecordsResult } from '../logs/pool-log-deps.ts';
@@ -44,13 +44,13 @@ export interface PoolSyncDeps {
   readonly clock: Clock;
   readonly log: PoolLogs;
   /** The records as a device (hex) gets them: some may be without their bodies. */
-  sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
   refreshChains(): Promise<void>;
   /** Whether this device (hex) wrote the log, with any of its keys. If the writer has ended, any device of that person counts. */
   isAuthor(device: string, logKey: string): boolean;
   /** A device reported how much of these logs it stores, up to the first body that it awaits. */
-  onHeld(device: string, lengths: readonly LogLength[]): void;
+  onStored(device: string, lengths: readonly LogLength[]): void;
   /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
   /** A page of the newest records could not be handled. It comes again with the older ones. */
@@ -135,7 +135,7 @@ export class PoolSync {
   #watchSilence(sync: PeerSync): SilenceWatch {
     const missing = () => {
       const needed = sync.longerLogs().map((key): LogLength => [key, this.#neededFrom(key)]);
-      return new Map(needed.filter(([key, from]) => from < sync.heldLength(key)));
+      return new Map(needed.filter(([key, from]) => from < sync.storedLength(key)));
     };
     return new SilenceWatch({
       clock: this.#deps.clock,
@@ -194,18 +194,18 @@ export class PoolSync {
   #onAwaited(peer: Peer, logs: readonly VectorEntry[]): void {
     const sync = this.#peers.get(peer);
     const firsts = logs.map(([device, id, seq]): Position => [logKeyOf(device, id), seq]);
-    if (sync !== undefined) this.#onHeld(sync, sync.onAwaited(firsts));
+    if (sync !== undefined) this.#onStored(sync, sync.onAwaited(firsts));
   }
 
-  /** Calls `onHeld` again with all that a device (hex) has said on its present connection. */
-  repeatHeld(device: string): void {
+  /** Calls `onStored` again with all that a device (hex) has said on its present connection. */
+  repeatStored(device: string): void {
     for (const sync of this.#peers.values()) {
-      if (sync.peer.device === device) this.#onHeld(sync, sync.heldLengths());
+      if (sync.peer.device === device) this.#onStored(sync, sync.storedLengths());
     }
   }
 
-  #onHeld(sync: PeerSync, lengths: readonly LogLength[]): void {
-    this.#deps.onHeld(sync.peer.device, sync.readable(lengths));
+  #onStored(sync: PeerSync, lengths: readonly LogLength[]): void {
+    this.#deps.onStored(sync.peer.device, sync.readable(lengths));
   }
 
   removePeer(peer: Peer): void {
@@ -240,7 +240,7 @@ export class PoolSync {
   }
 
   #neededLogs(sync: PeerSync): readonly string[] {
-    return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.heldLength(key));
+    return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.storedLength(key));
   }
 
   /** Called when the ends of logs have changed. Tells peers the lengths that count here, and asks again for refused records. */
@@ -305,9 +305,9 @@ export class PoolSync {
     });
     const requestedAgain = sync.onVector(lengths);
     const keys = lengths.map(([key]) => key);
-    this.#onHeld(sync, lengths);
+    this.#onStored(sync, lengths);
     const ahead = keys.filter(
-      (key) => sync.heldLength(key) > (this.#deps.log.log(key)?.length ?? 0),
+      (key) => sync.storedLength(key) > (this.#deps.log.log(key)?.length ?? 0),
     );
     this.#pages.ask(ahead);
     this.#wanted.ask(ahead);
@@ -328,8 +328,8 @@ export class PoolSync {
     const ids = logs.idsOf(peer.device);
     const records = [...logs.logs()].flatMap(({ key, length, newest }) => {
       if (newest === undefined || !ids.includes(deviceOf(key))) return [];
-      const held = sync.heldLength(key);
-      return logs.confirmedLength(key) <= held && held <= length
+      const stored = sync.storedLength(key);
+      return logs.confirmedLength(key) <= stored && stored <= length
         ? [{ record: newest.wire.record }]
         : [];
     });
@@ -437,15 +437,15 @@ export class PoolSync {
     if (result.missigned.length + result.conflicts.length > 0)
       this.#deps.onSuspect?.(sync.peer.device, result);
     if (result.stored.length === 0) return;
-    const held = result.stored.map(({ header, logKey }): LogLength => {
-      sync.markHeld(logKey, header.seq + 1);
+    const stored = result.stored.map(({ header, logKey }): LogLength => {
+      sync.markStored(logKey, header.seq + 1);
       return [logKey, header.seq + 1];
     });
-    this.#onHeld(sync, held);
+    this.#onStored(sync, stored);
     this.#announceStored(result.stored);
   }
 
-  #announceStored(stored: readonly HeldRecord[]): void {
+  #announceStored(stored: readonly StoredRecord[]): void {
     if (this.#deps.scope.isClosed || stored.length === 0) return;
     const keys = new Set(stored.map((record) => record.logKey));
     this.#askingForBodies.request();
@@ -458,10 +458,10 @@ export class PoolSync {
    * Sends an author the stored record that conflicts with its new one. This proves to the author that its
    * store was rolled back.
    */
-  #sendContradicting(sync: PeerSync, held: readonly HeldRecord[]): void {
+  #sendContradicting(sync: PeerSync, stored: readonly StoredRecord[]): void {
     const { peer } = sync;
     const ids = this.#deps.log.idsOf(peer.device);
-    const record = held.find(({ logKey }) => ids.includes(deviceOf(logKey)));
+    const record = stored.find(({ logKey }) => ids.includes(deviceOf(logKey)));
     if (record === undefined || peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return;
     peer.send({ type: 'records', records: [record.wire] });
   }

@@ -40,7 +40,7 @@ export class WantedLogs {
       const sync = this.#sourceOf(key, length, before?.sync);
       if (sync === undefined) continue;
       sync.wantedAt.set(key, length);
-      this.#wait(key, sync, Math.max(length + 1, sync.heldLength(key)));
+      this.#wait(key, sync, Math.max(length + 1, sync.storedLength(key)));
       const others = asked.get(sync) ?? [];
       asked.set(sync, others);
       others.push(key);
@@ -53,7 +53,7 @@ export class WantedLogs {
    */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
     const untried = [...this.#deps.peers()].filter(({ wantedAt }) => wantedAt.get(key) !== length);
-    const holders = untried.filter((sync) => sync.heldLength(key) > length);
+    const holders = untried.filter((sync) => sync.storedLength(key) > length);
     if (holders.length === 0) return undefined;
     const author = untried.find(({ peer }) => peer.device === deviceOf(key));
     return holders.find((sync) => sync === before) ?? author ?? holders[0];

@@ -10,14 +10,14 @@ import { asEmoji, foldText, mentionedIn } from '../../../src/index.ts';
 import type { MarkContext, Origin } from '../../../src/pool/notes/marked-entry.ts';
 import { MESSAGE_NOTES, markEntry } from '../../../src/pool/notes/marked-entry.ts';
 import { Notes } from '../../../src/pool/notes/notes.ts';
-import type { HeldRecord } from '../../../src/records/logs/device-log.ts';
+import type { StoredRecord } from '../../../src/records/logs/device-log.ts';
 import type { MessageMarks, TextEntry } from '../../../src/view/entries.ts';
 
 const SEED = 22;
 const of = new Uint8Array(32);
 
 /** The marks of a text by user0, who alone is no owner. */
-function judged(records: readonly HeldRecord[]): MessageMarks {
+function judged(records: readonly StoredRecord[]): MessageMarks {
   const openPool = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
   const markers = [startReactions(), startPins()].flatMap((it) => it.pool(openPool).marker ?? []);
   const notes = new Notes({
@@ -38,10 +38,10 @@ function judged(records: readonly HeldRecord[]): MessageMarks {
   return markEntry(entry as TextEntry, origin, context as MarkContext);
 }
 
-function noteOf(user: number, seq: number, kind: keyof SecondBodies, fields: object): HeldRecord {
+function noteOf(user: number, seq: number, kind: keyof SecondBodies, fields: object): StoredRecord {
   const header = { kind, flags: 0, ms: seq, counter: 0, seq, device: Uint8Array.of(user) };
   const wire = { body: encodeCbor({ v: 1, of, ...fields }) };
-  return { header, wire, logKey: `user${user}` } as HeldRecord;
+  return { header, wire, logKey: `user${user}` } as StoredRecord;
 }
 
 const animal = (at: number) => String.fromCodePoint(0x1f400 + at);
@@ -60,7 +60,7 @@ t.test('[CON-1] the marks do not depend on the order in which notes come', async
       const twice = [...all, ...all];
       return fc.tuple(fc.constant(all), fc.shuffledSubarray(twice, { minLength: twice.length }));
     });
-  const isSame = ([all, mixed]: [HeldRecord[], HeldRecord[]]) =>
+  const isSame = ([all, mixed]: [StoredRecord[], StoredRecord[]]) =>
     JSON.stringify(judged(all)) === JSON.stringify(judged(mixed));
   t.doesNotThrow(() => fc.assert(fc.property(orders, isSame), { seed: SEED, numRuns: 30 }));
 });

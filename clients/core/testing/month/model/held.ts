@@ -7,7 +7,7 @@ import { isContested, mayBeForked } from './limits.ts';
 /** These devices have met. Notes stay among the devices of their person. */
 export function shareActs(facts: Facts, devices: readonly string[]): void {
   const notes = new Set([...facts.messages.values()].flatMap((it) => (it.isNote ? it.acts : [])));
-  const held = new Set(devices.flatMap((it) => [...heldBy(facts, it)]));
+  const held = new Set(devices.flatMap((it) => [...storedBy(facts, it)]));
   for (const act of actsOf(facts).filter(({ order }) => held.has(order))) {
     for (const device of devices) {
       const isOwn = personOf(device) === personOf(act.device);
@@ -17,7 +17,7 @@ export function shareActs(facts: Facts, devices: readonly string[]): void {
 }
 
 /** The `order` of each act that the device has written, shown, or got in a meeting, and whose place in its log is certain. */
-export function heldBy(facts: Facts, device: string): ReadonlySet<number> {
+export function storedBy(facts: Facts, device: string): ReadonlySet<number> {
   const { held, seen } = facts.device(device);
   const shown = new Set([...seen].map((label) => facts.texts.get(label)?.act));
   const acts = actsOf(facts).filter((it) => held.has(it.order) || shown.has(it));

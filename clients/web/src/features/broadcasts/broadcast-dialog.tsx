@@ -10,7 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { SelectField } from '../../ui/select-field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
@@ -41,7 +41,7 @@ export function BroadcastDialog(props: {
     isRecorded: false,
   }));
   // Opening this dialog with Back or a typed address must not start a second broadcast.
-  const isSending = useHeld(sending) !== undefined;
+  const isSending = useObservable(sending) !== undefined;
   const starting = useRef<AbortController>(null);
   const { capture } = form;
   useEffect(
@@ -146,7 +146,7 @@ function Fields({ form, change }: { readonly form: Form; change(part: Partial<Fo
 
 /** Opening the dialog turns nothing on: an address can do that, and the person may want to send a file. */
 function Preview({ kind, capture }: Form) {
-  const { tracks } = useHeld(capture.state);
+  const { tracks } = useObservable(capture.state);
   if (kind === 'file') return null;
   const isOn = tracks[kind] !== undefined;
   return (

@@ -11,7 +11,7 @@ import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-fra
 import { isSilenced, mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
@@ -40,7 +40,7 @@ const BROKEN = ownError(t, 'broken');
 const LONG_WAIT_SECONDS = 8;
 
 export function BroadcastPanels() {
-  const [sent, heard] = [useHeld(sending), useHeld(listening)];
+  const [sent, heard] = [useObservable(sending), useObservable(listening)];
   const [{ pools }, { runsEngine }] = [useView(), useServices()];
   // Another tab may be the source, and its broadcast would end with this tab's engine.
   useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
@@ -61,7 +61,7 @@ export function BroadcastPanels() {
 }
 
 function SendingPanel({ sent }: { readonly sent: Sending }) {
-  const state = useHeld(sent.state);
+  const state = useObservable(sent.state);
   const { listeners, isMuted, isReduced, isBroken = false } = state;
   const { poolId, isRecorded, kind, capture } = sent.choice;
   const { tracks, canvas } = sent.encoder;
@@ -119,7 +119,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
 }
 
 function SentSound({ sent }: { readonly sent: Sending }) {
-  const { isSilent, isMuted } = useHeld(sent.state);
+  const { isSilent, isMuted } = useObservable(sent.state);
   const silence = silenceInWords(sent.choice.kind === 'file' ? 'file' : 'device');
   return (
     <>
@@ -130,7 +130,7 @@ function SentSound({ sent }: { readonly sent: Sending }) {
 }
 
 function ListeningPanel({ heard }: { readonly heard: Listening }) {
-  const state = useHeld(heard.state);
+  const state = useObservable(heard.state);
   const { status, isMuted, missing } = state;
   const [isEnlarged, setEnlarged] = useState(false);
   const { pool, isGone } = usePool(heard.poolId);

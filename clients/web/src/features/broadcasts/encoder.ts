@@ -1,7 +1,7 @@
 // Encodes an input with WebCodecs. The blocks of sound-worklet.ts give both tracks their pace and their timestamps.
 
 import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import type { Input, Picture } from './input.ts';
 import { Loudness } from './loudness.ts';
 import workletUrl from './sound-worklet.ts?worker&url';
@@ -21,7 +21,7 @@ export class Encoder {
   /** Shows what is sent. */
   readonly canvas = document.createElement('canvas');
   /** The level of the sound that is sent, from 0 to 1. */
-  readonly level = new Held(0);
+  readonly level = new Observable(0);
   readonly loudness = new Loudness();
   tracks: BroadcastTracks = {};
   readonly #context: AudioContext;

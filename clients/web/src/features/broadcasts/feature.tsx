@@ -10,7 +10,7 @@ import { LiveBar } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import type { Choice } from '../../ui/choice-menu.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { BroadcastDialog } from './broadcast-dialog.tsx';
 import { BroadcastPanels } from './broadcast-panels.tsx';
@@ -45,7 +45,7 @@ function broadcastChoice({ pool }: PoolProps): Choice | undefined {
 
 /** Says that this device broadcasts from another tab, which no panel of this page shows. */
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
-  const isElsewhere = useHeld(sending)?.choice.poolId !== pool.id && isSource(pool);
+  const isElsewhere = useObservable(sending)?.choice.poolId !== pool.id && isSource(pool);
   // `isElsewhere` is also true for a moment while this page starts or ends a broadcast.
   if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
   return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;
@@ -53,7 +53,7 @@ function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
 
 function BroadcastBars({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
-  const heard = useHeld(listening)?.broadcast.id;
+  const heard = useObservable(listening)?.broadcast.id;
   const others = (pool.broadcasts ?? []).filter(({ id, isHere }) => !isHere && id !== heard);
   const shown = others.toSorted((a, b) => b.listeners - a.listeners).slice(0, BARS_MAX);
   return others

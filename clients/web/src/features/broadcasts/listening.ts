@@ -11,7 +11,7 @@ import type {
 } from '@rockpool/client-core';
 import { overrideSilentSwitch } from '../../platform/adapters/audio-session.ts';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { Loudness } from './loudness.ts';
 import { picturePlayer } from './picture-player.ts';
@@ -54,7 +54,7 @@ const PAUSE_MS = 1_000;
 const OPUS_RATE = 48_000;
 
 /** A page listens to one broadcast at a time. */
-export const listening = new Held<Listening | undefined>(undefined);
+export const listening = new Observable<Listening | undefined>(undefined);
 
 /** Call it at once after a click, or the browser plays no sound. */
 export function startListening(rockpool: Rockpool, poolId: Id, broadcast: BroadcastView): void {
@@ -65,7 +65,7 @@ export function startListening(rockpool: Rockpool, poolId: Id, broadcast: Broadc
 }
 
 export class Listening {
-  readonly state = new Held<ListeningState>({
+  readonly state = new Observable<ListeningState>({
     waitedSeconds: 0,
     isMuted: false,
     volume: 1,
@@ -84,7 +84,7 @@ export class Listening {
   readonly #meter = new PlayedMeter();
   readonly #loudness = new Loudness();
   /** The first chunks wait here until the playout has settled. */
-  #held: MediaChunk[] | undefined = [];
+  #buffered: MediaChunk[] | undefined = [];
   #lastDueMs = performance.now();
   #players: Partial<Record<MediaChunk['track'], Player | undefined>> = {};
   #session: ListeningSession | undefined;
@@ -155,27 +155,27 @@ export class Listening {
 
   #onChunks(chunks: readonly MediaChunk[]): void {
     const [playout, nowMs] = [this.#playout, performance.now()];
-    if (playout.isSettled(nowMs)) this.#playHeld();
+    if (playout.isSettled(nowMs)) this.#playBuffered();
     for (const chunk of chunks) {
       playout.onArrived(chunk.timestampUs, nowMs, chunk.track === 'audio');
       this.#lastDueMs = nowMs + playout.waitMs;
-      if (this.#held) this.#held.push(chunk);
+      if (this.#buffered) this.#buffered.push(chunk);
       else this.#players[chunk.track]?.add(chunk);
     }
   }
 
   /** Old pictures are needed for decoding the new ones, but old sound is not. */
-  #playHeld(): void {
-    for (const chunk of this.#held ?? []) {
+  #playBuffered(): void {
+    for (const chunk of this.#buffered ?? []) {
       const isOld = this.#playout.dueMs(chunk.timestampUs) < performance.now() + PLAYOUT_MS / 4;
       if (chunk.track === 'video' || !isOld) this.#players[chunk.track]?.add(chunk);
     }
-    this.#held = undefined;
+    this.#buffered = undefined;
   }
 
   #onStatus(status: ListenerStatus): void {
     if (status.state === 'ended' || status.state === 'refused') {
-      this.#playHeld();
+      this.#playBuffered();
       // The end of the broadcast is still in the buffer.
       clearTimeout(this.#watch);
       this.#watch = setTimeout(() => this.#stop({ status }), this.#lastDueMs - performance.now());
@@ -184,7 +184,7 @@ export class Listening {
     const isPlaying = status.state === 'playing';
     this.#watchEngine();
     this.#playout.expect(status.roundTripMs ?? 0);
-    if (this.#playout.isSettled(performance.now())) this.#playHeld();
+    if (this.#playout.isSettled(performance.now())) this.#playBuffered();
     // Without sound, a long time between two chunks is usual, as between two slides.
     const isDry = this.broadcast.audio && performance.now() > this.#lastDueMs + PAUSE_MS;
     const isPaused = isPlaying && this.state.get().status?.state === 'playing' && isDry === true;

@@ -7,7 +7,7 @@ import english from '../../../messages/en/broadcast-playback.json' with { type: 
 import { texts } from '../../platform/language/texts.ts';
 import { logged } from '../../platform/log.ts';
 import { IconButton } from '../../ui/button.tsx';
-import { type Held, useHeld } from '../../ui/held.ts';
+import { type Observable, useObservable } from '../../ui/observable.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import type { Listening, ListeningState } from './listening.ts';
 import type { SendingState } from './sending.ts';
@@ -37,19 +37,19 @@ export function audienceInWords({ withGaps, withFewerPictures }: SendingState): 
 
 export const silenceInWords = (of: 'file' | 'device' | 'sender' | 'paused') => t(`silent.${of}`);
 
-export function LevelMeter({ level }: { readonly level: Held<number> }) {
+export function LevelMeter({ level }: { readonly level: Observable<number> }) {
   return (
     <div className="broadcast-level">
       <span className="soft small" aria-hidden="true">
         {t('level')}
       </span>
-      <ProgressBar label={t('level')} value={useHeld(level)} max={1} />
+      <ProgressBar label={t('level')} value={useObservable(level)} max={1} />
     </div>
   );
 }
 
 export function VolumeSlider({ heard }: { readonly heard: Listening }) {
-  const { volume, isMuted } = useHeld(heard.state);
+  const { volume, isMuted } = useObservable(heard.state);
   return (
     <input
       type="range"

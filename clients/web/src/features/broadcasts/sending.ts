@@ -9,7 +9,7 @@ import type {
   SourceStatus,
 } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { canEncode, Encoder } from './encoder.ts';
 import { type Input, type InputChoice, openInput } from './input.ts';
@@ -46,7 +46,7 @@ export interface SendingState {
 export const CANNOT_ENCODE = ownError(t, 'cannotEncode');
 
 /** A page sends one broadcast at a time. */
-export const sending = new Held<Sending | undefined>(undefined);
+export const sending = new Observable<Sending | undefined>(undefined);
 
 export async function startSending(
   rockpool: Rockpool,
@@ -61,7 +61,7 @@ export async function startSending(
 }
 
 export class Sending {
-  readonly state = new Held<SendingState>({ listeners: 0, isMuted: false, isReduced: false });
+  readonly state = new Observable<SendingState>({ listeners: 0, isMuted: false, isReduced: false });
   readonly choice: SendingChoice;
   readonly encoder: Encoder;
   readonly #context: AudioContext;

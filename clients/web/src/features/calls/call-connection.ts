@@ -5,7 +5,7 @@
 import type { CallSignal, IcePaths } from '@rockpool/client-core';
 import { configurationOf } from '../../platform/adapters/peer-connections.ts';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { encodingOf, SLOTS, type Slot } from './rates.ts';
 
 export type Tracks = Readonly<Partial<Record<Slot, MediaStreamTrack | undefined>>>;
@@ -39,7 +39,7 @@ const SPEAKING_LEVEL = 0.02;
 const SPEAKING_KEPT_MS = 600;
 
 export class CallConnection {
-  readonly state = new Held<ConnectionState>({
+  readonly state = new Observable<ConnectionState>({
     phase: 'connecting',
     tracks: {},
     isSpeaking: false,

@@ -5,7 +5,7 @@ import { useEffect } from 'react';
 import { canCaptureScreen } from '../../shell/live/capture/ask.ts';
 import { DevicesButton, FlipButton } from '../../shell/live/capture/device-fields.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { Switch } from '../../ui/switch.tsx';
 import type { Calling } from './calling.ts';
 import type { OwnMedia } from './own-media.ts';
@@ -16,7 +16,7 @@ interface Props {
 }
 
 export function MediaControls({ media }: Props) {
-  const { isPushToTalk } = useHeld(media.state);
+  const { isPushToTalk } = useObservable(media.state);
   return (
     <>
       <MicrophoneButton media={media} />
@@ -41,7 +41,7 @@ export function MediaControls({ media }: Props) {
 
 /** Only what turns off whatever is sent. */
 export function BriefControls({ media }: Props) {
-  const { tracks } = useHeld(media.state);
+  const { tracks } = useObservable(media.state);
   return (
     <>
       <MicrophoneButton media={media} />
@@ -58,8 +58,8 @@ export function HangUpButton({ call }: { readonly call: Calling }) {
 }
 
 function MicrophoneButton({ media }: Props) {
-  const { isMuted, isPushToTalk, isTalking } = useHeld(media.state);
-  const isSilent = useHeld(media.capture.state).lacksMicrophone || isMuted;
+  const { isMuted, isPushToTalk, isTalking } = useObservable(media.state);
+  const isSilent = useObservable(media.capture.state).lacksMicrophone || isMuted;
   if (isPushToTalk && !isSilent) {
     return (
       <Button
@@ -86,7 +86,7 @@ function MicrophoneButton({ media }: Props) {
 
 function PictureButton({ media, source }: Props & { readonly source: 'camera' | 'screen' }) {
   const { capture } = media;
-  const isOn = useHeld(capture.state).tracks[source] !== undefined;
+  const isOn = useObservable(capture.state).tracks[source] !== undefined;
   const camera = isOn ? <Video /> : <VideoOff />;
   return (
     <IconButton
@@ -100,7 +100,7 @@ function PictureButton({ media, source }: Props & { readonly source: 'camera' | 
 
 /** With push to talk, the space bar talks everywhere but in a field. Some button nearly always has the focus, and Enter presses it. */
 export function usePushToTalk(media: OwnMedia): void {
-  const { isPushToTalk, isMuted } = useHeld(media.state);
+  const { isPushToTalk, isMuted } = useObservable(media.state);
   const isOn = isPushToTalk && !isMuted;
   useEffect(() => {
     if (!isOn) return;

@@ -8,7 +8,7 @@ import { CaptureNotes, LiveNote } from '../../shell/live/capture/capture-notes.t
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Button } from '../../ui/button.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
 import { countdownInWords, listInWords } from '../../ui/words.ts';
 import type { CallProps } from './call-tiles.tsx';
@@ -16,7 +16,7 @@ import { isGone, type Partner } from './partners.ts';
 import { t } from './texts.ts';
 
 export function CallFacts({ call, pool }: CallProps) {
-  const { partners, isPreview, connectedMs } = useHeld(call.state);
+  const { partners, isPreview, connectedMs } = useObservable(call.state);
   const people = new Set(partners.filter((it) => !isGone(it)).map(({ userId }) => userId));
   const isRinging = people.size === 0 && pool?.ownCall?.state === 'calling';
   const [name = ''] = [...people].map((userId) => nameOf(pool, userId));
@@ -44,7 +44,7 @@ function Duration({ sinceMs }: { readonly sinceMs: number }) {
 }
 
 export function CallNotes({ call, pool }: CallProps) {
-  const { partners, isPreview, unplayed, isSpeakerRefused } = useHeld(call.state);
+  const { partners, isPreview, unplayed, isSpeakerRefused } = useObservable(call.state);
   const { callLines } = useSlots();
   const unreached = pool?.awaitedInCall?.filter(({ trouble }) => trouble) ?? [];
   const why = unreached[0]?.trouble;

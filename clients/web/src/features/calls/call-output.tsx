@@ -6,14 +6,14 @@ import { log, logged } from '../../platform/log.ts';
 import { connectedChoice } from '../../shell/live/capture/devices.ts';
 import { keepPlaying, TrackVideo } from '../../shell/live/capture/playback.tsx';
 import { IconButton } from '../../ui/button.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import type { Calling } from './calling.ts';
 import { largeOf, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
 import { useTone } from './use-tone.ts';
 
 export function Voices({ call }: { readonly call: Calling }) {
-  const { partners, arrivals } = useHeld(call.state);
+  const { partners, arrivals } = useObservable(call.state);
   return (
     <div className="call-voices" hidden>
       {arrivals > 0 && <Chime key={arrivals} />}
@@ -37,7 +37,7 @@ function Voice(props: {
   readonly track: MediaStreamTrack;
 }) {
   const { call, link, track } = props;
-  const { devices, chosen } = useHeld(call.media.capture.state);
+  const { devices, chosen } = useObservable(call.media.capture.state);
   const speaker = connectedChoice('speaker', devices, chosen.speaker);
   const [audio] = useState(() => new Audio());
   // Browsers pause an element that leaves the page, so this one is put there once.
@@ -68,7 +68,7 @@ export interface FloatingProps {
 
 /** The picture that would be large, or else any of another person. Undefined if the browser cannot float one. */
 function useFloatingTrack(call: Calling): MediaStreamTrack | undefined {
-  const { partners, ...keys } = useHeld(call.state);
+  const { partners, ...keys } = useObservable(call.state);
   if (!document.pictureInPictureEnabled) return undefined;
   const tiles = tilesOf(partners, undefined);
   return largeOf(tiles, keys)?.track ?? tiles.find(({ track }) => track)?.track;

@@ -14,7 +14,7 @@ import {
 } from '../../shell/live/live-frames.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
@@ -32,14 +32,14 @@ interface ViewProps extends CallProps {
 }
 
 export function CallPanel() {
-  const call = useHeld(calling);
+  const call = useObservable(calling);
   // This component unmounts when the person signs out. The page then leaves the call.
   useEffect(() => () => calling.get()?.leave(), []);
   return call && <Panel key={call.poolId} call={call} />;
 }
 
 function Panel({ call }: { readonly call: Calling }) {
-  const { isLarge, isPreview, error } = useHeld(call.state);
+  const { isLarge, isPreview, error } = useObservable(call.state);
   const { pool, isGone } = usePool(call.poolId);
   const video = useRef<HTMLVideoElement>(null);
   useLeaveGuard(error === undefined && !isPreview);
@@ -67,8 +67,8 @@ function Panel({ call }: { readonly call: Calling }) {
 }
 
 function SmallCall({ call, pool, title, floatButton }: ViewProps) {
-  const { partners } = useHeld(call.state);
-  const { sent } = useHeld(call.media.state);
+  const { partners } = useObservable(call.state);
+  const { sent } = useObservable(call.media.state);
   // A call without pictures leaves the room to the messages, unless a tile has to say that somebody is not connected.
   const showsTiles =
     [sent, ...partners].some((it) => it.hasCamera || it.hasScreen) ||
@@ -105,7 +105,7 @@ function SmallCall({ call, pool, title, floatButton }: ViewProps) {
 }
 
 function LargeCall({ call, pool, title, floatButton }: ViewProps) {
-  const { isPreview } = useHeld(call.state);
+  const { isPreview } = useObservable(call.state);
   const dialog = useCoveringDialog();
   const close = () => (isPreview ? call.leave() : call.state.change({ isLarge: false }));
   return createPortal(

@@ -9,7 +9,7 @@ import { TrackVideo } from '../../shell/live/capture/playback.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { arrange, type Box, type Size } from './arrange.ts';
@@ -26,8 +26,8 @@ export interface CallProps {
 const USUAL_SHAPE = 16 / 9;
 
 export function CallTiles({ call, pool }: CallProps) {
-  const { partners, isLarge, ...keys } = useHeld(call.state);
-  const { tracks, sent } = useHeld(call.media.state);
+  const { partners, isLarge, ...keys } = useObservable(call.state);
+  const { tracks, sent } = useObservable(call.media.state);
   const [list, area] = useArea();
   const [shapes, setShapes] = useState<Readonly<Record<string, number>>>({});
   const tiles = tilesOf(partners, sent.hasCamera ? tracks.camera : undefined);
@@ -96,9 +96,9 @@ interface TileProps extends CallProps {
 function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
   const { key, look, track, partner } = tile;
   const { me } = useView();
-  const { sent } = useHeld(call.media.state);
-  const hasScreenSound = useHeld(call.media.capture.state).tracks.screenSound !== undefined;
-  const isPinned = useHeld(call.state).pinned === key;
+  const { sent } = useObservable(call.media.state);
+  const hasScreenSound = useObservable(call.media.capture.state).tracks.screenSound !== undefined;
+  const isPinned = useObservable(call.state).pinned === key;
   const video = useRef<HTMLVideoElement>(null);
   const member = pool?.members.find(({ userId }) => userId === (partner ?? me)?.userId);
   const sharing = hasScreenSound ? 'youSharingSound' : 'youSharing';

@@ -11,7 +11,7 @@ import type {
 } from '@rockpool/client-core';
 import { browserNetwork } from '../../platform/adapters/network.ts';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { CallConnection, CHECK_MS } from './call-connection.ts';
 import { OwnMedia } from './own-media.ts';
@@ -59,7 +59,7 @@ const ENGINE_SILENCE_MS = 4_000;
 const CALL_LOCK = 'rockpool-call';
 
 /** A browser is in one call at a time. */
-export const calling = new Held<Calling | undefined>(undefined);
+export const calling = new Observable<Calling | undefined>(undefined);
 
 /** Starts or joins the call of a pool, and leaves any other one. */
 export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}): void {
@@ -68,7 +68,7 @@ export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}):
 }
 
 export class Calling {
-  readonly state = new Held<CallingState>({
+  readonly state = new Observable<CallingState>({
     partners: [],
     isPreview: true,
     isLarge: true,

@@ -10,7 +10,7 @@ import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { type Choice, ChoiceMenu } from '../../ui/choice-menu.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { listInWords } from '../../ui/words.ts';
 import { CallPanel } from './call-panel.tsx';
 import { calling, joinCall } from './calling.ts';
@@ -26,7 +26,7 @@ export const calls: Feature = {
 
 function CallButton({ pool }: PoolProps) {
   const { rockpool } = useServices();
-  const call = useHeld(calling);
+  const call = useObservable(calling);
   const isOwn = useView().ownPool?.id === pool.id;
   const isOutOfReach = isOwn || pool.chat?.state === 'ended' || pool.chat?.needsAccepting;
   if (isOutOfReach || (pool.callers === undefined && !mayWrite(pool))) return null;
@@ -50,7 +50,7 @@ function CallButton({ pool }: PoolProps) {
 
 function CallBar({ pool }: PoolProps) {
   const { rockpool } = useServices();
-  const isIn = useHeld(calling)?.poolId === pool.id;
+  const isIn = useObservable(calling)?.poolId === pool.id;
   if (pool.callers === undefined || isIn) return null;
   const names = [...new Set(pool.callers.map(({ userId }) => nameOf(pool, userId)))];
   return (

@@ -3,7 +3,7 @@
 import type { CallMedia } from '@rockpool/client-core';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { Capture } from '../../shell/live/capture/capture.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import type { Tracks } from './call-connection.ts';
 import { SoundMix } from './sound-mix.ts';
 
@@ -24,7 +24,7 @@ const PUSH_TO_TALK_KEY = 'rockpool-call-push-to-talk';
 
 export class OwnMedia {
   readonly capture = new Capture();
-  readonly state = new Held<OwnMediaState>({
+  readonly state = new Observable<OwnMediaState>({
     isMuted: false,
     isPushToTalk: Boolean(pageStorage().getItem(PUSH_TO_TALK_KEY)),
     isTalking: false,

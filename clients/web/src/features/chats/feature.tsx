@@ -40,7 +40,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Observable, useObservable } from '../../ui/observable.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
@@ -114,7 +114,7 @@ export const chats: Feature = {
 };
 
 /** The chat that is being opened. */
-const opening = new Held<
+const opening = new Observable<
   | {
       readonly name: string;
       readonly partnerId?: Id;
@@ -145,7 +145,7 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
 
 /** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. Its own field takes that. */
 function Opening() {
-  const chat = useHeld(opening);
+  const chat = useObservable(opening);
   const { userId = '' } = useView().me ?? {};
   return (
     chat && (
@@ -178,8 +178,8 @@ function FinishOpening() {
   const { rockpool } = useServices();
   const { me, server } = useView();
   const { outbox } = useSender();
-  const isIdle = useHeld(opening) === undefined && server.status === 'online';
-  const waiting = useHeld(earlyTexts).find(
+  const isIdle = useObservable(opening) === undefined && server.status === 'online';
+  const waiting = useObservable(earlyTexts).find(
     (it) => it.userId === me?.userId && it.sharedId && it.sendId,
   );
   const due = isIdle ? waiting : undefined;

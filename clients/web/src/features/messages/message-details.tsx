@@ -12,7 +12,7 @@ import type { Message } from '../../shell/rights.ts';
 import { drawAll, useSlots } from '../../shell/slots.ts';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import './message-details.css';
@@ -94,7 +94,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
 function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const { poolId } = useMessageContext();
   const { me, pools, ownPool } = useView();
-  const unfinished = useHeld(unfinishedAlbums);
+  const unfinished = useObservable(unfinishedAlbums);
   const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
   if (pool === undefined) return null;
   const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);

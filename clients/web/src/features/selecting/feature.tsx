@@ -4,7 +4,7 @@ import { CircleCheck } from 'lucide-react';
 import english from '../../../messages/en/message-actions.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature, ListProps, MessageProps } from '../../shell/feature.ts';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { selection } from './selection.ts';
 import { SelectBox, SelectionBar } from './selection-bar.tsx';
 
@@ -25,11 +25,11 @@ export const selecting: Feature = {
 };
 
 function Box(props: MessageProps) {
-  const selected = useHeld(selection);
+  const selected = useObservable(selection);
   return selected && <SelectBox {...props} selected={selected} />;
 }
 
 function Bar(props: ListProps) {
-  const selected = useHeld(selection);
+  const selected = useObservable(selection);
   return selected && <SelectionBar {...props} selected={selected} />;
 }

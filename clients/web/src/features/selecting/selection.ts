@@ -1,5 +1,5 @@
 import type { Id } from '@rockpool/client-core';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 
 export interface Selection {
   readonly ids: ReadonlySet<Id>;
@@ -8,4 +8,4 @@ export interface Selection {
 }
 
 /** The selected messages of the open pool; undefined unless the person is selecting. */
-export const selection = new Held<Selection | undefined>(undefined);
+export const selection = new Observable<Selection | undefined>(undefined);

@@ -9,7 +9,7 @@ import type {
 } from '@rockpool/client-core/window';
 import { useEffect, useRef, useState } from 'react';
 import { Failure } from '../../ui/failure.tsx';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Observable, useObservable } from '../../ui/observable.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { useAgent } from '../window/agent-work.ts';
 import { type Listed, useRowCount } from './parts.tsx';
@@ -23,11 +23,11 @@ const REST_FACTOR = 4;
 
 export type JoinedFolder = FolderSummary & Required<Pick<FolderSummary, 'here'>>;
 
-const summaries = new Held<readonly FolderSummary[] | undefined>(undefined);
+const summaries = new Observable<readonly FolderSummary[] | undefined>(undefined);
 
 /** Undefined until the agent has answered. */
 export function useFolders(): readonly FolderSummary[] | undefined {
-  return useHeld(summaries);
+  return useObservable(summaries);
 }
 
 /** Keeps `useFolders` up to date. One part that is always on the page calls this. */

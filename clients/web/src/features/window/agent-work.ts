@@ -6,14 +6,14 @@ import { useEffect, useRef, useState } from 'react';
 import english from '../../../messages/en/computer.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { useAction } from '../../ui/use-action.ts';
 
 export const t = texts('computer', english);
 
 /** What the agent has saved last, until the person dismisses the note. */
-export const lastSaved = new Held<Chosen | undefined>(undefined);
+export const lastSaved = new Observable<Chosen | undefined>(undefined);
 
 /** The agent's own remedies name commands, so the page has its own for what a person is likely to meet. */
 const FAILURES = {

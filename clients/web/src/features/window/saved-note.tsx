@@ -3,13 +3,13 @@ import { FolderOpen, X } from 'lucide-react';
 import { Note } from '../../shell/notes/note.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { inOwnWords, lastSaved, t, useAgent } from './agent-work.ts';
 
 /** The bar above the panes that leads to what was saved last. */
 export function SavedBar() {
-  const saved = useHeld(lastSaved);
+  const saved = useObservable(lastSaved);
   return (
     <div role="status">
       {saved && (

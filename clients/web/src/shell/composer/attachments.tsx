@@ -2,7 +2,7 @@ import { Ellipsis, File as FileIcon, Folder, X } from 'lucide-react';
 import { fileKey } from '../../platform/adapters/file-source.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { ChoiceMenu } from '../../ui/choice-menu.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
@@ -112,7 +112,7 @@ function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemov
 }
 
 function Preview({ file }: { readonly file: File }) {
-  const { url } = useShownImage(useHeld(thumbnailOf(file)));
+  const { url } = useShownImage(useObservable(thumbnailOf(file)));
   if (url === undefined) return <FileIcon aria-hidden="true" className="attachment-icon" />;
   return (
     <img className="attachment-icon" src={url} alt={file.name} loading="lazy" decoding="async" />

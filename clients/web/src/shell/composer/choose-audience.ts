@@ -1,7 +1,7 @@
 // Decides who gets what the person sends. Every way of sending asks here, and the outbox takes nothing without the answer.
 
 import type { Id, MemberView, PoolView } from '@rockpool/client-core';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { whisperPartners } from '../rights.ts';
 import type { Audience } from './audience.ts';
 import type { Draft } from './draft.ts';
@@ -31,9 +31,9 @@ export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
     }
 );
 
-export const audienceQuestion = new Held<AudienceQuestion | undefined>(undefined);
+export const audienceQuestion = new Observable<AudienceQuestion | undefined>(undefined);
 /** The whispers after which the person has chosen to write to everybody. */
-export const settledWhispers = new Held<readonly Id[]>([]);
+export const settledWhispers = new Observable<readonly Id[]>([]);
 
 export function settleWhisper({ id }: OpenWhisper): void {
   settledWhispers.set([...settledWhispers.get(), id]);

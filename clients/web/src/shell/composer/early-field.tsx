@@ -2,7 +2,7 @@
 
 import { SendHorizontal } from 'lucide-react';
 import { IconButton } from '../../ui/button.tsx';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { type EarlyText, earlyTexts } from './early-texts.ts';
 import { isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
 
@@ -15,7 +15,9 @@ export interface EarlyLabels {
 export function EarlyField(props: Omit<EarlyText, 'text'> & { readonly labels: EarlyLabels }) {
   const { labels, ...place } = props;
   const { userId, target, draft } = place;
-  const own = useHeld(earlyTexts).filter((it) => it.userId === userId && it.target === target);
+  const own = useObservable(earlyTexts).filter(
+    (it) => it.userId === userId && it.target === target,
+  );
   const typed = own.find(({ sendId }) => sendId === undefined);
   const startText = own.some((it) => it !== typed && it.draft) ? undefined : draft;
   const text = typed?.text ?? startText ?? '';

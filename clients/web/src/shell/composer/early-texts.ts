@@ -1,7 +1,7 @@
 // What is typed or sent before its conversation is there, because the page is starting or a chat is being opened.
 
 import type { Id } from '@rockpool/client-core';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
 import { PageNotes } from './unsent-texts.ts';
 
@@ -19,9 +19,9 @@ export interface EarlyText {
   readonly sendId?: string;
 }
 
-export const earlyTexts = new Held<readonly EarlyText[]>([]);
+export const earlyTexts = new Observable<readonly EarlyText[]>([]);
 /** The target whose early field is on the screen. Its unsent text stays there. */
-export const earlyTarget = new Held<Id | undefined>(undefined);
+export const earlyTarget = new Observable<Id | undefined>(undefined);
 
 let notes: PageNotes<EarlyText> | undefined;
 

@@ -10,7 +10,7 @@ import {
 } from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { askAboutLocation } from '../location/open-questions.ts';
 import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-location.ts';
 import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
@@ -29,13 +29,13 @@ export type Prepared = Promise<{
 
 const preparations = new WeakMap<File, { readonly shrinks: boolean; readonly ready: Prepared }>();
 
-const thumbnails = new WeakMap<File, Held<Blob | undefined>>();
+const thumbnails = new WeakMap<File, Observable<Blob | undefined>>();
 
 /** The preview, once the file is prepared. Showing twenty originals would stall the page, and their copying, for seconds. */
-export function thumbnailOf(file: File): Held<Blob | undefined> {
-  const held = thumbnails.get(file) ?? new Held<Blob | undefined>(undefined);
-  thumbnails.set(file, held);
-  return held;
+export function thumbnailOf(file: File): Observable<Blob | undefined> {
+  const observable = thumbnails.get(file) ?? new Observable<Blob | undefined>(undefined);
+  thumbnails.set(file, observable);
+  return observable;
 }
 
 /** Uses an earlier result if it can. Never rejects: a file that cannot be drawn is sent as it is, without a preview. */

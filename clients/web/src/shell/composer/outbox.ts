@@ -12,7 +12,7 @@ import {
 } from '@rockpool/client-core';
 import { notePreparing } from '../../platform/adapters/unsent.ts';
 import { logged } from '../../platform/log.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { failedUnexpectedly, ownError } from '../../ui/own-error.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
 import { albumPlaces } from './album-places.ts';
@@ -133,10 +133,10 @@ type Engine = Pick<
 let lastId = 0;
 
 /** The ids of the albums, and of their captions, of which a file has not been sent yet. Lost files will never join them. */
-export const unfinishedAlbums = new Held<readonly Id[]>([]);
+export const unfinishedAlbums = new Observable<readonly Id[]>([]);
 
 export class SendQueue {
-  readonly items = new Held<readonly Outgoing[]>([]);
+  readonly items = new Observable<readonly Outgoing[]>([]);
   readonly #rockpool: Engine;
   readonly #texts: PageNotes<UnsentText> | undefined;
   readonly #kept: KeptFiles | undefined;

@@ -1,6 +1,6 @@
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isPhone } from '../../platform/adapters/is-phone.ts';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Observable, useObservable } from '../../ui/observable.ts';
 
 const KEY = 'rockpool-photo-size';
 
@@ -10,11 +10,11 @@ type PhotoSize = 'original' | 'smaller';
 export const keepsSize = new WeakSet<object>();
 
 /** It counts even if it could not be stored. */
-const chosenHere = new Held<PhotoSize | undefined>(undefined);
+const chosenHere = new Observable<PhotoSize | undefined>(undefined);
 
 /** The person's last choice. Before that, phones send smaller photos, because they have little space and data. */
 export function usePhotoSize(): PhotoSize {
-  const chosen = useHeld(chosenHere) ?? pageStorage().getItem(KEY);
+  const chosen = useObservable(chosenHere) ?? pageStorage().getItem(KEY);
   if (chosen === 'original' || chosen === 'smaller') return chosen;
   return isPhone() ? 'smaller' : 'original';
 }

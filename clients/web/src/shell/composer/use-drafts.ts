@@ -3,7 +3,7 @@ import { useEffect, useMemo, useReducer, useState } from 'react';
 import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { browserClock } from '../../platform/adapters/clock.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Observable, useObservable } from '../../ui/observable.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { usePageVisible } from '../../ui/use-screen.ts';
 import { poolTraits } from '../traits.ts';
@@ -13,11 +13,11 @@ import { DraftSharing } from './draft-sharing.ts';
 /** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
 let draftsOfTab: Drafts | undefined;
 
-const changes = new Held(0);
+const changes = new Observable(0);
 
 /** The draft as it is now. While the person types, only the caller is drawn again, so all others may hold an earlier text. */
 export function useTyped(draft: Draft): Draft {
-  useHeld(changes);
+  useObservable(changes);
   return draft.to(draft.whisperTo);
 }
 

@@ -3,7 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useLayoutEffect } from 'react';
 import { useView } from '../../platform/services.ts';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { poolTraits } from '../traits.ts';
 import { audienceWithoutQuestion } from './choose-audience.ts';
 import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
@@ -13,8 +13,8 @@ import { tagsIn } from './use-sending.ts';
 
 export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void {
   const userId = useView().me?.userId;
-  useHeld(earlyTexts);
-  useHeld(earlyTarget);
+  useObservable(earlyTexts);
+  useObservable(earlyTarget);
   useEffect(() => {
     const add = (left: readonly EarlyText[]) => earlyTexts.set([...left, ...earlyTexts.get()]);
     return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));

@@ -3,7 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { createContext, useContext, useEffect, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { poolTraits } from '../traits.ts';
@@ -33,7 +33,7 @@ export function useOutbox(): Outbox {
     void takePlaceOf(PAGE_ID);
     return watchOtherPages(() => void queue.resume(takePlaceOf));
   }, [queue]);
-  const items = useHeld(queue.items);
+  const items = useObservable(queue.items);
   // The failed texts of a pool that is gone would be listed nowhere.
   useEffect(() => {
     for (const item of items) {

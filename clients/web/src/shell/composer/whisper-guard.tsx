@@ -7,7 +7,7 @@ import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
-import { useHeld } from '../../ui/held.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import {
   audienceQuestion,
@@ -26,7 +26,7 @@ export function WhisperGuardNote({
   readonly pool: PoolView;
   readonly draft: Draft;
 }) {
-  useHeld(settledWhispers);
+  useObservable(settledWhispers);
   const whisper = draft.edit ? undefined : openWhisper(pool, draft, 'field');
   if (whisper === undefined) return null;
   return (
@@ -46,7 +46,7 @@ export function WhisperGuardNote({
 }
 
 export function AudienceDialog() {
-  const question = useHeld(audienceQuestion);
+  const question = useObservable(audienceQuestion);
   // Back closes the form or the pool that the question is about.
   useEffect(() => question && places.subscribe(question.cancel), [question]);
   if (question === undefined) return null;

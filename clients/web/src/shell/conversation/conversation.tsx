@@ -6,8 +6,8 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
-import { useHeld } from '../../ui/held.ts';
 import { lacksEarlier, lacksHistory } from '../../ui/lacks-history.ts';
+import { useObservable } from '../../ui/observable.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
@@ -49,7 +49,7 @@ export function Conversation(props: {
   const { me, ownPool } = useView();
   const isOwn = pool.id === ownPool?.id;
   const ownDevices = isOwn ? me?.devices : undefined;
-  const unfinished = useHeld(unfinishedAlbums);
+  const unfinished = useObservable(unfinishedAlbums);
   const facts = useMemo(
     () => rowFacts(pool, ownDevices, unfinished),
     [pool, ownDevices, unfinished],

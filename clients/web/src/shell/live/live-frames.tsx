@@ -8,7 +8,7 @@ import { isolated } from '../../platform/language/isolated.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
 import { shownName } from '../../ui/distinct-name.ts';
-import { Held, useHeld } from '../../ui/held.ts';
+import { Observable, useObservable } from '../../ui/observable.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
 import './live.css';
@@ -19,10 +19,10 @@ const t = texts('live', english);
 export const POOL_GONE = ownError(t, 'poolGone');
 
 /** A call fills the window, so the messages behind it are not read. */
-export const isConversationCovered = new Held(false);
+export const isConversationCovered = new Observable(false);
 
 /** The elements of `LiveBriefs`. The last one is uppermost. */
-const briefPlaces = new Held<readonly HTMLElement[]>([]);
+const briefPlaces = new Observable<readonly HTMLElement[]>([]);
 
 /** One line under a pool's header: something runs there, and the person can take part. */
 export function LiveBar(props: {
@@ -61,7 +61,7 @@ export function LivePanel(props: {
 }) {
   const { title, brief } = props;
   const panel = useFocusHandedOn();
-  const place = useHeld(briefPlaces).at(-1);
+  const place = useObservable(briefPlaces).at(-1);
   // The button that has opened it may be gone.
   useEffect(() => {
     if (isFocusLost()) panel.current?.focus();

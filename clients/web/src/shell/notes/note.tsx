@@ -7,12 +7,12 @@ import {
   useSyncExternalStore,
 } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
-import { Held } from '../../ui/held.ts';
+import { Observable } from '../../ui/observable.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { firstNote, NOTE_PANES, type NoteTopic } from './ranked-notes.ts';
 
 /** The notes in the panes that are on the screen. */
-const due = new Held<readonly { readonly topic: NoteTopic }[]>([]);
+const due = new Observable<readonly { readonly topic: NoteTopic }[]>([]);
 
 /**
  * Shows its children while no other note ranks higher. Render a note's dialog outside of it, because the dialog would otherwise

@@ -7,7 +7,7 @@ import { KEY_WAIT_MS } from '../../../mailbox/backup/limits.ts';
 import { boxesOf } from '../../../mailbox/pool-boxes.ts';
 import { NotNow, Task } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
-import { deviceOf, type HeldRecord } from '../../../records/logs/device-log.ts';
+import { deviceOf, type StoredRecord } from '../../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../../records/logs/second-body.ts';
 import type { RecordReader } from '../../../records/readers.ts';
@@ -195,7 +195,7 @@ export class BackupParcels implements RecordReader {
     if (fresh.length > 0) this.#backup.visit.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
-  add(record: HeldRecord): void {
+  add(record: StoredRecord): void {
     const body = record.header.kind === 'backupParcel' ? secondBodyOf(record) : undefined;
     const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'backupParcel' || user === undefined) return;
@@ -210,7 +210,7 @@ export class BackupParcels implements RecordReader {
     this.#changed();
   }
 
-  remove({ logKey, header }: HeldRecord): void {
+  remove({ logKey, header }: StoredRecord): void {
     if (header.kind === 'backupParcel' && this.#known.delete(entryId(logKey, header.seq)))
       this.#changed();
   }

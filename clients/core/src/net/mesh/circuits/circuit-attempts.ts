@@ -150,19 +150,21 @@ export class CircuitAttempts {
 
   /** If both devices have offered a circuit at the same time, both keep the one that the device with the higher id offered. */
   #isPreferred(circuit: Circuit | undefined): boolean {
-    const held = circuit && this.#all.get(circuit);
-    return held?.isOwn === this.#deps.isInitiator && this.#ageMs(held) < 2 * CIRCUIT_ANSWER_MS;
+    const current = circuit && this.#all.get(circuit);
+    return (
+      current?.isOwn === this.#deps.isInitiator && this.#ageMs(current) < 2 * CIRCUIT_ANSWER_MS
+    );
   }
 
   #onClosed(circuit: Circuit, fault: CircuitFault | undefined): void {
-    const held = this.#all.get(circuit);
+    const current = this.#all.get(circuit);
     this.#all.delete(circuit);
     this.#deps.circuits.delete(circuit);
     if (this.active === circuit) this.active = undefined;
     if (fault === 'changed') circuit.relay.score?.strike(relayTo(circuit.device));
     else if (fault === 'silent') this.#suspects.add(circuit.relay);
-    if (held !== undefined && (held.isOwn || circuit.wasOpened))
-      this.#tryAgain(circuit, this.#ageMs(held));
+    if (current !== undefined && (current.isOwn || circuit.wasOpened))
+      this.#tryAgain(circuit, this.#ageMs(current));
     this.#deps.onChanged();
   }
 

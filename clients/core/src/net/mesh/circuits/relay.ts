@@ -61,7 +61,7 @@ export class Relay {
   /** `to` is the direct connection with the device that the offer names, if there is one. */
   onOffer(from: Peer, to: Peer | undefined, offer: CircuitOffer): void {
     const id = offer.circuit;
-    for (const held of this.#of(from)) if (held.ends[1].peer === to) this.#end(held);
+    for (const current of this.#of(from)) if (current.ends[1].peer === to) this.#end(current);
     const isValid = to !== undefined && to !== from && toHex(offer.from) === from.device;
     if (!isValid || !this.#hasSpace(from, to) || this.#circuits.has(toHex(id))) {
       from.send({ type: 'circuitEnd', circuit: id });

@@ -126,8 +126,8 @@ class ChannelMove implements ChannelWriter {
   readonly #stream: Stream;
   readonly #watch: StallWatch | undefined;
   readonly #events: ChannelMoveEvents;
-  readonly #held: Bytes[] = [];
-  #heldBytes = 0;
+  readonly #buffered: Bytes[] = [];
+  #bufferedBytes = 0;
 
   constructor(
     channel: MovableChannel,
@@ -157,7 +157,7 @@ class ChannelMove implements ChannelWriter {
   }
 
   get bufferedBytes(): number {
-    return this.#heldBytes + this.#stream.bufferedBytes;
+    return this.#bufferedBytes + this.#stream.bufferedBytes;
   }
 
   send(frame: Bytes): boolean {
@@ -167,8 +167,8 @@ class ChannelMove implements ChannelWriter {
       this.#watch?.onSent();
       return this.#stream.write(STREAM_KIND.frame, frame);
     }
-    this.#held.push(new Uint8Array(frame));
-    this.#heldBytes += frame.length;
+    this.#buffered.push(new Uint8Array(frame));
+    this.#bufferedBytes += frame.length;
     return true;
   }
 
@@ -200,8 +200,8 @@ class ChannelMove implements ChannelWriter {
       this.#watch?.onCount(content);
     } else if (kind === STREAM_KIND.ready && outlet === this && !this.isReady) {
       this.isReady = true;
-      this.#heldBytes = 0;
-      for (const frame of this.#held.splice(0)) this.send(frame);
+      this.#bufferedBytes = 0;
+      for (const frame of this.#buffered.splice(0)) this.send(frame);
       this.#events.onReady();
       handlers.onDrained();
     } else this.#stream.close();

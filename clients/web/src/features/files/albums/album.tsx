@@ -8,7 +8,7 @@ import { openMenu } from '../../../shell/message/action-menu.tsx';
 import { useMessageContext } from '../../../shell/message/message-context.ts';
 import { picturesInWords } from '../../../shell/message/quote.tsx';
 import { previewKind } from '../../../shell/pictures/preview-kind.ts';
-import { useHeld } from '../../../ui/held.ts';
+import { useObservable } from '../../../ui/observable.ts';
 import { t as ofFiles } from '../texts.ts';
 import { noteWords } from '../transfer-words.ts';
 import { Arrival } from './arrival.tsx';
@@ -159,7 +159,7 @@ function useComing(files: readonly FileEntry[]): number {
 function useWantedMenu(files: readonly FileEntry[]) {
   const { run } = useMessageContext();
   const frame = useRef<HTMLElement>(null);
-  const wanted = useHeld(wantedMenu);
+  const wanted = useObservable(wantedMenu);
   const entry = files.find(({ id }) => id === wanted);
   useEffect(() => {
     if (entry === undefined) return;

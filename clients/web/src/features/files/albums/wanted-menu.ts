@@ -1,5 +1,5 @@
 import type { Id } from '@rockpool/client-core';
-import { Held } from '../../../ui/held.ts';
+import { Observable } from '../../../ui/observable.ts';
 
 /** The photo whose menu the viewer has asked for. Menus belong to the conversation, so its album opens it. */
-export const wantedMenu = new Held<Id | undefined>(undefined);
+export const wantedMenu = new Observable<Id | undefined>(undefined);

@@ -7,7 +7,7 @@ import { useAwake } from '../../../platform/use-awake.ts';
 import { LivePanel } from '../../../shell/live/live-frames.tsx';
 import { IconButton } from '../../../ui/button.tsx';
 import { shownName } from '../../../ui/distinct-name.ts';
-import { useHeld } from '../../../ui/held.ts';
+import { useObservable } from '../../../ui/observable.ts';
 import { poolName } from '../../../ui/pool-name.ts';
 import { countdownInWords } from '../../../ui/words.ts';
 import { lastPlayed, stopPlaying, type Track } from './track.ts';
@@ -19,7 +19,7 @@ export function PlayingPanel(props: {
   readonly pools: readonly PoolView[];
   readonly shownId: Id | undefined;
 }) {
-  const track = useHeld(lastPlayed);
+  const track = useObservable(lastPlayed);
   useAwake(track?.poolId);
   const pool = props.pools.find(({ id }) => id === track?.poolId);
   const isGone = track !== undefined && !pool?.files.some(({ id }) => id === track.entry.id);

@@ -2,7 +2,7 @@
 
 import type { FileEntry, Id, Rockpool } from '@rockpool/client-core';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
-import { Held } from '../../../ui/held.ts';
+import { Observable } from '../../../ui/observable.ts';
 
 /** A file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
@@ -19,7 +19,7 @@ export interface TrackState {
   readonly isBroken?: true;
 }
 
-export const lastPlayed = new Held<Track | undefined>(undefined);
+export const lastPlayed = new Observable<Track | undefined>(undefined);
 
 export function isPlayable({ mediaType, size }: FileEntry): boolean {
   // A playlist would name other addresses.

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { isolated } from '../../../platform/language/isolated.ts';
 import { fromEngine } from '../../../platform/language/language.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
-import { useHeld } from '../../../ui/held.ts';
+import { useObservable } from '../../../ui/observable.ts';
 import { type Capture, SOURCES, type Source } from './capture.ts';
 import { t } from './texts.ts';
 import './capture.css';
@@ -13,7 +13,7 @@ import './capture.css';
 /** A failure may be dismissed only where other buttons can turn the device on again. */
 export function CaptureNotes(props: { readonly capture: Capture; readonly canDismiss?: boolean }) {
   const { capture, canDismiss } = props;
-  const { failures, paused, takenOverBy, awaitsMicrophone } = useHeld(capture.state);
+  const { failures, paused, takenOverBy, awaitsMicrophone } = useObservable(capture.state);
   const retry = (source: Source) => (
     <Button onClick={() => capture.turnOn(source)}>{t('tryAgain')}</Button>
   );

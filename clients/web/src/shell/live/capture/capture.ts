@@ -4,7 +4,7 @@
 import type { ActionError } from '@rockpool/client-core';
 import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../../platform/log.ts';
-import { Held } from '../../../ui/held.ts';
+import { Observable } from '../../../ui/observable.ts';
 import { ownError } from '../../../ui/own-error.ts';
 import { askForScreen, askForSensor, release } from './ask.ts';
 import {
@@ -45,7 +45,7 @@ const keyOf = (kind: DeviceKind) => `rockpool-call-${kind}`;
 const stored = (kind: DeviceKind) => pageStorage().getItem(keyOf(kind)) ?? '';
 
 export class Capture {
-  readonly state = new Held<CaptureState>({
+  readonly state = new Observable<CaptureState>({
     ...{ tracks: {}, paused: [], failures: {}, lacksMicrophone: false, devices: [] },
     chosen: {
       microphone: stored('microphone'),

@@ -4,7 +4,7 @@ import { Settings2, SwitchCamera } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { IconButton } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
-import { useHeld } from '../../../ui/held.ts';
+import { useObservable } from '../../../ui/observable.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import type { Capture } from './capture.ts';
 import { CaptureNotes } from './capture-notes.tsx';
@@ -21,7 +21,7 @@ interface Props {
 }
 
 export function DeviceFields({ capture, kinds }: Props) {
-  const { tracks, devices, chosen } = useHeld(capture.state);
+  const { tracks, devices, chosen } = useObservable(capture.state);
   const picture = tracks.camera ?? tracks.screen;
   return (
     <>
@@ -71,7 +71,7 @@ export function DevicesButton({ children, ...props }: Props & { readonly childre
 }
 
 export function FlipButton({ capture }: { readonly capture: Capture }) {
-  const { tracks, devices } = useHeld(capture.state);
+  const { tracks, devices } = useObservable(capture.state);
   // The camera is off while it flips, and the button must keep the focus meanwhile.
   const [isFlipping, setFlipping] = useState(false);
   if (!(tracks.camera || isFlipping) || devicesOf('camera', devices).length < 2) return null;

@@ -10,10 +10,10 @@ import {
   type DeviceLog,
   deviceOf,
   emptyLog,
-  type HeldRecord,
   type Position,
   positionOf,
   positionsIn,
+  type StoredRecord,
   setNewest,
 } from './device-log.ts';
 import { isFarAhead } from './hybrid-clock.ts';
@@ -24,9 +24,12 @@ import { markOf, RecordIndex } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
 /** Stores the rows of new records, so that the caller can put others into their batch. */
-export type StoreRows = (rows: readonly Row[], records: readonly HeldRecord[]) => Promise<unknown>;
+export type StoreRows = (
+  rows: readonly Row[],
+  records: readonly StoredRecord[],
+) => Promise<unknown>;
 
-export class HeldLogs {
+export class StoredLogs {
   readonly byKey = new Map<string, DeviceLog>();
   readonly rows: StoredRecords;
   readonly index: RecordIndex;
@@ -67,7 +70,7 @@ export class HeldLogs {
   }
 
   /** The record at each position; undefined where none is held. */
-  async at(positions: readonly Position[]): Promise<readonly (HeldRecord | undefined)[]> {
+  async at(positions: readonly Position[]): Promise<readonly (StoredRecord | undefined)[]> {
     const isOlder = ([logKey, seq]: Position) => seq + 1 < (this.byKey.get(logKey)?.length ?? 0);
     const older = (await this.rows.read(positions.filter(isOlder))).values();
     return positions.map((position) => {
@@ -78,7 +81,7 @@ export class HeldLogs {
   }
 
   /** The records of a log from seq `from` up to, but without, seq `to`; fewer if the log is or becomes shorter. */
-  async read(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async read(log: DeviceLog, from: number, to: number): Promise<readonly StoredRecord[]> {
     const { length, newest } = log;
     if (from >= Math.min(to, length)) return [];
     if (from === newest?.header.seq) return [newest];
@@ -106,7 +109,7 @@ export class HeldLogs {
   }
 
   /** The summary rows for the pages that these records complete. */
-  async #summaryRows(records: readonly HeldRecord[]): Promise<readonly Row[]> {
+  async #summaryRows(records: readonly StoredRecord[]): Promise<readonly Row[]> {
     const rows: Row[] = [];
     for (const { logKey, header } of records) {
       if (pageStart(header.seq + 1) <= header.seq) continue;
@@ -123,9 +126,9 @@ export class HeldLogs {
   }
 
   /** Stops before the first record that is missing, or does not continue the one before it. */
-  async #readChained(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async #readChained(log: DeviceLog, from: number, to: number): Promise<readonly StoredRecord[]> {
     const start = Math.max(0, from - 1);
-    const linked: HeldRecord[] = [];
+    const linked: StoredRecord[] = [];
     for (const record of await this.rows.read(
       positionsIn(log.key, start, Math.min(to, log.length)),
     )) {
@@ -166,7 +169,7 @@ export class HeldLogs {
 
   /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
   async append(
-    records: readonly HeldRecord[],
+    records: readonly StoredRecord[],
     others: readonly Row[] = [],
     store?: StoreRows,
   ): Promise<void> {
@@ -190,7 +193,7 @@ export class HeldLogs {
   }
 
   /** Adds the next page of a log to the index, and returns it. */
-  async indexPage(log: DeviceLog): Promise<readonly HeldRecord[]> {
+  async indexPage(log: DeviceLog): Promise<readonly StoredRecord[]> {
     const from = this.#indexedLength(log);
     const records = await this.read(log, from, from + RECORDS_PER_READ);
     await this.#index(records, []);
@@ -198,7 +201,7 @@ export class HeldLogs {
   }
 
   async #index(
-    records: readonly HeldRecord[],
+    records: readonly StoredRecord[],
     others: readonly Row[],
     store: StoreRows = (rows) => this.write(rows),
   ): Promise<void> {
@@ -256,7 +259,7 @@ export class HeldLogs {
 
   /** Replaces the parts of a record that may change: its body, or the time at which it is shown. */
   async replace(
-    before: HeldRecord,
+    before: StoredRecord,
     change: { readonly wire?: WireRecord; readonly arrivedMs?: number },
   ): Promise<void> {
     const record = { ...before, ...change };
@@ -289,7 +292,7 @@ export class HeldLogs {
   }
 
   /** Advances the clock to the record's time. Times far ahead are ignored, except in this device's current log. */
-  #advanceClock({ header, logKey }: HeldRecord): void {
+  #advanceClock({ header, logKey }: StoredRecord): void {
     const isCredible = !isFarAhead(header, this.#deps.platform.clock.nowMs());
     if (isCredible || logKey === this.ownKey) this.#deps.clock.advance(header);
   }

@@ -1,7 +1,7 @@
 import { useSyncExternalStore } from 'react';
 
 /** A value that lives outside of React, such as the state of something that runs. */
-export class Held<T> {
+export class Observable<T> {
   #value: T;
   readonly #listeners = new Set<() => void>();
 
@@ -26,11 +26,11 @@ export class Held<T> {
   }
 }
 
-const NOTHING = new Held(undefined);
+const NOTHING = new Observable(undefined);
 
-export function useHeld<T>(held: Held<T>): T;
-export function useHeld<T>(held: Held<T> | undefined): T | undefined;
-export function useHeld<T>(held: Held<T> | undefined): T | undefined {
-  const { subscribe, get } = held ?? NOTHING;
+export function useObservable<T>(observable: Observable<T>): T;
+export function useObservable<T>(observable: Observable<T> | undefined): T | undefined;
+export function useObservable<T>(observable: Observable<T> | undefined): T | undefined {
+  const { subscribe, get } = observable ?? NOTHING;
   return useSyncExternalStore<T | undefined>(subscribe, get, get);
 }

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 /** About 40 MB. Further pushes are sent at once. */
-const HELD_MAX = 16_384;
+const DELAYED_MAX = 16_384;
 /** The same for pushes that wait for a join. Further ones are not kept. */
 const AWAITING_JOIN_MAX = 8_192;
 /** How long a node that stops waits for push services. */
@@ -15,15 +15,15 @@ type Send = () => Promise<void>;
 /** Node runs a timer at once if it is set for longer than this, which is less than 25 days. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
-interface Held {
+interface DelayedPush {
   readonly send: Send;
   readonly timer: NodeJS.Timeout;
 }
 
-export class HeldPushes {
-  readonly #held = new Map<string, Held>();
+export class DelayedPushes {
+  readonly #delayed = new Map<string, DelayedPush>();
   /** By pool, and then by device. */
-  readonly #awaitingJoin = new Map<string, Map<string, Held>>();
+  readonly #awaitingJoin = new Map<string, Map<string, DelayedPush>>();
   readonly #underWay = new Set<Promise<void>>();
   #lastStart = Promise.resolve();
   #awaitingCount = 0;
@@ -32,16 +32,16 @@ export class HeldPushes {
   /** Replaces the push that is held under this key. */
   hold(key: string, holdMs: number, send: Send): void {
     this.cancel(key);
-    if (holdMs === 0 || this.#isDraining || this.#held.size >= HELD_MAX) this.#start(send);
+    if (holdMs === 0 || this.#isDraining || this.#delayed.size >= DELAYED_MAX) this.#start(send);
     else {
       const timer = setTimeout(() => this.hold(key, 0, send), holdMs).unref();
-      this.#held.set(key, { send, timer });
+      this.#delayed.set(key, { send, timer });
     }
   }
 
   cancel(key: string): void {
-    clearTimeout(this.#held.get(key)?.timer);
-    this.#held.delete(key);
+    clearTimeout(this.#delayed.get(key)?.timer);
+    this.#delayed.delete(key);
   }
 
   /** [PUSH-12] The push is sent whenever somebody joins the pool within `lifeMs`. */
@@ -54,7 +54,7 @@ export class HeldPushes {
         restMs > 0 ? this.holdUntilJoin(pool, device, restMs, send) : this.#endWait(pool, device),
       Math.min(lifeMs, TIMEOUT_MAX_MS),
     ).unref();
-    const ofPool = this.#awaitingJoin.get(pool) ?? new Map<string, Held>();
+    const ofPool = this.#awaitingJoin.get(pool) ?? new Map<string, DelayedPush>();
     this.#awaitingJoin.set(pool, ofPool.set(device, { send, timer }));
     this.#awaitingCount += 1;
   }
@@ -66,7 +66,7 @@ export class HeldPushes {
   /** Sends all that waits for its time. */
   async drain(): Promise<void> {
     this.#isDraining = true;
-    for (const [key, { send }] of this.#held) this.hold(key, 0, send);
+    for (const [key, { send }] of this.#delayed) this.hold(key, 0, send);
     for (const [pool, devices] of this.#awaitingJoin)
       for (const device of devices.keys()) this.#endWait(pool, device);
     const patience = sleep(DRAIN_WAIT_MS, undefined, { ref: false });

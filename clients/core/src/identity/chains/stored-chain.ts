@@ -25,16 +25,16 @@ export interface ChainPosition {
   readonly head: Uint8Array;
 }
 
-export interface HeldChain<State extends ChainPosition> {
+export interface StoredChain<State extends ChainPosition> {
   readonly ref: Ref;
   readonly entries: StoredChainEntry[];
   readonly states: State[];
 }
 
-export type UserChain = HeldChain<UserState>;
-export type PoolChain = HeldChain<PoolState>;
+export type UserChain = StoredChain<UserState>;
+export type PoolChain = StoredChain<PoolState>;
 
-export function newestState<State extends ChainPosition>(chain: HeldChain<State>): State {
+export function newestState<State extends ChainPosition>(chain: StoredChain<State>): State {
   const state = chain.states[chain.states.length - 1];
   if (state === undefined) throw new Error('the stored chain has no links');
   return state;
@@ -103,7 +103,7 @@ export function extendPool(
 }
 
 async function extend<State extends ChainPosition>(
-  chain: HeldChain<State>,
+  chain: StoredChain<State>,
   chainEntries: readonly StoredChainEntry[],
   verify: Verify,
   validate: Validate<State>,
@@ -113,8 +113,8 @@ async function extend<State extends ChainPosition>(
     const head = headOfChainEntry(chainEntry);
     if (!head.ok) return head;
     const [seq, hash] = head.value;
-    const held = chain.states[seq];
-    if (held !== undefined && equalBytes(held.head, hash)) continue;
+    const stored = chain.states[seq];
+    if (stored !== undefined && equalBytes(stored.head, hash)) continue;
     if (seq > chain.states.length)
       return refuse('CHAIN_CONFLICT', `the links before link ${seq} are missing`);
     const validated = await validate(chain.states[seq - 1], chainEntry);
@@ -125,7 +125,7 @@ async function extend<State extends ChainPosition>(
     if (!(await verify(checks)))
       return refuse('CHAIN_SIGNATURE', `the signature of link ${seq} is invalid`);
     // Only a link with valid signatures proves a second history.
-    if (held !== undefined) return { ok: true, value: { fork: chainEntry } };
+    if (stored !== undefined) return { ok: true, value: { fork: chainEntry } };
     chain.entries.push(chainEntry);
     chain.states.push(state);
   }
