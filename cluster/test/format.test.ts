@@ -469,7 +469,7 @@ t.test('an integer above 2^53 marks the reader as bad', (t) => {
   const reader = new ByteReader(new Uint8Array([0xff, 0, 0, 0, 0, 0, 0, 0, 7]));
   t.equal(reader.u64(), 0);
   t.equal(reader.u8(), 0);
-  t.equal(reader.left, 0);
+  t.equal(reader.remaining, 0);
   t.notOk(reader.complete);
   t.end();
 });

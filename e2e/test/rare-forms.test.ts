@@ -346,8 +346,10 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a file that a page has not offered is found`, async (t) => {
       const a = await openAlone(sending);
       rare.fakeLocalStorage({});
-      const [left] = await a.world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('ended'));
-      t.has(left, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
+      const [orphaned] = await a.world.time.settled(
+        new KeptFiles(a.rockpool, 'next').orphanedBy('ended'),
+      );
+      t.has(orphaned, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
       const before = textsOf(a.pool);
       await a.succeeds(a.rockpool.sendText(a.pool.id, 'once', { sendId: rare.SEND_ID }));
       t.same(

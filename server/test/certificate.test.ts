@@ -194,12 +194,12 @@ t.test('a former name that has lapsed', async (t) => {
     t.same(issued, [[HOST, kept]]);
   });
 
-  for (const [daysLeft, orders] of [
+  for (const [remainingDays, orders] of [
     [20, []],
     [10, [[HOST]]],
   ] as const) {
-    await t.test(`${daysLeft} days before its certificate ends`, async (t) => {
-      const dates = { notBeforeDate: day(daysLeft - 90), notAfterDate: day(daysLeft) };
+    await t.test(`${remainingDays} days before its certificate ends`, async (t) => {
+      const dates = { notBeforeDate: day(remainingDays - 90), notAfterDate: day(remainingDays) };
       const { key, cert } = await certificateOf(HOST, dates, [lapsed]);
       const { answer, issued } = authorityOf(cert, [lapsed]);
       const files = { 'key.pem': key, 'certificate.pem': cert };

@@ -30,14 +30,14 @@ type Served = {
   mailbox?: { name: string; usedPercent: number } | 'down';
 };
 
-/** A front door at both MACHINES whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
+/** A front door at both MACHINES whose certificate is in the middle of its life, or has `remainingDays` of 90 days. */
 async function frontDoor(
   t: Test,
-  daysLeft = 45,
+  remainingDays = 45,
   aheadMs = 0,
   served: (address: string) => Served = () => ({}),
 ) {
-  const notAfterDate = new Date(Date.now() + daysLeft * DAY_MS + DAY_MS / 2);
+  const notAfterDate = new Date(Date.now() + remainingDays * DAY_MS + DAY_MS / 2);
   const { private: key, cert } = await generate([{ name: 'commonName', value: HOST }], {
     notBeforeDate: new Date(notAfterDate.getTime() - 90 * DAY_MS),
     notAfterDate,

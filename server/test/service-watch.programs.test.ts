@@ -21,28 +21,28 @@ const DAY_MS = 24 * 3600 * 1000;
 /** The public name leads to this test's servers, as if through a router. */
 const ROUTED = { addressesOf: async () => [HERE], isLocal: () => false };
 
-/** Its certificate is of a private authority, and has `daysLeft` of 90 days. */
-async function frontDoor(t: Test, daysLeft: number | 'plain', cluster = CLUSTER) {
+/** Its certificate is of a private authority, and has `remainingDays` of 90 days. */
+async function frontDoor(t: Test, remainingDays: number | 'plain', cluster = CLUSTER) {
   const mailbox = { status: 204, headers: {} };
   const answer: RequestListener = ({ url }, response) =>
     url === '/mailbox'
       ? response.writeHead(mailbox.status, mailbox.headers).end()
       : response.setHeader('rockpool-cluster', cluster).end();
   const server =
-    daysLeft === 'plain'
+    remainingDays === 'plain'
       ? createPlainServer(answer)
-      : createServer(await certificate(daysLeft), answer);
+      : createServer(await certificate(remainingDays), answer);
   await once(server.listen(0, HERE), 'listening');
   const close = () => void server.close();
   t.teardown(close);
   return { port: (server.address() as AddressInfo).port, close, mailbox };
 }
 
-async function certificate(daysLeft: number) {
+async function certificate(remainingDays: number) {
   const { private: key, cert } = await generate([{ name: 'commonName', value: HOST }], {
     keyType: 'ec',
-    notBeforeDate: new Date(Date.now() + (daysLeft - 90) * DAY_MS),
-    notAfterDate: new Date(Date.now() + daysLeft * DAY_MS),
+    notBeforeDate: new Date(Date.now() + (remainingDays - 90) * DAY_MS),
+    notAfterDate: new Date(Date.now() + remainingDays * DAY_MS),
   });
   return { key, cert };
 }
@@ -73,8 +73,8 @@ function watching(more: object, network: Partial<NetworkView>) {
 t.test(
   'the front door must lead to this cluster, with a certificate that is renewed',
   async (t) => {
-    const found = async (daysLeft: number, cluster?: string) => {
-      const { port } = await frontDoor(t, daysLeft, cluster);
+    const found = async (remainingDays: number, cluster?: string) => {
+      const { port } = await frontDoor(t, remainingDays, cluster);
       return watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED)();
     };
     t.equal(await found(30), 'up up');

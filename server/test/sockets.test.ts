@@ -450,7 +450,7 @@ t.test('[GW-10] the sockets of a device share its allowance of signals', async (
   const id = new Uint8Array(32);
   const passed = [];
   for (const signals of [20, 20]) {
-    const socket = { device: id, signalsLeft: 0 } as Session;
+    const socket = { device: id, remainingSignals: 0 } as Session;
     let count = 0;
     for (let re = 0; re < signals; re += 1) {
       const outcome = await route(socket, { type: 'signal', re, pool: [0, id], to: id, body: id });

@@ -18,13 +18,13 @@ export function readLogFile(file: Buffer): LogFile {
   let parts: Buffer[] | undefined;
   let [gaps, isInGap] = [0, false];
   for (let at = 0; at + HEADER_BYTES <= file.length; ) {
-    const left = BLOCK_BYTES - (at % BLOCK_BYTES);
-    if (left < HEADER_BYTES) {
-      at += left;
+    const remaining = BLOCK_BYTES - (at % BLOCK_BYTES);
+    if (remaining < HEADER_BYTES) {
+      at += remaining;
       continue;
     }
     const [end, type] = [at + HEADER_BYTES + file.readUInt16LE(at + 4), file.readUInt8(at + 6)];
-    const fits = type >= FULL && type <= LAST && end <= Math.min(file.length, at + left);
+    const fits = type >= FULL && type <= LAST && end <= Math.min(file.length, at + remaining);
     if (!fits || file.readUInt32LE(at) !== maskedCrc32c(file.subarray(at + 6, end))) {
       [at, parts, isInGap] = [at + 1, undefined, true];
       continue;

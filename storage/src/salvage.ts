@@ -91,7 +91,7 @@ function versionsInLog(file: Buffer) {
   const versions: Version[] = [];
   for (const batch of records) {
     const reader = new VarintReader(batch, BATCH_HEADER_BYTES, batch.length);
-    for (let sequence = Number(batch.readBigUInt64LE()); reader.left > 0; sequence += 1) {
+    for (let sequence = Number(batch.readBigUInt64LE()); reader.remaining > 0; sequence += 1) {
       const [isPut, key] = [reader.varint() === 1, reader.bytes(reader.varint())];
       versions.push({ key, sequence, value: isPut ? reader.bytes(reader.varint()) : null });
     }
@@ -120,7 +120,7 @@ function applyEdits(records: readonly Buffer[]) {
   const tables = new Set<string>();
   let firstLog = 0;
   for (const record of records) {
-    for (const reader = new VarintReader(record, 0, record.length); reader.left > 0; ) {
+    for (const reader = new VarintReader(record, 0, record.length); reader.remaining > 0; ) {
       const [tag, first] = [reader.varint(), reader.varint()];
       if (tag === EDIT.comparator) reader.skip(first);
       else if (tag === EDIT.log) firstLog = first;

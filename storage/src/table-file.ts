@@ -111,9 +111,9 @@ function entriesIn(file: Buffer, { at, length }: Handle) {
     place < count ? Math.min(end, at + file.readUInt32LE(end + 4 * place)) : end;
   for (let place = 0; place < count; place += 1) {
     const reader = new VarintReader(file, startOf(place), startOf(place + 1));
-    for (let key = Buffer.of(); reader.left > 0; ) {
+    for (let key = Buffer.of(); reader.remaining > 0; ) {
       const [shared, own, valueBytes] = [reader.varint(), reader.varint(), reader.varint()];
-      if (own + valueBytes > reader.left) break;
+      if (own + valueBytes > reader.remaining) break;
       key = Buffer.concat([key.subarray(0, shared), reader.bytes(own)]);
       entries.push({ key, value: reader.bytes(valueBytes) });
     }
@@ -130,14 +130,14 @@ function handlesIn(file: Uint8Array, { at, length }: Handle): readonly Handle[] 
   if (entriesEnd < at) return undefined;
   const handles: Handle[] = [];
   const reader = new VarintReader(file, at, entriesEnd);
-  while (reader.left > 0) {
+  while (reader.remaining > 0) {
     reader.varint();
     const keyBytes = reader.varint();
     const valueBytes = reader.varint();
     reader.skip(keyBytes);
-    const valueEnd = reader.left - valueBytes;
+    const valueEnd = reader.remaining - valueBytes;
     const handle = reader.handle();
-    if (handle === undefined || reader.left !== valueEnd) return undefined;
+    if (handle === undefined || reader.remaining !== valueEnd) return undefined;
     handles.push(handle);
   }
   return handles;
@@ -156,7 +156,7 @@ export class VarintReader {
     this.#end = end;
   }
 
-  get left(): number {
+  get remaining(): number {
     return this.#bad ? 0 : this.#end - this.#at;
   }
 
@@ -170,7 +170,7 @@ export class VarintReader {
   varint(): number {
     let value = 0;
     for (let factor = 1; factor < 2 ** 49; factor *= 128) {
-      const byte = this.left > 0 ? (this.#bytes[this.#at] ?? 0) : undefined;
+      const byte = this.remaining > 0 ? (this.#bytes[this.#at] ?? 0) : undefined;
       if (byte === undefined) break;
       this.#at += 1;
       value += (byte & 0x7f) * factor;
@@ -187,7 +187,7 @@ export class VarintReader {
   }
 
   skip(bytes: number): void {
-    if (bytes > this.left) this.#bad = true;
+    if (bytes > this.remaining) this.#bad = true;
     else this.#at += bytes;
   }
 }

@@ -82,9 +82,9 @@ export class LargePool {
   }
 
   async addMembers(people: number): Promise<void> {
-    for (let left = people; left > 0; left -= AT_ONCE) {
+    for (let remaining = people; remaining > 0; remaining -= AT_ONCE) {
       const invites: TestInvite[] = [];
-      for (let i = 0; i < Math.min(left, AT_ONCE); i += 1) invites.push(await this.#invite());
+      for (let i = 0; i < Math.min(remaining, AT_ONCE); i += 1) invites.push(await this.#invite());
       const newMembers = await inBatches(invites, AT_ONCE, async (invite) => {
         const address = sourceAddress(this.#members.length + 1 + invites.indexOf(invite));
         const member = await createAccount(this.#node, address, { pool: this.#chain.ref, invite });

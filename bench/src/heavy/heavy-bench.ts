@@ -9,7 +9,7 @@ import { NEWEST_TEXT, writeRows } from '../conversation/filled-browser.ts';
 import { type Bench, type Contestant, HEAVY_DEFAULTS, type PersonSize } from '../harness/bench.ts';
 import { missingBrowser, openMeasuredBrowser } from '../transfer/measured-browser.ts';
 import { floor } from './floor.ts';
-import { backUpAll, LAST_TEXT, leaveNews, liveYear } from './lived-year.ts';
+import { backUpAll, LAST_TEXT, liveYear, uploadNews } from './lived-year.ts';
 import { measureNotified, measureOpening, openTab } from './opening.ts';
 import { measureRestoring } from './restoring.ts';
 
@@ -93,7 +93,7 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
           .join(', ')}`,
       );
       const news = `${LAST_TEXT} (${++round})`;
-      const address = `${origin}/${await leaveNews(second, lastPool, news)}`;
+      const address = `${origin}/${await uploadNews(second, lastPool, news)}`;
       const place = { address, lastHash, readable: LAST_TEXT, news };
       const notified = await measureNotified(browser, place, seconds);
       second.start({ peers });

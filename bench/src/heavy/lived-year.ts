@@ -170,14 +170,15 @@ export async function liveYear(
 }
 
 /** Leaves a text in the box of another pool than `lastPool`, and stops this running device. Resolves to the text's address. */
-export async function leaveNews(device: Device, lastPool: string, text: string): Promise<string> {
+export async function uploadNews(device: Device, lastPool: string, text: string): Promise<string> {
   const others = device.rockpool.view().pools.filter(({ id }) => id !== lastPool);
   const pool = others.find(({ chat }) => chat === undefined) ?? others[0];
   if (pool === undefined) throw new Error('a notification needs a second pool or a chat');
   const { entryId } = succeed(await device.rockpool.sendText(pool.id, text));
   await untilIn(device, pool.id, 'the text is in the mailbox', (it) =>
     it.entries.some(
-      (entry) => entry.kind === 'text' && entry.id === entryId && deliveryMark(entry, it)?.isLeft,
+      (entry) =>
+        entry.kind === 'text' && entry.id === entryId && deliveryMark(entry, it)?.isUploaded,
     ),
   );
   await device.stop();
@@ -263,7 +264,7 @@ async function writeHistory(
   conversations: readonly Conversation[],
   messages: number,
 ): Promise<void> {
-  let [left, parts] = [messages, conversations.length];
+  let [remaining, parts] = [messages, conversations.length];
   for (const { poolId, others } of conversations) {
     const stored = (await own[0]?.store.list(`record/${poolId}/`)) ?? [];
     // The newest link that a record cites has all authors as members.
@@ -275,8 +276,8 @@ async function writeHistory(
       ms: Date.now() - WRITTEN_AGO_MS,
       device: new Uint8Array(Buffer.from(id, 'hex')),
     }));
-    const count = Math.round(left / parts--);
-    left -= count;
+    const count = Math.round(remaining / parts--);
+    remaining -= count;
     const rows = [...writtenPeriod(headers, count, WRITTEN_MS, signAs)];
     for (const { store } of own) await store.write(rows);
   }

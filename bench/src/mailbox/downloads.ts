@@ -30,7 +30,7 @@ export async function mailboxDownloads(seconds: number): Promise<Sample> {
     const content = await readFile(path);
     content.write(origin);
     succeed(await owner.rockpool.offerFile(owner.poolId, fileOf(origin.slice(-5), content)));
-    await owner.untilLeft();
+    await owner.untilUploaded();
     const id = owner.rockpool.view().pools[0]?.files.at(-1)?.id ?? '';
     await owner.stop();
     reader.start({ http: nodeHttp(origin) });

@@ -66,11 +66,11 @@ export class EngineDevice {
   }
 
   /** Waits until the mailbox has the newest message, and no other is only here. */
-  untilLeft(): Promise<void> {
+  untilUploaded(): Promise<void> {
     return this.untilPool('all is in the mailbox', (pool) => {
       const messages = pool.entries.filter((it) => it.kind === 'text' || it.kind === 'file');
       const marks = messages.map((it) => deliveryMark(it, pool));
-      return marks.at(-1)?.isLeft === true && marks.every((it) => it?.state !== 'here');
+      return marks.at(-1)?.isUploaded === true && marks.every((it) => it?.state !== 'here');
     });
   }
 

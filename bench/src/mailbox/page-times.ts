@@ -24,7 +24,7 @@ export async function pageTimes(): Promise<Sample> {
   await joining.page.close();
 
   for (let at = 1; at <= WAITING; at++) await owner.say(`waiting #${at}.`);
-  await owner.untilLeft();
+  await owner.untilUploaded();
   await owner.stop();
   const reader = await Person.in(context, 'reader');
   await reader.page.addInitScript(watchForAll, WAITING);

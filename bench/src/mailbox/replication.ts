@@ -31,7 +31,7 @@ export async function timesOnMachines(count: 1 | 3): Promise<Sample> {
   cluster.leadToStandby();
   const depositThroughStandbyMs = (await depositTimes(writer, 'further')).median;
   await writer.page.context().close();
-  const readMail = await leaveMail(owner);
+  const readMail = await uploadMail(owner);
   const before = await readMail();
   if (before === undefined) throw new Error('the mail cannot be read');
   await cluster.untilInStep();
@@ -49,7 +49,7 @@ export async function timesOnMachines(count: 1 | 3): Promise<Sample> {
  * Leaves a text, stops the device, and returns a function that reads the records in the box with its ticket.
  * A running device would prove nothing: it would leave lost mail again, or read it from the pool's backup.
  */
-async function leaveMail(device: EngineDevice) {
+async function uploadMail(device: EngineDevice) {
   const { http } = device.platform;
   if (http === undefined) throw new Error('the device has no HTTP');
   let authorization = '';
@@ -60,7 +60,7 @@ async function leaveMail(device: EngineDevice) {
   device.start({ http: { send } });
   await device.untilPool('the owner is back', ({ mailbox }) => mailbox?.isOn === true);
   await device.say('before the end');
-  await device.untilLeft();
+  await device.untilUploaded();
   await device.stop();
   const ask = async (name: 'look' | 'read', fields: object) => {
     const [path, body] = [`${MAILBOX_PATH}/${name}`, encodeCbor({ v: 1, ...fields })];

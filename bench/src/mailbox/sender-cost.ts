@@ -26,7 +26,7 @@ export async function senderCost(members: number): Promise<Sample> {
   const { owner: sender } = await ownerOfLargePool(await startSetting(running), members, counting);
   const leave = async (text: string) => {
     await sender.say(text);
-    await sender.untilLeft();
+    await sender.untilUploaded();
   };
   for (let at = 0; at < WARM_UP_TEXTS; at++) await leave(`before ${at}`);
   await sleep(AFTER_MS);

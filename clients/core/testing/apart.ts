@@ -60,7 +60,7 @@ export async function threeApart(rules: Partial<PoolRules> = {}) {
 /** Whether the view says that the record of this entry is in the mailbox. */
 export function isLeft({ pool }: TestClient, entryId: Id): boolean {
   const [logKey, seq] = recordPlace(entryId);
-  return pool.mailbox?.left[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
+  return pool.mailbox?.uploaded[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
 }
 
 /** For how many other members this person's messages wait. */

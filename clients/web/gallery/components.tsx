@@ -24,10 +24,10 @@ import { Notices } from '../src/ui/notices.tsx';
 import { PersonName } from '../src/ui/person-name.tsx';
 import { ProgressBar } from '../src/ui/progress-bar.tsx';
 import { QrCode } from '../src/ui/qr-code.tsx';
+import { RemainingTime } from '../src/ui/remaining-time.tsx';
 import { SelectField } from '../src/ui/select-field.tsx';
 import { Step } from '../src/ui/step.tsx';
 import { Switch } from '../src/ui/switch.tsx';
-import { TimeLeft } from '../src/ui/time-left.tsx';
 import { ada } from './example-members.ts';
 import '../src/shell/rail/pool-rail.css';
 import '../src/ui/font.css';
@@ -178,8 +178,8 @@ function Signs() {
         {[0, 40, 100].map((value) => (
           <ProgressBar key={value} label={`${value} percent`} value={value} max={100} />
         ))}
-        <TimeLeft expiryMs={Date.now() + 100_000} />
-        <TimeLeft expiryMs={0} />
+        <RemainingTime expiryMs={Date.now() + 100_000} />
+        <RemainingTime expiryMs={0} />
         <QrCode text="https://pool.example.org" label="QR code" />
       </Group>
     </>

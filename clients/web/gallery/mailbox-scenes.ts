@@ -40,7 +40,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
   ];
   const on: Mailbox = {
     isOn: true,
-    left: { [LOG]: [[0, 6]] },
+    uploaded: { [LOG]: [[0, 6]] },
     files: {
       [idAt(4)]: { state: 'uploading', bytes: 19_000_000 },
       [idAt(5)]: { state: 'tooLarge' },
@@ -60,7 +60,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
   } as const;
   const troubles = (['down', 'full', 'emptied', 'faulty'] as const).map((trouble) => [
     `mailbox-${trouble}`,
-    scene({ mailbox: { ...on, left: {}, trouble } }),
+    scene({ mailbox: { ...on, uploaded: {}, trouble } }),
   ]);
   return {
     mailbox: scene({ mailbox: on }),

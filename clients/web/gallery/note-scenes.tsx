@@ -100,7 +100,7 @@ export function noteScenes(others: Scenes): Scenes {
   const plain = like('conversation');
   const unsent = others['mailbox-offer']?.pools[0]?.entries ?? [];
   const onlyHere = like('mailbox', {
-    pool: { entries: unsent, mailbox: { isOn: true, left: {}, files: {} } },
+    pool: { entries: unsent, mailbox: { isOn: true, uploaded: {}, files: {} } },
   });
   const files = others['conversation']?.pools[0]?.files ?? [];
   const filesMove = like('conversation', { pool: { files } });

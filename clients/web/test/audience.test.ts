@@ -14,7 +14,7 @@ import { type Draft, Drafts } from '../src/shell/composer/draft.ts';
 import { earlyTarget, earlyTexts } from '../src/shell/composer/early-texts.ts';
 import type { Outbox } from '../src/shell/composer/outbox.ts';
 import { passOnEarlyTexts } from '../src/shell/composer/use-early-texts.ts';
-import { sendLeftRecording } from '../src/shell/composer/use-sending.ts';
+import { sendOrphanedRecording } from '../src/shell/composer/use-sending.ts';
 import { setTraitSources } from '../src/shell/traits.ts';
 import { plainDraft } from '../src/start/plain-draft.ts';
 import {
@@ -67,7 +67,7 @@ const WAYS: Record<string, Way> = {
   },
   'recording of an ended page': {
     send: (page) =>
-      sendLeftRecording(
+      sendOrphanedRecording(
         { id: 0, kind: 'file', poolId: 'pool', file, shareRead: 0, batch: { count: 1 } },
         { ...page, draft: page.draftOf() },
       ),

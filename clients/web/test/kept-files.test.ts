@@ -152,7 +152,7 @@ t.test('a file is sent although its page ends before the engine has heard of Sen
   engine.keepOutgoing = never;
   first.sendFiles({ poolId, whisperTo }, [...attached, ...files('late')]);
   // The second page ends just as soon.
-  void new KeptFiles(engine, 'second').leftBy('first');
+  void new KeptFiles(engine, 'second').orphanedBy('first');
   await world.time.pass(1_000);
   const next = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'next'));
   // An open tab resumes at each note of another one.

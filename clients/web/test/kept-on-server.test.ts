@@ -8,7 +8,7 @@ const OFFER = { fileBytesMax: 1, usedPercent: 0 };
 const WITH_BACKUP = { ...OFFER, hasBackup: true } as const;
 const poolWith = (stored: (typeof STORED)[number]) => ({
   id: 'p1',
-  mailbox: { isOn: stored.mailbox, left: {}, files: {} },
+  mailbox: { isOn: stored.mailbox, uploaded: {}, files: {} },
   backup: { isOn: stored.backup },
 });
 

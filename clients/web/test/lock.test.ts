@@ -150,11 +150,11 @@ class Browser {
   readonly lockedKeys = new ListedKeys();
   readonly blobs = new MemoryBlobs();
   page: Readonly<Record<string, string>> = {};
-  stepsLeft = Number.POSITIVE_INFINITY;
+  remainingSteps = Number.POSITIVE_INFINITY;
 
   places(): LockPlaces {
     const step = () => {
-      if (this.stepsLeft-- <= 0) throw new Error('the tab was closed');
+      if (this.remainingSteps-- <= 0) throw new Error('the tab was closed');
     };
     return {
       open: { rows: stepwise(this.rows, step), keys: stepwise(this.keys, step) },
@@ -226,7 +226,7 @@ async function usedBrowser(): Promise<Browser> {
 
 /** What the next start does: it continues what was interrupted. */
 async function startAgain(browser: Browser): Promise<Seal | undefined> {
-  browser.stepsLeft = Number.POSITIVE_INFINITY;
+  browser.remainingSteps = Number.POSITIVE_INFINITY;
   const row = await browser.rows.get(LOCK_ROW);
   if (row === undefined) return undefined;
   const record = decodeLock(row);
@@ -270,7 +270,7 @@ for (const direction of ['on', 'off'] as const) {
       const browser = await usedBrowser();
       const lock: Lock = await createLock(passkey);
       if (direction === 'off') await turnLockOn(browser.places(), lock, nothing);
-      browser.stepsLeft = steps;
+      browser.remainingSteps = steps;
       const turn = direction === 'on' ? turnLockOn : turnLockOff;
       const isDone = await turn(browser.places(), lock, nothing).then(
         () => true,

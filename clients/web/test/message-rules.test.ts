@@ -47,7 +47,7 @@ function markWords(lengths: readonly number[], more: object = {}, mailbox?: obje
 }
 
 t.test('the mark of a message names who has it, and for whom it waits where', async (t) => {
-  const mailbox = { left: { 'd/i': [[0, 1]] }, files: {} };
+  const mailbox = { uploaded: { 'd/i': [[0, 1]] }, files: {} };
   t.equal(markWords([0, 0]), 'Only on this device · waits for ann ANN2 and Ann Lee');
   t.match(markWords([0, 0], { heldByOthers: 1 }), /^Only on your devices · waits/);
   t.equal(markWords([0, 0], {}, mailbox), 'Left in the mailbox for ann ANN2 and Ann Lee');
@@ -63,7 +63,7 @@ t.test('the mark of a message names who has it, and for whom it waits where', as
 
 t.test('the mark of a file says how much of it the mailbox has', async (t) => {
   setTraitSources({ poolTraits: [mailboxTraits], messageTraits: [] });
-  const mailbox = { left: {}, files: { 'd-i-0': { state: 'uploading', bytes: 300 } } };
+  const mailbox = { uploaded: {}, files: { 'd-i-0': { state: 'uploading', bytes: 300 } } };
   const file = { kind: 'file', size: 900, transfer: { state: 'complete' }, holders: [] };
   t.match(markWords([0, 0], file, mailbox), /300.*900/);
 });
@@ -73,7 +73,7 @@ t.test('[PUSH-15] a message keeps the clock while somebody is not notified', asy
   const factsOf = (...lengths: number[]) => {
     const delivery = ['ann2', 'lee'].map((id, at) => ({ id, lengths: { 'd/i': lengths[at] } }));
     const people = members.map((it) => ({ ...it, devices: [{}] }));
-    const mailbox = { left: { 'd/i': [[0, 1]] }, files: {} };
+    const mailbox = { uploaded: { 'd/i': [[0, 1]] }, files: {} };
     const pool = { members: people, entries: [entry], delivery, mailbox, unpushed: [entry.id] };
     return rowFacts(pool as unknown as PoolView).of(entry);
   };

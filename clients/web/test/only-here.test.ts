@@ -20,7 +20,7 @@ t.test('only a recent message that somebody waits for is warned of', async (t) =
   t.equal(isWarned(a.ownPool), false, 'there is no other device');
   const logs = Object.keys(a.pool.delivery?.[0]?.lengths ?? {});
   const left = Object.fromEntries(logs.map((log) => [log, [[0, 99] as const]]));
-  t.equal(isWarned({ ...a.pool, mailbox: { isOn: true, left, files: {} } }), false);
+  t.equal(isWarned({ ...a.pool, mailbox: { isOn: true, uploaded: left, files: {} } }), false);
   await stopAll(a);
 });
 

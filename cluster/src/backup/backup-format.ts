@@ -77,7 +77,7 @@ export function decodeHead(bytes: Uint8Array): BackupHead | undefined {
   const [realm, clusterId] = [toHex(reader.bytes(32)), toHex(reader.bytes(16))];
   const timeMs = reader.u64();
   const count = reader.u16();
-  if (reader.left !== count * GROUP_BYTES) return undefined;
+  if (reader.remaining !== count * GROUP_BYTES) return undefined;
   const groups = Array.from({ length: count }, () => {
     return { group: reader.u32(), base: readLogBaseFields(reader) };
   });

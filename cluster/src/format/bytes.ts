@@ -21,7 +21,7 @@ export class ByteReader {
   }
 
   /** Bytes not read yet; 0 once a read has failed. */
-  get left(): number {
+  get remaining(): number {
     return this.#bad ? 0 : this.#bytes.length - this.#at;
   }
 
@@ -93,7 +93,7 @@ export class ByteReader {
   }
 
   rest(): Uint8Array {
-    return this.bytes(this.left);
+    return this.bytes(this.remaining);
   }
 
   // Without a DataView: creating one per reader would cost more than all reads.

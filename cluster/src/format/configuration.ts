@@ -33,7 +33,7 @@ export function readConfiguration(reader: ByteReader): Configuration {
   const counts = [reader.u8(), reader.u8(), reader.u16()] as const;
   const [voters, outgoing, learners] = counts.map((count) => {
     // Checked before reading, so that a wrong count does not cause a long loop.
-    if (count * ID_BYTES > reader.left) reader.fail();
+    if (count * ID_BYTES > reader.remaining) reader.fail();
     const nodes: string[] = [];
     while (!reader.bad && nodes.length < count) nodes.push(toHex(reader.bytes(ID_BYTES)));
     return nodes;

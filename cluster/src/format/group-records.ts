@@ -118,7 +118,7 @@ export function decodeGroupSlots(bytes: Uint8Array): GroupSlots | undefined {
   const reader = new ByteReader(bytes);
   const epoch = reader.u32();
   const count = reader.u16();
-  if (reader.left !== count * 4) return undefined;
+  if (reader.remaining !== count * 4) return undefined;
   const ranges: SlotRange[] = [];
   let after = -1;
   for (let i = 0; i < count; i += 1) {

@@ -43,7 +43,7 @@ export function readHeartbeatLines(
   ends: { readonly from: NodeId; readonly to: NodeId },
 ): readonly PeerMessage[] {
   const count = reader.u32();
-  if (count * LINE_BYTES_MIN > reader.left) reader.fail();
+  if (count * LINE_BYTES_MIN > reader.remaining) reader.fail();
   const lines: PeerMessage[] = [];
   for (let at = 0; at < count && !reader.bad; at += 1) {
     const head = { group: reader.varint(), from: ends.from, to: ends.to, term: reader.varint() };

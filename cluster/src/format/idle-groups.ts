@@ -46,7 +46,7 @@ export function decodeIdlePositions(bytes: Uint8Array): IdlePositions | undefine
   const reader = new ByteReader(bytes);
   const positions = new Map<number, LogPosition>();
   let last = -1;
-  while (reader.left > 0) {
+  while (reader.remaining > 0) {
     if (positions.size === GROUPS_MAX) reader.fail();
     const group = reader.varint();
     positions.set(group, { term: reader.varint(), index: reader.varint() });

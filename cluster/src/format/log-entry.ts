@@ -85,7 +85,7 @@ export function decodeLogEntries(bytes: Uint8Array): readonly Entry[] | undefine
     const entry = readLogEntry(reader);
     if (entry === undefined) return undefined;
     entries.push(entry);
-  } while (reader.left > 0);
+  } while (reader.remaining > 0);
   return entries;
 }
 

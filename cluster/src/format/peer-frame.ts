@@ -129,10 +129,10 @@ export class FrameSplitter {
     const bodies: Uint8Array[] = [];
     let at = 0;
     this.#wanted = LENGTH_BYTES;
-    while (reader.left >= LENGTH_BYTES) {
+    while (reader.remaining >= LENGTH_BYTES) {
       const length = reader.u32();
       if (length > FRAME_BYTES_MAX || length < HEADER_BYTES + CHECKSUM_BYTES) return undefined;
-      if (reader.left < length) {
+      if (reader.remaining < length) {
         this.#wanted += length;
         break;
       }

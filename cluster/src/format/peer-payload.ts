@@ -125,7 +125,7 @@ export function decodeRaftBundle(
   const reader = new ByteReader(bytes);
   const ends = { from, to };
   const messages: PeerMessage[] = [];
-  while (reader.left > 0) {
+  while (reader.remaining > 0) {
     const kind = reader.u8();
     if (kind === HEARTBEATS || kind === HEARTBEAT_REPLIES) {
       for (const line of readHeartbeatLines(kind, reader, ends)) messages.push(line);

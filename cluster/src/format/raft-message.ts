@@ -160,7 +160,7 @@ function readAppend(envelope: Envelope, reader: ByteReader): PeerMessage | undef
   const previousTerm = reader.u64();
   const commit = reader.u64();
   const count = reader.u32();
-  if (count * ENTRY_HEAD_BYTES > reader.left) return undefined;
+  if (count * ENTRY_HEAD_BYTES > reader.remaining) return undefined;
   const entries: Entry[] = [];
   for (let i = 0; i < count; i += 1) {
     const entry = readLogEntry(reader);

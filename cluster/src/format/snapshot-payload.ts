@@ -127,7 +127,7 @@ export class SnapshotReader {
       const [keyBytes, payloadBytes] = [head.u16(), head.u32()];
       const isRow = keyBytes >= 1 && keyBytes <= KEY_BYTES_MAX && payloadBytes <= PAYLOAD_BYTES_MAX;
       if (!isRow) return undefined;
-      if (head.left < keyBytes + payloadBytes) return rows;
+      if (head.remaining < keyBytes + payloadBytes) return rows;
       const kind = head.u8();
       if (!KINDS.has(kind)) return undefined;
       const rest = head.bytes(keyBytes - 1);
@@ -141,7 +141,7 @@ export class SnapshotReader {
   #readSlots(): boolean {
     const head = new ByteReader(this.#rest);
     const length = head.u16();
-    if (head.bad || head.left < length) return false;
+    if (head.bad || head.remaining < length) return false;
     this.#slots = head.bytes(length);
     this.#rest = head.rest();
     return true;

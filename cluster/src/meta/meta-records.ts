@@ -79,7 +79,7 @@ export function decodeSlotTable(bytes: Uint8Array): SlotTable | undefined {
   const epoch = reader.u32();
   const shardGroups = reader.u16();
   const count = reader.u16();
-  if (reader.left !== count * 8) return undefined;
+  if (reader.remaining !== count * 8) return undefined;
   const assignments: SlotAssignment[] = [];
   let next = 0;
   for (let i = 0; i < count; i += 1) {

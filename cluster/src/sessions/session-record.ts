@@ -36,7 +36,7 @@ export function decodeSession(bytes: Uint8Array): SessionRecord | undefined {
   const reader = new ByteReader(bytes);
   const clientId = reader.bytes(16);
   const [lastUse, oldest, count] = [reader.u64(), reader.u64(), reader.u16()];
-  if (reader.left !== count * 4) return undefined;
+  if (reader.remaining !== count * 4) return undefined;
   const ranges: SequenceRange[] = [];
   let next = 0;
   for (let i = 0; i < count; i += 1) {

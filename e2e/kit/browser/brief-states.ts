@@ -19,21 +19,22 @@ function fillBulkChannels(limits: { freeBytes: number; trickleMs: number }): () 
   const { prototype } = RTCDataChannel;
   const original = Object.getOwnPropertyDescriptors(prototype);
   const waiting = new Set<RTCDataChannel>();
-  let bytesLeft = limits.freeBytes;
+  let remainingBytes = limits.freeBytes;
   const allow = (bytes: number) => {
-    bytesLeft = bytes;
+    remainingBytes = bytes;
     for (const channel of [...waiting]) channel.dispatchEvent(new Event('bufferedamountlow'));
   };
   Object.defineProperties(prototype, {
     send: {
       value(this: RTCDataChannel, frame: Uint8Array) {
-        if (this.label === 'bulk') bytesLeft -= frame.length;
+        if (this.label === 'bulk') remainingBytes -= frame.length;
         Reflect.apply(original.send.value as RTCDataChannel['send'], this, [frame]);
       },
     },
     bufferedAmount: {
       get(this: RTCDataChannel) {
-        if (this.label !== 'bulk' || bytesLeft > 0) return original.bufferedAmount.get?.call(this);
+        if (this.label !== 'bulk' || remainingBytes > 0)
+          return original.bufferedAmount.get?.call(this);
         waiting.add(this);
         return Number.MAX_SAFE_INTEGER;
       },

@@ -19,7 +19,7 @@ import { pack } from './write-data.ts';
 /** Mail has expired by then, and only the backup is left. */
 const LATER_MS = 35 * 24 * 3_600_000;
 /** A computer waits for further changes before it leaves a parcel. Only the writer waits for that, once for each release. */
-const PARCEL_LEFT_MS = 20_000;
+const PARCEL_UPLOADED_MS = 20_000;
 
 const archiveOf = (commit: string) => join(RELEASED, commit, 'servers.tar.gz');
 export const hasServersSample = (commit: string) => existsSync(archiveOf(commit));
@@ -45,7 +45,7 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     await choosePool(ada, 'My devices');
     await ada.page.getByRole('heading', { name: 'My devices' }).first().waitFor();
     await ada.say(TEXTS.note);
-    await setTimeout(PARCEL_LEFT_MS);
+    await setTimeout(PARCEL_UPLOADED_MS);
     const facts = { timeMs: Date.now(), invite, passkeys: await ada.passkeys.credentials() };
     await writeFile(join(directory, 'facts.json'), JSON.stringify(facts));
   }

@@ -48,7 +48,7 @@ async function openMailbox({ ada, ben, desk }: Scene): Promise<void> {
 }
 
 /** To be called last. Ben is away, and so is a program that resumes its events. */
-export async function leaveMail({ ben, desk, keeper }: Scene): Promise<void> {
+export async function uploadMail({ ben, desk, keeper }: Scene): Promise<void> {
   await ben.leave();
   await keeper.stop();
   const program = await connect({ data: desk.agent.data });

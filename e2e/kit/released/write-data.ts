@@ -19,7 +19,7 @@ import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, type ReleasedFacts } from './released-data.ts';
 import { emptyHome, HOME, outputOf, PORT, repeatablePasskeySecrets, withNode } from './sample.ts';
-import { leaveMail, type Scene, useEverything } from './use-everything.ts';
+import { type Scene, uploadMail, useEverything } from './use-everything.ts';
 
 /** See clients/web/src/platform/adapters/reserve.ts. */
 const RESERVE_BYTES = 16 * 1024 * 1024;
@@ -132,7 +132,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
     throw error;
   });
   await test.step('they exchange texts and files', () => exchange(scene, directory));
-  await test.step('a text and a file wait in the mailbox', () => leaveMail(scene));
+  await test.step('a text and a file wait in the mailbox', () => uploadMail(scene));
 }
 
 /** Does what facts.json says. */

@@ -19,9 +19,9 @@ export function isP256Point(point: Bytes): boolean {
 function coordinateAt(point: Bytes, from: number): bigint {
   let value = 0n;
   let part = 0;
-  for (let left = 31; left >= 0; left--) {
-    part = part * 256 + (point[from + 31 - left] ?? 0);
-    if (left % 6 !== 0) continue;
+  for (let remaining = 31; remaining >= 0; remaining--) {
+    part = part * 256 + (point[from + 31 - remaining] ?? 0);
+    if (remaining % 6 !== 0) continue;
     value = (value << 48n) | BigInt(part);
     part = 0;
   }

@@ -18,11 +18,11 @@ export class ValueBuilder {
   readonly #bytes: Bytes;
   #at = 0;
   #surplus = 0;
-  #containersLeft: number;
+  #remainingContainers: number;
 
   /** The bytes must have passed `isDeterministic`. */
   constructor(bytes: Bytes, containersMax = Infinity) {
-    this.#containersLeft = containersMax;
+    this.#remainingContainers = containersMax;
     // The `slice` of a Buffer would not copy. Other arrays get no new view, because reading `buffer` moves a short one off the heap.
     const isPlain = bytes.constructor === Uint8Array;
     this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -35,7 +35,7 @@ export class ValueBuilder {
 
   /** Whether it has stopped at the limit of arrays and maps. The value is then of no use. */
   get isTooLarge(): boolean {
-    return this.#containersLeft < 0;
+    return this.#remainingContainers < 0;
   }
 
   build(outline: Outline): unknown {
@@ -44,7 +44,7 @@ export class ValueBuilder {
     const argument = this.#argument();
     const isTooLong = major === MAJOR.array && argument > (outline.lengthMax ?? Infinity);
     const fits = (outline.majors & (1 << major)) !== 0 && !isTooLong;
-    if (major >= MAJOR.array) this.#containersLeft--;
+    if (major >= MAJOR.array) this.#remainingContainers--;
     if (
       this.isTooLarge ||
       (!fits && !this.#hasSpaceFor(major === MAJOR.array ? argument + 1 : 1))
@@ -97,7 +97,7 @@ export class ValueBuilder {
     const info = (this.#bytes[this.#at++] ?? 0) & 31;
     if (info < 24) return info;
     let argument = 0;
-    for (let left = 1 << (info - 24); left > 0; left--)
+    for (let remaining = 1 << (info - 24); remaining > 0; remaining--)
       argument = argument * 256 + (this.#bytes[this.#at++] ?? 0);
     return argument;
   }

@@ -62,8 +62,8 @@ export class AppGateway {
     socket.closed();
     if (!this.#sockets.delete(socket)) return;
     const { address } = socket.from;
-    const left = (this.#byAddress.get(address) ?? 1) - 1;
-    if (left > 0) this.#byAddress.set(address, left);
+    const remaining = (this.#byAddress.get(address) ?? 1) - 1;
+    if (remaining > 0) this.#byAddress.set(address, remaining);
     else this.#byAddress.delete(address);
   }
 

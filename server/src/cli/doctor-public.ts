@@ -19,7 +19,7 @@ const ADDRESSES_MAX = 16;
 const OTHER_NAMES_MAX = 16;
 const DAY_MS = 24 * 3600 * 1000;
 /** Certificates are renewed when a third of their life is left. */
-const LIFE_LEFT_MIN = 0.2;
+const REMAINING_LIFE_MIN = 0.2;
 
 export interface PublicService {
   readonly origin: string;
@@ -137,7 +137,7 @@ function certificateOf({ certificate }: FrontDoorAnswer, at: string): Finding {
     return { check, tone: 'bad', words, remedy };
   }
   const leftMs = toMs - Date.now();
-  const isNearEnd = leftMs < LIFE_LEFT_MIN * (toMs - fromMs);
+  const isNearEnd = leftMs < REMAINING_LIFE_MIN * (toMs - fromMs);
   const words = `the certificate at ${at} is valid for ${Math.floor(leftMs / DAY_MS)} more days`;
   return isNearEnd ? { check, tone: 'bad', words, remedy } : { check, tone: 'good', words };
 }

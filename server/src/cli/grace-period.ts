@@ -41,11 +41,11 @@ export function graceLines(
 ): readonly string[] {
   const lines: string[] = [];
   if (endsAtMs !== undefined) {
-    const left = durationOf(endsAtMs - nowMs);
+    const remaining = durationOf(endsAtMs - nowMs);
     const until = new Date(endsAtMs).toISOString();
     const now = 'devices bring back lost changes, and new changes are refused (CHAIN_GRACE)';
     lines.push(
-      `grace period for ${left} more, to ${until}: ${now}; collected so far: changes of ${chainsOf(chains)}`,
+      `grace period for ${remaining} more, to ${until}: ${now}; collected so far: changes of ${chainsOf(chains)}`,
     );
   } else if (chains > undecided)
     lines.push(`grace period over: histories are being chosen for ${chainsOf(chains - undecided)}`);

@@ -41,9 +41,9 @@ export const mayStopCommand = command({
     void stopped.then(() => {
       isStopped = true;
     });
-    for (let left = options.wait ? WAIT_SECONDS : 0; ; await pause(1_000)) {
+    for (let remaining = options.wait ? WAIT_SECONDS : 0; ; await pause(1_000)) {
       const { problem, copying } = await problemAt(data, judge, isAlone);
-      if (problem && !isStopped && options.wait && (copying || left-- > 0)) {
+      if (problem && !isStopped && options.wait && (copying || remaining-- > 0)) {
         if (copying) progress.say(copying);
         continue;
       }

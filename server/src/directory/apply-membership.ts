@@ -60,8 +60,8 @@ export const memberLeft: Handler<CommandOf<'memberLeft'>> = {
     if (!hasAccount(rows, id)) return refused(unknownUser());
     const { pools, changes, isOlder } = membershipIn(rows, id, pool, seq);
     if (isOlder) return done();
-    const left = pools.filter((known) => !equalRefs(known, pool));
-    const value = userPoolsRow.encode({ pools: left });
+    const remaining = pools.filter((known) => !equalRefs(known, pool));
+    const value = userPoolsRow.encode({ pools: remaining });
     const writes = [{ key: userPoolsKey(id), value }, changesRowWith(id, changes, [pool, seq])];
     return { reply: { ok: true }, writes, events: [] };
   },

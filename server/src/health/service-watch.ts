@@ -25,7 +25,7 @@ const CHECK_EVERY_MS = 15_000;
 const MAILBOX_TIMEOUT_MS = 5_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Automatic renewal comes when a third of a certificate's life is left. One that is renewed by hand gets three weeks' notice. */
-const LIFE_LEFT_MIN = 0.2;
+const REMAINING_LIFE_MIN = 0.2;
 const NOTICE_MAX_MS = 21 * 24 * 3600 * 1000;
 const SERVER_URL = /^(stun|turns?):\[?(.+?)\]?:(\d+)(?:\?transport=(\w+))?$/;
 
@@ -221,7 +221,7 @@ function judgeCertificates(
   if (certificates.some(({ refusal }) => refusal === 'ERR_TLS_CERT_ALTNAME_INVALID'))
     return { state: 'down' };
   const isOverdue = ({ fromMs, toMs }: Certificate) =>
-    toMs - nowMs < Math.min(LIFE_LEFT_MIN * (toMs - fromMs), NOTICE_MAX_MS);
+    toMs - nowMs < Math.min(REMAINING_LIFE_MIN * (toMs - fromMs), NOTICE_MAX_MS);
   const endMs = Math.min(...certificates.map(({ toMs }) => toMs));
   return { state: certificates.some(isOverdue) ? 'down' : 'up', endMs };
 }

@@ -27,7 +27,7 @@ export async function phoneCertificate(
 ): Promise<PhoneCertificate> {
   const path = join(dataDir, 'certificate', `phone-${address}.pem`);
   const stored = existsSync(path) ? read(path) : undefined;
-  if (stored !== undefined && daysLeft(stored, nowMs) > RENEWAL_DAYS) return stored;
+  if (stored !== undefined && remainingDays(stored, nowMs) > RENEWAL_DAYS) return stored;
   const made = await make(address, nowMs);
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   writeFileSync(`${path}.draft`, [made.key, made.cert, made.authority].join('\n'), { mode: 0o600 });
@@ -35,7 +35,7 @@ export async function phoneCertificate(
   return made;
 }
 
-function daysLeft({ authority }: PhoneCertificate, nowMs: number): number {
+function remainingDays({ authority }: PhoneCertificate, nowMs: number): number {
   return (authority.validToDate.getTime() - nowMs) / DAY_MS;
 }
 

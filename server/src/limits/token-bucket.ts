@@ -9,22 +9,22 @@ export interface BucketLimit {
 
 export class TokenBucket {
   readonly #limit: BucketLimit;
-  #left: number;
+  #remaining: number;
   #atMs = Number.NEGATIVE_INFINITY;
 
   constructor(limit: BucketLimit) {
     this.#limit = limit;
-    this.#left = limit.burst;
+    this.#remaining = limit.burst;
   }
 
   /** False if the limit is reached. */
   take(nowMs: number): boolean {
     const { burst, perSecond } = this.#limit;
     const gained = (Math.max(0, nowMs - this.#atMs) / 1000) * perSecond;
-    this.#left = Math.min(burst, this.#left + gained);
+    this.#remaining = Math.min(burst, this.#remaining + gained);
     this.#atMs = nowMs;
-    if (this.#left < 1) return false;
-    this.#left -= 1;
+    if (this.#remaining < 1) return false;
+    this.#remaining -= 1;
     return true;
   }
 }

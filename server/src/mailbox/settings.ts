@@ -234,12 +234,12 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
     boxBytes: size('pool-quota', diskBytes / 2),
     accountBytes: size('account-quota', diskBytes / 4),
     fileBytesMax: size('file-max', DEFAULT_BYTES.file),
-    freeMin: { files, all: Math.min(files, freeBytesLeftToNodes(env)) },
+    freeMin: { files, all: Math.min(files, bytesReservedForNodes(env)) },
   };
 }
 
 /** A node may share the disk. The mailbox stops first, so that members can still be removed when they have filled it. */
-function freeBytesLeftToNodes(env: Environment): number {
+function bytesReservedForNodes(env: Environment): number {
   const name = 'ROCKPOOL_DISK_FREE_MIN';
   const text = variableIn(env, name) ?? VARIABLES[name].initial;
   return freeBytesToResume({ freeBytesMin: valid(name, parseMegabytes(text)), ballastBytes: 0 });

@@ -38,8 +38,8 @@ export class Waits {
     await promise;
     clearTimeout(timer);
     this.#all.delete(end);
-    const left = (this.#byAddress.get(address) ?? 1) - 1;
-    if (left > 0) this.#byAddress.set(address, left);
+    const remaining = (this.#byAddress.get(address) ?? 1) - 1;
+    if (remaining > 0) this.#byAddress.set(address, remaining);
     else this.#byAddress.delete(address);
     for (const pool of pools) {
       const waiting = this.#byPool.get(pool);

@@ -103,7 +103,11 @@ class Reader {
     const first = this.#bytes[this.#at++] ?? 0;
     const info = first & 31;
     let value = info < 24 ? info : 0;
-    for (let left = info < 24 ? 0 : 1 << (info - 24); left > 0 && this.#isValid; left--)
+    for (
+      let remaining = info < 24 ? 0 : 1 << (info - 24);
+      remaining > 0 && this.#isValid;
+      remaining--
+    )
       value = value * 256 + (this.#bytes[this.#at++] ?? 0);
     this.#isValid &&= value <= max && first === firstByte(major, value);
     return value;
@@ -158,7 +162,7 @@ class Writer {
 
   #argument(major: number, value: number): void {
     this.#bytes[this.#at++] = firstByte(major, value);
-    for (let left = argumentBytes(value); left > 0; left--)
-      this.#bytes[this.#at++] = value >>> (8 * (left - 1));
+    for (let remaining = argumentBytes(value); remaining > 0; remaining--)
+      this.#bytes[this.#at++] = value >>> (8 * (remaining - 1));
   }
 }

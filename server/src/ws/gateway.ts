@@ -109,8 +109,8 @@ export class Gateway {
     session.closed();
     if (!this.#sessions.delete(session)) return;
     const { address } = session.from;
-    const left = (this.#byAddress.get(address) ?? 1) - 1;
-    if (left > 0) this.#byAddress.set(address, left);
+    const remaining = (this.#byAddress.get(address) ?? 1) - 1;
+    if (remaining > 0) this.#byAddress.set(address, remaining);
     else this.#byAddress.delete(address);
     this.#ports.pairings.leave(session);
     if (session.state.device !== undefined) this.#ports.hub.detach(session);

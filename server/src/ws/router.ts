@@ -57,13 +57,13 @@ export function createRoute(context: GatewayContext, limits: RateLimits): Route 
     return handle(context, session, frame);
   };
   const signal = (session: Session, frame: SignalFrame) => {
-    if (session.signalsLeft === 0) {
+    if (session.remainingSignals === 0) {
       const device = toHex(session.device);
       const retryAfterMs = limits.takeWithoutWaiting('signals', device, SIGNALS_COUNTED_AT_ONCE);
       if (retryAfterMs !== undefined) return tooMany('signals', retryAfterMs);
-      session.signalsLeft = SIGNALS_COUNTED_AT_ONCE;
+      session.remainingSignals = SIGNALS_COUNTED_AT_ONCE;
     }
-    session.signalsLeft -= 1;
+    session.remainingSignals -= 1;
     return handle(context, session, frame);
   };
   return (session, frame) => {

@@ -91,7 +91,7 @@ export class Session implements HubSocket {
   /** The last day (from 1970) of which it is stored that the account was in use. */
   usedDay: number | undefined;
   /** Signals that the rate limit has counted in advance. */
-  signalsLeft = 0;
+  remainingSignals = 0;
   readonly #anonymousFrames = new TokenBucket(ANONYMOUS_FRAME_LIMIT);
   readonly #deviceFrames = new TokenBucket(DEVICE_FRAME_LIMIT);
   #pending = 0;

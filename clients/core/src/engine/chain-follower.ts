@@ -88,8 +88,11 @@ export class ChainFollower {
     await readEach([...ordered, ...others.filter((ref) => this.#isKnown(ref))], read);
     if (!session.online) return 'offline';
     // [CLI-32] After a new sign-in, the pools that the person has left are stored, but neither listed nor open.
-    const left = others.filter((ref) => !this.#isKnown(ref));
-    logOf(platform, 'engine').spawn(readEach(left, read), 'A pool that was left is erased later.');
+    const remaining = others.filter((ref) => !this.#isKnown(ref));
+    logOf(platform, 'engine').spawn(
+      readEach(remaining, read),
+      'A pool that was left is erased later.',
+    );
     if (session.hello?.grace !== undefined)
       await this.#retries.run('restore', () => this.#restoreAll());
     await this.lost.check();

@@ -23,14 +23,14 @@ const rowShape = map({
 });
 
 export class OwnItems {
-  logs: PoolMailbox['left'] = {};
+  logs: PoolMailbox['uploaded'] = {};
   files: PoolMailbox['files'] = {};
   /** The entries whose files were left, and had to make room for others. */
   readonly evicted = new Set<string>();
   readonly #openPool: OpenPool;
   readonly #rowKey: string;
   /** What was left before the box last changed. */
-  #before: PoolMailbox['left'] = {};
+  #before: PoolMailbox['uploaded'] = {};
   #isCurrent = false;
 
   constructor(openPool: OpenPool) {
@@ -72,10 +72,11 @@ export class OwnItems {
 
   /** Whether this record was left before, and is too young for its item to have ended. */
   shouldBeThere({ logKey, header: { seq, ms }, wire }: StoredRecord): boolean {
-    const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
+    const wasUploaded =
+      this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
     const ageMs = this.#openPool.deps.session.nowMs() - ms;
     const lifeMs = lifeOf(this.#openPool, this.#openPool.deps.session.nowMs());
-    return wasLeft && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
+    return wasUploaded && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
   }
 
   /** What goes now is not lost: it was dropped, or the switch was turned off. */
@@ -83,7 +84,7 @@ export class OwnItems {
     this.#before = {};
   }
 
-  #use(logs: PoolMailbox['left'], files: PoolMailbox['files']): void {
+  #use(logs: PoolMailbox['uploaded'], files: PoolMailbox['files']): void {
     const [logsBefore, filesBefore] = [this.logs, this.files];
     this.#isCurrent = true;
     this.logs = reuseIfEqual(logsBefore, logs);

@@ -25,7 +25,7 @@ export interface FileUploadDeps extends UploadDeps {
   readonly statuses: Statuses;
   readonly offers: Offers;
   fileBytesMax(): number;
-  readonly left: OwnItems;
+  readonly ownItems: OwnItems;
   backup(): BackupRoute;
 }
 
@@ -69,12 +69,12 @@ export class FileUploader {
 
   /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
   async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
-    const { left, openPool, backup } = this.#deps;
+    const { ownItems, openPool, backup } = this.#deps;
     const offers = this.#deps.offers.all();
     this.#countReceipts(offers);
     this.#noteEvictions(offers);
     const plans = this.#plan(offers);
-    left.updateFiles(Object.fromEntries(plans.flatMap((plan) => this.#stateOf(plan))));
+    ownItems.updateFiles(Object.fromEntries(plans.flatMap((plan) => this.#stateOf(plan))));
     const open = plans.filter(
       (it) => it.demand !== 'none' && this.#fits(it.offer) && this.#missing(it).length > 0,
     );
@@ -163,19 +163,19 @@ export class FileUploader {
    * keep evicting each other.
    */
   #noteEvictions(offers: readonly OfferedFile[]): void {
-    const { left } = this.#deps;
+    const { ownItems } = this.#deps;
     const isListed = (offer: OfferedFile) =>
       covers(this.#listed(offer), [0, offer.file.blocks]) ||
       covers(this.#listed(offer), pointerOf(offer));
     const gone = offers.filter(
-      (offer) => left.files[offer.entry.id]?.state === 'left' && !isListed(offer),
+      (offer) => ownItems.files[offer.entry.id]?.state === 'left' && !isListed(offer),
     );
     if (
       gone.length === 0 ||
       !offers.some((offer) => offer.entry.mine && this.#listed(offer).length > 0)
     )
       return;
-    for (const { entry } of gone) left.evicted.add(entry.id);
+    for (const { entry } of gone) ownItems.evicted.add(entry.id);
   }
 
   #demandFor(offer: OfferedFile, recipients: FileRecipients): Demand {
@@ -215,9 +215,9 @@ export class FileUploader {
   }
 
   #staysEvicted({ entry, tagHex }: OfferedFile): boolean {
-    const { left, statuses } = this.#deps;
+    const { ownItems, statuses } = this.#deps;
     return (
-      left.evicted.has(entry.id) &&
+      ownItems.evicted.has(entry.id) &&
       ![...statuses.all.values()].some(({ wants }) => wants.has(tagHex))
     );
   }

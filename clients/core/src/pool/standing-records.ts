@@ -102,12 +102,12 @@ export async function withLinkingHeaders(
   const linked: StoredRecord[] = [];
   /** By log: the seq from which it is in the result. */
   const starts = new Map<string, number>();
-  let left = LINKING_HEADERS_MAX;
+  let remaining = LINKING_HEADERS_MAX;
   for (const record of records) {
     const [logKey, seq] = positionOf(record);
     const start = starts.get(logKey) ?? openPool.chainEnds.endOf(logKey)?.count;
     if (start === undefined) linked.push(record);
-    if (start === undefined || seq >= start || start - seq - 1 > left) continue;
+    if (start === undefined || seq >= start || start - seq - 1 > remaining) continue;
     const loose = openPool.logs.confirmedLooseOf(logKey);
     const between = [
       ...(await openPool.logs.reader.read(logKey, seq, start)),
@@ -115,7 +115,7 @@ export async function withLinkingHeaders(
     ];
     if (between.length !== start - seq) continue;
     linked.push(...between.reverse().map((it) => byId.get(toHex(it.id)) ?? withoutBody(it)));
-    left -= between.length - 1;
+    remaining -= between.length - 1;
     starts.set(logKey, seq);
   }
   return linked;

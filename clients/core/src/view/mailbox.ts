@@ -37,7 +37,7 @@ export interface PoolMailbox {
   readonly mayLackOwn?: true;
   readonly trouble?: MailboxTrouble;
   /** For `isLeft`: by log of this person, the ranges of records that are there. */
-  readonly left: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
+  readonly uploaded: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** This person's files by the id of their entry, as far as the mailbox has to do with them. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
   /** The entries whose files this device lacks, and that are there at least in part. Omitted if there are none. */
@@ -66,7 +66,7 @@ export interface PoolBackup {
     | 'emptied'
     | 'faulty';
   /** This person's records that it has. Only in a pool without other members, for whom nothing is left in the mailbox. */
-  readonly saved?: PoolMailbox['left'];
+  readonly saved?: PoolMailbox['uploaded'];
   /** Records are being fetched from it. */
   readonly isFetching?: true;
   /** This device is uploading history or files that it lacks. */

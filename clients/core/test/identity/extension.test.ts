@@ -15,7 +15,7 @@ import { writtenPool } from '../../testing/written-pool.ts';
 
 const HOUR_MS = 3_600_000;
 
-function daysLeft({ view, world }: TestClient): number {
+function remainingDays({ view, world }: TestClient): number {
   const expiryMs = view.me?.devices.find(({ isThis }) => isThis)?.expiryMs ?? 0;
   return Math.round((expiryMs - world.time.nowMs()) / DAY_MS);
 }
@@ -74,14 +74,14 @@ t.test('[CLI-49] a device extends its sign-in on a later day, and then once a ye
   const { time, place, deviceId, links } = await ada();
   const before = links() ?? 0;
   time.jump(7 * HOUR_MS);
-  t.equal(await visit(place, daysLeft), 90, 'not on the first day');
+  t.equal(await visit(place, remainingDays), 90, 'not on the first day');
   time.jump(2 * HOUR_MS);
-  t.equal(await visit(place, daysLeft), 730);
+  t.equal(await visit(place, remainingDays), 730);
   time.jump(359 * DAY_MS);
-  t.equal(await visit(place, daysLeft), 371, 'its last visit without an extension');
+  t.equal(await visit(place, remainingDays), 371, 'its last visit without an extension');
   time.jump(366 * DAY_MS);
   t.same(
-    await visit(place, (it) => [daysLeft(it), idOf(it)]),
+    await visit(place, (it) => [remainingDays(it), idOf(it)]),
     [730, deviceId],
     'a leap year later',
   );
@@ -106,7 +106,7 @@ t.test('[CLI-49] devices that keep running extend, but not a borrowed computer',
   for (const jumpMs of [13 * HOUR_MS, 400 * DAY_MS]) {
     world.time.jump(jumpMs);
     await world.time.pass(60_000);
-    t.same([daysLeft(a), daysLeft(b)], [730, 730]);
+    t.same([remainingDays(a), remainingDays(b)], [730, 730]);
   }
   t.equal(stageOf(borrowed), 'signedOut');
   t.equal(kinds.filter((it) => it === 'statement').length, 4);
@@ -122,7 +122,7 @@ t.test('[CLI-49] a store that lacks its extension is not signed out', async (t) 
   await visit(place);
   const before = links();
   time.jump(200 * DAY_MS);
-  t.same(await visit(backup, (it) => [daysLeft(it), idOf(it)]), [530, deviceId]);
+  t.same(await visit(backup, (it) => [remainingDays(it), idOf(it)]), [530, deviceId]);
   t.equal(links(), before);
 });
 
@@ -136,7 +136,7 @@ t.test('[CLI-49] a device that has renewed its keys extends the newest ones', as
   });
   world.cluster.accountsLevel = 4;
   time.jump(DAY_MS);
-  t.equal(await visit(place, daysLeft), 730);
+  t.equal(await visit(place, remainingDays), 730);
   time.jump(365 * DAY_MS);
   t.same(await visit(place, ({ view }) => view.me?.devices.map((it) => it.deviceId)), [renewedId]);
 });
@@ -148,7 +148,7 @@ t.test('[CLI-49] keys that replace extended ones are extended at once', async (t
   place.kind = 'anchor';
   const after = await visit(place, async (it) => {
     await time.pass(10_000);
-    return [idOf(it) === deviceId, daysLeft(it)];
+    return [idOf(it) === deviceId, remainingDays(it)];
   });
   t.same(after, [false, 730]);
 });

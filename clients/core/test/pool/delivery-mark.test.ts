@@ -16,7 +16,7 @@ const markOf = (client: TestClient, id: Id, changes: Partial<PoolView> = {}) =>
 /** A mailbox that has the record with this id. */
 function mailboxWith(id: Id, files: NonNullable<PoolView['mailbox']>['files'] = {}) {
   const [logKey, seq] = recordPlace(id);
-  return { mailbox: { isOn: true, left: { [logKey]: [[seq, seq + 1] as const] }, files } };
+  return { mailbox: { isOn: true, uploaded: { [logKey]: [[seq, seq + 1] as const] }, files } };
 }
 
 t.test('each text has its own mark, and a copy on an own device is no delivery', async (t) => {
@@ -72,7 +72,7 @@ t.test('a file is left or delivered only with its content', async (t) => {
   t.match(markOf(a, id), { state: 'here', awaited: [userOf(b)], copies: 0 }, 'its card was seen');
   const uploading = mailboxWith(id, { [id]: { state: 'uploading', bytes: 1 } });
   const { mailbox } = mailboxWith(id, { [id]: { state: 'left' } });
-  const states = [uploading, { mailbox: { ...mailbox, left: {} } }, { mailbox }];
+  const states = [uploading, { mailbox: { ...mailbox, uploaded: {} } }, { mailbox }];
   t.same(
     states.map((it) => markOf(a, id, it)?.state),
     ['here', 'here', 'left'],

@@ -172,8 +172,8 @@ export class Member {
     const { parcels } = required(this.folders.mailOf(this.client.pool.id));
     await this.#pool.until('all is left for guests', () => {
       const all = parcels.forGuests(this.folder.settings.id);
-      const left = all.filter((it) => !parcels.isOwn(it) || parcels.isLeft(it));
-      const named = new Set(left.flatMap(({ batches }) => batches));
+      const uploaded = all.filter((it) => !parcels.isOwn(it) || parcels.isUploaded(it));
+      const named = new Set(uploaded.flatMap(({ batches }) => batches));
       // A file that has just been written is read only after the scan.
       return (
         !this.folder.isBusy && this.folder.context.ledger.batches.ids().every((id) => named.has(id))

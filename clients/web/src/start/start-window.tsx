@@ -74,10 +74,10 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   };
   show({ kind: 'ready', services: { ...servicesOf(api), askAgent, startAnew: signOut } });
   while (connection !== undefined) {
-    let triesLeft = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
+    let remainingTries = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
     connection = undefined;
     update();
-    while (connection === undefined && triesLeft-- > 0) {
+    while (connection === undefined && remainingTries-- > 0) {
       await new Promise((resolve) => setTimeout(resolve, RECONNECT_DELAY_MS));
       connection = await connectToAgent(welcome, update);
     }

@@ -30,7 +30,7 @@ export class CalmChecker {
   }
 
   /** How much of `limitMs` the newest transfer has left to complete. */
-  timeLeftMs(limitMs: number): number {
+  remainingMs(limitMs: number): number {
     return Math.max(0, this.#lastTransferAtMs + limitMs - this.#nowMs());
   }
 

@@ -279,7 +279,7 @@ class StackWorld {
     calm.checkTerms(terms, this.#checks.terms(live), 'after a pause of all nodes');
     // No time at all, unless a leader is being transferred at this moment.
     await this.#runUntil(
-      calm.timeLeftMs(timeoutMs),
+      calm.remainingMs(timeoutMs),
       'the logs or leaders of the nodes differ again although there were no faults',
       () => this.#checks.hasConverged(live),
     );

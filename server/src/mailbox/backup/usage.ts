@@ -83,10 +83,10 @@ export class Usage {
       { kind: 'file', account, name: '', reader: undefined },
       0,
     );
-    const left = charges
+    const remaining = charges
       .filter((it) => !countsLimit(it))
       .map(([counter, , max]) => FOLDERS_SHARE * max - (this.#counters.get(counter) ?? 0));
-    return Math.max(0, Math.floor(Math.min(...left)));
+    return Math.max(0, Math.floor(Math.min(...remaining)));
   }
 
   add(charges: readonly Charge[], sign: 1 | -1): void {

@@ -63,9 +63,9 @@ function siblingRanges(leaf: number, count: number): readonly string[] {
   let from = 0;
   let to = count;
   while (to - from > 1) {
-    let left = 1;
-    while (left * 2 < to - from) left *= 2;
-    const middle = from + left;
+    let remaining = 1;
+    while (remaining * 2 < to - from) remaining *= 2;
+    const middle = from + remaining;
     ranges.unshift(leaf < middle ? `${middle}-${to}` : `${from}-${middle}`);
     if (leaf < middle) to = middle;
     else from = middle;

@@ -95,7 +95,7 @@ export class Offers {
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
     if (!this.#fitsCache(pool, size) || this.#isFull(pool)) return false;
     if (!isStream) for (const { file } of registry.all()) if (file.size === size) return false;
-    return addedBytes <= (await this.#freeBytesLeft());
+    return addedBytes <= (await this.#remainingFreeBytes());
   }
 
   newBlobName(): string {
@@ -111,7 +111,7 @@ export class Offers {
     try {
       do {
         await load(this.#pending.map(({ root }) => root));
-        freeBytes = await this.#freeBytesLeft();
+        freeBytes = await this.#remainingFreeBytes();
       } while (!this.#pending.every(({ root }) => stored.isLoaded(root)));
     } finally {
       this.#processing = undefined;
@@ -158,7 +158,7 @@ export class Offers {
   }
 
   /** Free space for further automatic downloads, after those that are pending. */
-  async #freeBytesLeft(): Promise<number> {
+  async #remainingFreeBytes(): Promise<number> {
     // The blobs log their failure. It counts like a platform that does not report its space.
     const freeBytes = await this.#deps.platform.blobs.freeBytes().catch(() => undefined);
     const { registry, drafts } = this.#deps;

@@ -9,7 +9,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { AlwaysOnNews } from './always-on-news.ts';
-import { DISK_LEFT_FREE_BYTES } from './limits.ts';
+import { DISK_RESERVED_BYTES } from './limits.ts';
 import { type RankedFile, rankFiles } from './rank-files.ts';
 
 export interface DiskLimitDeps {
@@ -121,7 +121,7 @@ export class DiskLimit {
     }
     this.#capacityBytes = Math.min(
       limitBytes - stored,
-      this.#usedBytes + free - DISK_LEFT_FREE_BYTES,
+      this.#usedBytes + free - DISK_RESERVED_BYTES,
     );
     this.#ranked = rankFiles(engine, this.#requestedMs, this.#deps);
   }
@@ -167,7 +167,7 @@ export class DiskLimit {
   #bytesForOthers(): number {
     const staying = this.#deps.engine().swarm.files().filter(this.#stays());
     return staying.reduce(
-      (left, { size, use }) => left - (use.isInPlace ? 0 : size),
+      (remaining, { size, use }) => remaining - (use.isInPlace ? 0 : size),
       this.#capacityBytes,
     );
   }
@@ -216,20 +216,20 @@ export class DiskLimit {
   async #chooseDownloads(): Promise<void> {
     const { swarm, openPools } = this.#deps.engine();
     const stays = this.#stays();
-    let leftBytes = this.#bytesForOthers();
+    let remainingBytes = this.#bytesForOthers();
     for (const ranked of this.#ranked ?? []) {
       if (this.#isStopped) return;
       const { id, size, offer } = ranked;
       const file = swarm.file(id);
       if (stays(file)) continue;
-      const fits = size <= Math.max(0, leftBytes);
+      const fits = size <= Math.max(0, remainingBytes);
       const isAwaited = file?.wanted === true && !file.complete;
       if (isAwaited && !fits) await this.#delete(ranked);
       else if (offer !== undefined && this.#isToFetch(ranked, offer.entry, file)) {
         if (fits) await openPools.get(offer.pool.id)?.files.fetch(offer.entry.id);
         else if (!offer.entry.wasStored) this.#reportSkipped(ranked);
       }
-      leftBytes -= swarm.file(id)?.bytesHeld ?? 0;
+      remainingBytes -= swarm.file(id)?.bytesHeld ?? 0;
     }
   }
 

@@ -7,4 +7,4 @@ export const ANCHOR_INVITES_PENDING_MAX = 16;
 /** An always-on device repeats its offer, and an agent checks its disk limit, at least this often. */
 export const ALWAYS_ON_CHECK_MS = 60_000;
 /** An agent with a disk limit leaves this much of the disk to other programs. */
-export const DISK_LEFT_FREE_BYTES = 1_000_000_000;
+export const DISK_RESERVED_BYTES = 1_000_000_000;

@@ -221,7 +221,7 @@ function withSureMarks(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, 
   const invite = facts.invites.findLast(({ poolId }) => poolId === pool.id);
   const shared = invite && pools.get(invite.sharedId);
   const isSent = shared && deliveryMark(invite.whisper, shared)?.state !== 'here';
-  return isSent ? pool : { ...pool, mailbox: { ...pool.mailbox, left: {} } };
+  return isSent ? pool : { ...pool, mailbox: { ...pool.mailbox, uploaded: {} } };
 }
 
 /** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
@@ -269,7 +269,7 @@ function withGuests(pool: PoolView, guests: Guests): PoolView {
       mailbox: {
         isOn: false,
         ...pool.mailbox,
-        left: Object.assign({}, ...mailboxes.map((it) => it.left)),
+        uploaded: Object.assign({}, ...mailboxes.map((it) => it.uploaded)),
         files: Object.assign({}, ...mailboxes.map((it) => it.files)),
       },
     }),

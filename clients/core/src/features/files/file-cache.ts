@@ -230,16 +230,16 @@ export class FileCache {
       platform.blobs.freeBytes(),
     ]);
     const kept = stored.filter((it) => countsForCache(it) && it.standing !== 'spare');
-    let leftBytes = Math.min(
+    let remainingBytes = Math.min(
       swarm.settings.current.cacheBytes - sizeOf(kept),
       free - FREE_BYTES_RESERVED,
     );
     const keepers = new FileKeepers(openPools);
     for (const { id, size } of dropped) {
       const offer =
-        size <= leftBytes && !this.#scope.isClosed ? keepers.offerToKeep(id) : undefined;
+        size <= remainingBytes && !this.#scope.isClosed ? keepers.offerToKeep(id) : undefined;
       if (!offer?.openPool.files.wouldFetch(offer.entryId)) continue;
-      leftBytes -= size;
+      remainingBytes -= size;
       await offer.openPool.files.fetch(offer.entryId);
     }
   }

@@ -26,7 +26,7 @@ export function unsentDeletionsIn(
   if (recipients.length === 1) return [];
   return unsentDeletions.filter((it) => {
     const [logKey, seq] = recordPlace(it.id);
-    return !has(mailbox?.left[logKey] ?? [], seq) && (without === 'person' || it.copies === 0);
+    return !has(mailbox?.uploaded[logKey] ?? [], seq) && (without === 'person' || it.copies === 0);
   });
 }
 

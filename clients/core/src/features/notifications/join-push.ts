@@ -13,7 +13,7 @@ export class JoinPush {
   readonly #client: NotifyClient;
   readonly #pool: NotifiedPool;
   /** All on which the last push depended. */
-  #leftFor: readonly unknown[] = [];
+  #uploadedFor: readonly unknown[] = [];
   #hasInvite = false;
 
   constructor(client: NotifyClient, pool: NotifiedPool) {
@@ -21,7 +21,7 @@ export class JoinPush {
     this.#pool = pool;
   }
 
-  get isLeft(): boolean {
+  get isUploaded(): boolean {
     return this.#hasInvite && !isChat(this.#pool.openPool);
   }
 
@@ -32,12 +32,12 @@ export class JoinPush {
     const record = records.of(openPool.deviceId);
     if (record?.target === undefined || !session.online) return;
     const basis = [openPool.members.openInvites(session.nowMs()), session.hello, record];
-    if (basis.every((part, at) => part === this.#leftFor[at])) return;
-    this.#leftFor = basis;
-    logOf(platform, 'notifications').spawn(this.#leave(), 'No push was left for a join.');
+    if (basis.every((part, at) => part === this.#uploadedFor[at])) return;
+    this.#uploadedFor = basis;
+    logOf(platform, 'notifications').spawn(this.#upload(), 'No push was left for a join.');
   }
 
-  async #leave(): Promise<void> {
+  async #upload(): Promise<void> {
     const { openPool } = this.#pool;
     const lastsMs = Math.min(Math.floor(ownInvitesLastMs(openPool)), JOIN_HOLD_MAX_MS);
     const hadInvite = this.#hasInvite;

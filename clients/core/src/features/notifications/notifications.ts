@@ -168,7 +168,7 @@ function poolPlugin(
     onActive: () => own.updateSoon(),
     hasWork: () => sender.hasWork || own.isPending,
     summary: () => ({
-      memos: { notifications: { basis: own.basisIn(openPool), hasJoinPush: joinPush.isLeft } },
+      memos: { notifications: { basis: own.basisIn(openPool), hasJoinPush: joinPush.isUploaded } },
     }),
     onPublished: () => {
       sender.onPublished();

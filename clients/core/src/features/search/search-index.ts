@@ -83,16 +83,16 @@ export class SearchIndex {
       for (const { items } of added) this.#add(items);
       range.to = length;
     }
-    let left = share;
-    for (let next = this.#newestUnread(); next && left > 0; next = this.#newestUnread()) {
+    let remaining = share;
+    for (let next = this.#newestUnread(); next && remaining > 0; next = this.#newestUnread()) {
       const [key, range] = next;
       const { from, items, recordsRead } = await this.#logs.reader.summarize(key, 0, range.from);
       this.#add(items);
-      left -= recordsRead / RECORDS_PER_SEARCH || (range.from - from) / SUMMARIZED_PER_SEARCH;
+      remaining -= recordsRead / RECORDS_PER_SEARCH || (range.from - from) / SUMMARIZED_PER_SEARCH;
       range.from = from;
       range.oldestMs = items[0]?.timeMs ?? range.oldestMs;
     }
-    return left;
+    return remaining;
   }
 
   /** Begins anew if the log has become shorter. */

@@ -121,12 +121,12 @@ class Search {
     );
     for (const { id } of openPools) sleep.keepOpen(id, SEARCH_KEEPS_OPEN_MS);
     const hits: SearchHit[] = [];
-    let [read, stored, left] = [0, 0, 1];
+    let [read, stored, remaining] = [0, 0, 1];
     for (const openPool of openPools) {
       const index = this.#indexOf(openPool);
       const { deletedBeforeMs } = openPool.keeping;
       if (query.kind !== 'file' && query.entryIds === undefined) {
-        left = await index.read(left, deletedBeforeMs);
+        remaining = await index.read(remaining, deletedBeforeMs);
         read += index.progress.read;
         stored += index.progress.stored;
       }

@@ -228,9 +228,10 @@ export class Parcels implements RecordReader {
   }
 
   /** Whether the mailbox has the record and the file of an own parcel. Guests that were online got the record directly. */
-  isLeft({ id, to }: Parcel, { mailbox }: PoolView = this.#openPool.view()): boolean {
+  isUploaded({ id, to }: Parcel, { mailbox }: PoolView = this.#openPool.view()): boolean {
     const [log, seq] = recordPlace(id);
-    const hasRecord = mailbox?.left[log]?.some(([from, to]) => from <= seq && seq < to) === true;
+    const hasRecord =
+      mailbox?.uploaded[log]?.some(([from, to]) => from <= seq && seq < to) === true;
     return (hasRecord || to?.length === 0) && mailbox?.files[id]?.state === 'left';
   }
 

@@ -34,7 +34,7 @@ import { PRF_INPUT } from '../../identity/person/opener.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { Id } from '../../view/entries.ts';
-import { CERTIFICATE_LEFT_MIN_MS } from './limits.ts';
+import { CERTIFICATE_REMAINING_MIN_MS } from './limits.ts';
 
 const TRIES_MAX = 3;
 
@@ -104,7 +104,8 @@ async function takeRefusedAttempt(
   const attempt = refusedAttempts.get(engine);
   if (attempt === undefined) return undefined;
   refusedAttempts.delete(engine);
-  const lasts = attempt.certificateExpiryMs - engine.session.nowMs() >= CERTIFICATE_LEFT_MIN_MS;
+  const lasts =
+    attempt.certificateExpiryMs - engine.session.nowMs() >= CERTIFICATE_REMAINING_MIN_MS;
   if (goesOn && lasts && attempt.lifeMs === (lifeMs ?? DEVICE_LIFE_MAX_MS)) return attempt;
   await engine.platform.keys.remove(attempt.keys);
   return undefined;

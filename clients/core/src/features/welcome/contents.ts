@@ -96,8 +96,8 @@ export class Contents {
     answers.sort(
       (a, b) => a.date.localeCompare(b.date) || compareKeys(keyOf(b.record), keyOf(a.record)),
     );
-    const left = Math.max(0, Math.min(ANSWERS_MAX, MESSAGE_ITEMS_MAX - messages.size));
-    for (const { record, message } of answers.slice(0, left)) messages.set(record, message);
+    const remaining = Math.max(0, Math.min(ANSWERS_MAX, MESSAGE_ITEMS_MAX - messages.size));
+    for (const { record, message } of answers.slice(0, remaining)) messages.set(record, message);
     return (await withLinkingHeaders(this.#openPool, [...messages.keys()])).map((record) => ({
       layer: record.wire.body ? 'messages' : 'headers',
       record,

@@ -90,9 +90,9 @@ export async function fetchFirstPages(
 
 /** Reads several chains at once, but fewer than a node lets wait for answers (GW-4). */
 export async function readEach(refs: Iterable<Ref>, read: (ref: Ref) => unknown): Promise<void> {
-  const left = [...refs].values();
+  const remaining = [...refs].values();
   const work = async () => {
-    for (const ref of left) await read(ref);
+    for (const ref of remaining) await read(ref);
   };
   await Promise.all(Array.from({ length: CHAINS_AT_ONCE }, work));
 }

@@ -40,12 +40,12 @@ export function createComponents(
   );
   const { box, keys, index } = shared;
   const statuses = new Statuses(openPool, box, keys);
-  const [needs, offers, left] = [
+  const [needs, offers, ownItems] = [
     new Needs(openPool, statuses),
     new Offers(openPool),
     new OwnItems(openPool),
   ];
-  const common = { ...shared, statuses, needs, offers, left, backup };
+  const common = { ...shared, statuses, needs, offers, ownItems, backup };
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
   return {
     ...common,

@@ -103,8 +103,8 @@ export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
   }
 
   onOpened(): void {
-    const { openPool, left, drops, removals } = this.components;
-    const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
+    const { openPool, ownItems, drops, removals } = this.components;
+    const loaded = Promise.all([ownItems.load(), drops.load(), removals.forgetOldListings()]);
     logOf(openPool.deps.platform, 'mailbox').spawn(
       loaded,
       'What was left in the mailbox was not read.',
@@ -280,9 +280,9 @@ export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
   }
 
   #onSwitched(): void {
-    const { openPool, service, left, recordUploader } = this.components;
+    const { openPool, service, ownItems, recordUploader } = this.components;
     if (!this.components.switch.isOn) {
-      left.forgetEarlier();
+      ownItems.forgetEarlier();
       recordUploader.forgetUploads();
     }
     openPool.changed();
@@ -299,7 +299,7 @@ export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
   }
 
   view(): Partial<PoolView> {
-    const { openPool, service, left, index, statuses } = this.components;
+    const { openPool, service, ownItems, index, statuses } = this.components;
     const { isOn } = this.components.switch;
     const { waitsForKey, isFaulty } = this.#reader;
     const isFetching = this.#reader.isFetching || this.#isFirstRead;
@@ -314,8 +314,8 @@ export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
     const listed = reuseIfEqual(this.#view?.listed, index.fileEntries().filter(isLacking));
     this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
       isOn,
-      left: left.logs,
-      files: left.files,
+      uploaded: ownItems.logs,
+      files: ownItems.files,
       ...(listed.length > 0 && { listed }),
       ...(waitsForKey && { waitsForKey }),
       ...(isFetching && { isFetching }),

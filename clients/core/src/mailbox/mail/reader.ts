@@ -56,7 +56,7 @@ export class Reader {
   }
 
   async #read(): Promise<void> {
-    const { box, keys, index, statuses, left, recordFetcher } = this.#components;
+    const { box, keys, index, statuses, ownItems, recordFetcher } = this.#components;
     if (!this.isUsable || this.isStale || box.cursor === undefined) return;
     const isSwitchRead = await this.#components.switch.read();
     for (const user of this.#components.users) await user.fetch();
@@ -82,7 +82,7 @@ export class Reader {
         itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
       }));
     await statuses.count();
-    left.updateLogs(index);
+    ownItems.updateLogs(index);
     if (this.isStale) return;
     const isFirst = this.stage !== 'fetched';
     if (isFirst) this.stage = 'listed';

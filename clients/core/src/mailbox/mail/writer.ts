@@ -55,8 +55,8 @@ export class Writer {
   /** Undefined while only an earlier run may have left something. */
   get hasUnsent(): boolean | undefined {
     const { sent, own, files } = this.#counts;
-    const { left, fileUploader } = this.#components;
-    const isUploading = Object.values(left.files).some(({ state }) => state === 'uploading');
+    const { ownItems, fileUploader } = this.#components;
+    const isUploading = Object.values(ownItems.files).some(({ state }) => state === 'uploading');
     if (isUploading || fileUploader.hasUndecided) return true;
     if (Math.min(own, files) < sent) return sent > 0 || undefined;
     return this.#hasKeptUp ? false : undefined;
@@ -111,12 +111,12 @@ export class Writer {
   }
 
   async #keepUp(): Promise<boolean> {
-    const { box, keys, needs, drops, left, index, recordUploader } = this.#components;
+    const { box, keys, needs, drops, ownItems, index, recordUploader } = this.#components;
     if (this.#reader.stage !== 'fetched') return false;
     this.#nameLoss();
     if (await this.#turns.run(() => drops.carryOut())) {
-      left.forgetEarlier();
-      left.updateLogs(index);
+      ownItems.forgetEarlier();
+      ownItems.updateLogs(index);
       recordUploader.forgetUploads();
       void this.tasks.own.run();
     }
@@ -147,21 +147,21 @@ export class Writer {
 
   /** Makes one request, if one is due. Resolves with whether it was. */
   async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
-    const { left, index, recordUploader } = this.#components;
+    const { ownItems, index, recordUploader } = this.#components;
     if (!this.#components.switch.isOn) return false;
     const uploaded = await this.#turns.run(() => recordUploader.uploadSome(isAmong));
     if (uploaded === undefined) return false;
-    if (uploaded.some((record) => left.shouldBeThere(record))) {
+    if (uploaded.some((record) => ownItems.shouldBeThere(record))) {
       this.#mayHaveLost = true;
       this.tasks.upkeep.runAfter(CONFIRMATION_WAIT_MS);
     }
     if (this.trouble === 'full') this.#show(undefined);
-    left.updateLogs(index);
+    ownItems.updateLogs(index);
     return true;
   }
 
   async #uploadFiles(): Promise<void> {
-    const { openPool, left, fileUploader } = this.#components;
+    const { openPool, ownItems, fileUploader } = this.#components;
     await openPool.allEntries();
     while (this.isReady && this.#components.switch.isOn) {
       const { sent } = this.#counts;
@@ -172,7 +172,7 @@ export class Writer {
       return;
     }
     fileUploader.uploading = new Set();
-    if (!this.#components.switch.isOn) left.updateFiles({});
+    if (!this.#components.switch.isOn) ownItems.updateFiles({});
   }
 
   #show(trouble: MailboxTrouble | undefined): void {

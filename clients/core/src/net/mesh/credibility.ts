@@ -108,8 +108,8 @@ export class Credibility {
   #now(device: string): Counts {
     const nowMs = Math.floor(this.#platform.clock.nowMs());
     const { kept = 0, broken = 0, ms = nowMs } = this.#counts.get(device) ?? {};
-    const left = 0.5 ** (Math.max(0, nowMs - ms) / HALF_LIFE_MS);
-    return { kept: kept * left, broken: broken * left, ms: nowMs };
+    const remaining = 0.5 ** (Math.max(0, nowMs - ms) / HALF_LIFE_MS);
+    return { kept: kept * remaining, broken: broken * remaining, ms: nowMs };
   }
 
   #save(): void {

@@ -21,7 +21,7 @@ export interface DeliveryMark {
   /** No recipient is missing from `reached`. */
   readonly isWithAll: boolean;
   /** All of it is in the mailbox, also if some have it already. */
-  readonly isLeft: boolean;
+  readonly isUploaded: boolean;
   /** It has no recipient, and all of it is in the pool's backup. */
   readonly isBackedUp?: true;
   /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
@@ -47,18 +47,18 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const ofRecord = recordReach(entry, pool);
   const { isDelivered, all, ...reach } =
     entry.kind === 'file' ? contentReach(entry, pool, ofRecord) : ofRecord;
-  const isLeft = isInMailbox(entry, pool);
+  const isUploaded = isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
-  if (!isDelivered && !isLeft && (!isKnown || mayBeRestored(entry, pool))) return undefined;
+  if (!isDelivered && !isUploaded && (!isKnown || mayBeRestored(entry, pool))) return undefined;
   // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
-  const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
+  const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isUploaded ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
   const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
   // The partner of a new chat is listed as a member, but is no recipient until they join.
   const isBackedUp = all === 0 && pool.members.length === 1 && isInBackup(entry, pool);
   const flags = { ...(isUnpushed && { isUnpushed }), ...(isBackedUp && { isBackedUp }) };
-  return { state, ...reach, isWithAll, isLeft, ...flags };
+  return { state, ...reach, isWithAll, isUploaded, ...flags };
 }
 
 /** The mark, if its state is `here`. It is for passes over all messages, and leaves the recipients of mailed ones uncounted. */
@@ -128,7 +128,7 @@ function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): 
 
 function isInMailbox(entry: Message, { mailbox }: Pool): boolean {
   const hasContent = entry.kind === 'text' || mailbox?.files[entry.id]?.state === 'left';
-  return hasContent && hasRecord(mailbox?.left, entry);
+  return hasContent && hasRecord(mailbox?.uploaded, entry);
 }
 
 function isInBackup(entry: Message, { backup }: Pool): boolean {
@@ -136,7 +136,7 @@ function isInBackup(entry: Message, { backup }: Pool): boolean {
   return hasContent && hasRecord(backup?.saved, entry);
 }
 
-function hasRecord(logs: PoolMailbox['left'] | undefined, entry: Message): boolean {
+function hasRecord(logs: PoolMailbox['uploaded'] | undefined, entry: Message): boolean {
   const [logKey, seq] = recordPlace((entry.kind === 'text' && entry.editId) || entry.id);
   return has(logs?.[logKey] ?? [], seq);
 }

@@ -243,12 +243,12 @@ export class RecordHolders {
     for (const [device, { keys, lengths }] of [...this.#vectors]) {
       const later = renewedAs(device);
       if (later === undefined) continue;
-      const left = keys
+      const remaining = keys
         .map((logKey, at): LogLength => [logKey, lengths[at] ?? 0])
         .filter(([logKey, length]) => isKept(logKey) || !isRepeated(later, logKey, length));
-      if (left.length === keys.length) continue;
+      if (remaining.length === keys.length) continue;
       this.#dropVector(device);
-      for (const [logKey, length] of left) this.#update(device, logKey, length);
+      for (const [logKey, length] of remaining) this.#update(device, logKey, length);
       this.#saveSoon();
     }
   }

@@ -455,21 +455,21 @@ export class PoolEntries {
   /** Updates which records a device stores. */
   updateHolders(device: string, lengths: readonly LogLength[]): void {
     // If more records have changed than there are entries, it is faster to recount all entries.
-    let stepsLeft = this.#timeline.length;
+    let remainingSteps = this.#timeline.length;
     let isSecondStored = false;
     const [openingLog, openingSeq = -1] = this.#deps.rules.opened ?? [];
     this.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#deps.logs().reachOf(logKey));
-      stepsLeft -= Math.max(0, end - from);
+      remainingSteps -= Math.max(0, end - from);
       // The device has got the record that opened the history, so it may now count as holding all earlier messages.
-      if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;
-      for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
+      if (logKey === openingLog && from <= openingSeq && openingSeq < to) remainingSteps = -1;
+      for (let seq = from; seq < end && remainingSteps >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
       }
       isSecondStored ||= this.#deps.logs().isSecond(logKey);
       this.#deps.changed();
     });
-    if (stepsLeft < 0) this.#recountAll();
+    if (remainingSteps < 0) this.#recountAll();
     if (!isSecondStored) return;
     this.marks.outdateUnreached();
     this.#deps.privateMessages()?.onStored();

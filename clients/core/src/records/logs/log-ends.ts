@@ -189,10 +189,10 @@ export class LogEnds {
     const isEarlier = ({ record }: Ruling) => record.header.poolSeq < removal.seq;
     const isOwn = ({ record }: Ruling) =>
       userOf(record.header.device) === userOf(logIdOf(logKey)[0]);
-    const left = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
-    const { count } = furthest(chainEndOf(logKey) ?? NOTHING, left);
+    const remaining = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
+    const { count } = furthest(chainEndOf(logKey) ?? NOTHING, remaining);
     const isShorter = count < furthest(removal.replaced, rulings).count;
-    return isShorter ? left.filter((it) => it.keeps || !isEarlier(it)) : left;
+    return isShorter ? remaining.filter((it) => it.keeps || !isEarlier(it)) : remaining;
   }
 
   /** Logs that a closed device did not name do not count. */

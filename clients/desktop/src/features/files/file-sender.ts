@@ -143,7 +143,7 @@ export class FileSender {
    * Gives the agent copies if the command ends before the delivery, since the person may delete the originals next. That
    * includes files in the mailbox, which may lose them. Never rejects.
    */
-  async leaveCopies(onProgress?: () => void): Promise<void> {
+  async uploadCopies(onProgress?: () => void): Promise<void> {
     const offers = this.#offersIn('offered', 'lost', 'left').filter(
       (it) => it.original !== undefined,
     );

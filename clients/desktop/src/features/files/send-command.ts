@@ -61,7 +61,7 @@ export const sendCommand = command({
         await sender.offerAll(items);
         if (waits) await sender.waitForDelivery();
       } finally {
-        if (!options['in-place']) await sender.leaveCopies(context.postponeExit);
+        if (!options['in-place']) await sender.uploadCopies(context.postponeExit);
         await sender.close();
       }
       if (sender.failure !== undefined) throw sender.failure;

@@ -66,7 +66,7 @@ export async function waitForDelivery(
 
 /** While no recipient is online, the bytes are those that the mailbox has. */
 function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<AgentProgress> {
-  if (deliveryMark(entry, pool)?.isLeft) return { mailbox: 'left' };
+  if (deliveryMark(entry, pool)?.isUploaded) return { mailbox: 'left' };
   const file = pool.mailbox?.files[entry.id];
   if (file?.state === 'tooLarge' || file?.state === 'noRoom') return { mailbox: file.state };
   const isAlone = pool.members.flatMap(({ devices }) => devices).length === 1;

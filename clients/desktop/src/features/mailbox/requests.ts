@@ -10,7 +10,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
 /** A command that has written a text does not wait longer for a mailbox that is slow. */
-const LEAVING_MS = 10_000;
+const UPLOAD_WAIT_MS = 10_000;
 
 export const MAILBOX = requestTable({
   mailbox: request(map({ pool: anyId }), ({ pool }, { view }): MailboxState => {
@@ -28,15 +28,15 @@ export const MAILBOX = requestTable({
     };
   }),
   /** Resolves to true once the text is in the mailbox. False if all have it without that, or the mailbox does not take it soon. */
-  textLeft: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
-    const isLeft = await waitForViewUpTo(LEAVING_MS, context, context.gone, (view) => {
+  textUploaded: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
+    const isUploaded = await waitForViewUpTo(UPLOAD_WAIT_MS, context, context.gone, (view) => {
       const pool = poolIn(view, text.pool);
       const mark = markOf(pool, text.entry);
-      if (mark?.isLeft) return true;
+      if (mark?.isUploaded) return true;
       const isInVain = isRefusing(pool) || view.server.versionError !== undefined;
       return mark === undefined || mark.isWithAll || isInVain ? false : undefined;
     });
-    return isLeft ?? false;
+    return isUploaded ?? false;
   }),
   /** Waits until a recipient or the mailbox has the text. */
   textConfirmed: request(map({ pool: anyId, entry: anyId }), (text, { rockpool, gone }) =>

@@ -62,17 +62,17 @@ const namelessSinceMs = new WeakMap<RequestContext['journal'], Map<string, numbe
 /** The link of a reply and the names of a new member or pool arrive a moment after the entry. */
 async function waitForDetails(note: Note, context: RequestContext): Promise<void> {
   const { clock, gone, journal, rockpool } = context;
-  const leftOf = (waitMs: number, sinceMs: number) =>
+  const remainingOf = (waitMs: number, sinceMs: number) =>
     Math.min(waitMs, sinceMs + waitMs - clock.nowMs());
-  const notesMs = leftOf(NOTES_WAIT_MS, note.notedMs);
+  const notesMs = remainingOf(NOTES_WAIT_MS, note.notedMs);
   if (notesMs > 0) await waitForViewUpTo(notesMs, context, gone, () => undefined);
-  if (leftOf(NAME_WAIT_MS, note.notedMs) <= 0) return;
+  if (remainingOf(NAME_WAIT_MS, note.notedMs) <= 0) return;
   const key = namelessIn(rockpool.view(), note);
   if (key === undefined) return;
   const since = namelessSinceMs.get(journal) ?? new Map<string, number>();
   const sinceMs = since.get(key) ?? note.notedMs;
   namelessSinceMs.set(journal, since.set(key, sinceMs));
-  const nameMs = leftOf(NAME_WAIT_MS, sinceMs);
+  const nameMs = remainingOf(NAME_WAIT_MS, sinceMs);
   if (nameMs <= 0) return;
   await waitForViewUpTo(nameMs, context, gone, (view) =>
     namelessIn(view, note) === undefined ? true : undefined,

@@ -123,7 +123,7 @@ export async function sayText(
     hasMailbox === true &&
     waits &&
     isAway &&
-    (await agent.request(MAILBOX.textLeft, { pool: id, entry }).catch((error) => {
+    (await agent.request(MAILBOX.textUploaded, { pool: id, entry }).catch((error) => {
       if (signal.aborted) return false;
       throw error;
     }));

@@ -141,12 +141,12 @@ async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
       throw new AgentError(over.aborted ? 'NEARBY_BROKEN' : 'NEARBY_DECLINED');
     await wire.send('accepted');
     end.isAccepted = true;
-    for (let count = 0, bytesLeft = offer.size; count < offer.count; count++) {
-      const item = itemOf(await wire.receive('item'), bytesLeft);
+    for (let count = 0, remainingBytes = offer.size; count < offer.count; count++) {
+      const item = itemOf(await wire.receive('item'), remainingBytes);
       if (count === 0 && (item.kind !== offer.kind || item.name !== offer.first))
         throw new AgentError('NEARBY_BROKEN');
       await receiveItem(wire, item, other, receiving);
-      bytesLeft -= item.size;
+      remainingBytes -= item.size;
     }
   } catch (error) {
     end.error = error;
@@ -174,10 +174,10 @@ function offerOf(fields: Fields): Offer {
 }
 
 /** Its size may not exceed what is left of the offer that the person has accepted. */
-function itemOf(fields: Fields, bytesLeft: number): Item {
+function itemOf(fields: Fields, remainingBytes: number): Item {
   const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
   const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
-  const size = countField(fields, 'size', Math.min(bytesMax, bytesLeft));
+  const size = countField(fields, 'size', Math.min(bytesMax, remainingBytes));
   return { kind, name, size, isNameDecoded: fields['isNameDecoded'] === true };
 }
 

@@ -39,7 +39,7 @@ export const copyCommand = command({
         const copy = await agent.request(CLIPBOARD.copy, { text: bytes.toString() });
         unfinished = 'The text is copied, and the agent delivers it later.';
         // The computer may be shut right after the command.
-        await agent.request(MAILBOX.textLeft, copy);
+        await agent.request(MAILBOX.textUploaded, copy);
         const isOut = await agent.request(CLIPBOARD.copyDelivered, { entry: copy.entry });
         terminal.error(isOut ? 'Copied.' : `No other device has it yet. ${unfinished}`);
       },

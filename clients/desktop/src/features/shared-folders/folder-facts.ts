@@ -181,7 +181,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
   const all = [...followings.keys(), ...online, ...records.keys(), ...computers.keys()];
   return [...new Set(all)].flatMap((id) => {
     const computer = computers.get(id);
-    const isInMailbox = computer && folders.parcelsOf(folder)?.sender.hasLeftAllFor(computer);
+    const isInMailbox = computer && folders.parcelsOf(folder)?.sender.hasUploadedAllFor(computer);
     const { name, person, isRemoved } = deps.describe(id);
     if (isRemoved || hasLeft(id) || deps.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];

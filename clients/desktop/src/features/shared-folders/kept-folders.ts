@@ -10,7 +10,7 @@ import { resolved, type SharedFolders } from './shared-folders.ts';
 import { Tree } from './tree.ts';
 
 /** As for its other files. */
-const DISK_LEFT_FREE_BYTES = 10 ** 9;
+const DISK_RESERVED_BYTES = 10 ** 9;
 const NOT_KEPT = 'A shared folder was not joined or deleted.';
 
 export class KeptFolders {
@@ -41,9 +41,9 @@ export class KeptFolders {
   readonly openTree = (root: string, writer: number): Tree => {
     const tree = new Tree(root, writer);
     const onDisk = tree.freeBytes.bind(tree);
-    const left = () => this.#limitBytes * KEPT_SHARE.folders - this.bytes;
+    const remaining = () => this.#limitBytes * KEPT_SHARE.folders - this.bytes;
     if (dirname(root) === this.directory)
-      tree.freeBytes = () => Math.min(left(), onDisk() - DISK_LEFT_FREE_BYTES) + FREE_BYTES_MIN;
+      tree.freeBytes = () => Math.min(remaining(), onDisk() - DISK_RESERVED_BYTES) + FREE_BYTES_MIN;
     return tree;
   };
 

@@ -19,9 +19,9 @@ const BLUE: Colour = [37, 99, 235];
 const AMBER: Colour = [217, 119, 6];
 
 const box =
-  (left: number, top: number, right: number, bottom: number, radius: number): Shape =>
+  (remaining: number, top: number, right: number, bottom: number, radius: number): Shape =>
   (x, y) =>
-    Math.hypot(Math.max(left - x, 0, x - right), Math.max(top - y, 0, y - bottom)) - radius;
+    Math.hypot(Math.max(remaining - x, 0, x - right), Math.max(top - y, 0, y - bottom)) - radius;
 const circle = (x: number, y: number, radius: number) => box(x, y, x, y, radius);
 const wave: Shape = (x, y) =>
   Math.max(Math.abs(y - 46 + 4 * Math.sin(((x - 8) * Math.PI) / 16)) - 3.5, 8 - x, x - 56);

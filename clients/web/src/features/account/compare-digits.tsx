@@ -5,8 +5,8 @@ import { rich } from '../../platform/language/rich.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
+import { RemainingTime } from '../../ui/remaining-time.tsx';
 import { Step } from '../../ui/step.tsx';
-import { TimeLeft } from '../../ui/time-left.tsx';
 import { digitsForScreenReader, groupDigits } from './pairing-code.ts';
 import { t } from './texts.ts';
 
@@ -100,7 +100,7 @@ function Answers({ onAnswer }: { readonly onAnswer: (isSame: boolean) => void })
 export function PairingFooter(props: { readonly expiryMs: number; readonly onCancel: () => void }) {
   return (
     <div className="link-foot">
-      <TimeLeft expiryMs={props.expiryMs} />
+      <RemainingTime expiryMs={props.expiryMs} />
       <Button look="quiet" onClick={props.onCancel}>
         {t('cancel')}
       </Button>

@@ -111,7 +111,7 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
         <Fact name={t('details.reached')}>{namesOf(reached, reached.length)}</Fact>
       )}
       {awaited.length > 0 && (
-        <Fact name={t(mark?.isLeft ? 'details.leftFor' : 'details.awaited')}>
+        <Fact name={t(mark?.isUploaded ? 'details.leftFor' : 'details.awaited')}>
           {namesOf(awaited, awaited.length)}
         </Fact>
       )}

@@ -267,8 +267,10 @@ function Subfolders(props: {
   if (content === undefined)
     return <p className="soft">{t(folder.people.length > 0 ? 'measuring' : 'sizeUnknown')}</p>;
   const without = content.directories.filter(({ path }) => leftOut.includes(path));
-  const count = without.reduce((left, { files }) => left - files, content.files);
-  const size = bytesInWords(without.reduce((left, { bytes }) => left - bytes, content.bytes));
+  const count = without.reduce((remaining, { files }) => remaining - files, content.files);
+  const size = bytesInWords(
+    without.reduce((remaining, { bytes }) => remaining - bytes, content.bytes),
+  );
   return (
     <fieldset className="synced-subfolders">
       <legend aria-live="polite">{t('gets', { count, size })}</legend>

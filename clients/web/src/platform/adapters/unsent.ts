@@ -58,7 +58,11 @@ export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   const follow = async () => {
     const reminds = isLocked || !(await registerSync());
     if (navigator.onLine && rockpool.view().server.status !== 'offline') await pause();
-    for (let left = isIos() ? IOS_DELAYS_MAX : 0; left > 0 && isTextOnItsWay(); left--)
+    for (
+      let remaining = isIos() ? IOS_DELAYS_MAX : 0;
+      remaining > 0 && isTextOnItsWay();
+      remaining--
+    )
       await pause();
     const worker = reminds && isDue() ? await notifyingWorker() : undefined;
     if (worker) await showUnsent(worker);

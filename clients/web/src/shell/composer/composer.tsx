@@ -30,7 +30,7 @@ import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { useTyped } from './use-drafts.ts';
-import { type Sending, sendLeftRecording, useSending } from './use-sending.ts';
+import { type Sending, sendOrphanedRecording, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
 import { WhisperGuardNote } from './whisper-guard.tsx';
 import './composer.css';
@@ -60,7 +60,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
           items={outgoing}
           members={pool.members}
           outbox={outbox}
-          onSendNow={(item) => sendLeftRecording(item, { pool, draft, outbox })}
+          onSendNow={(item) => sendOrphanedRecording(item, { pool, draft, outbox })}
         />
       )}
       {sending.isTooLong && (

@@ -58,7 +58,7 @@ interface Row {
   readonly note: Note;
 }
 
-export interface LeftFile extends KeptFile {
+export interface OrphanedFile extends KeptFile {
   readonly file: File;
   /** `file` is empty and has only the name, because the page ended before it had a copy. */
   readonly lost?: 'file' | 'folder';
@@ -165,12 +165,13 @@ export class KeptFiles {
     const inAlbum = ({ album, ...file }: KeptFile) =>
       album && captionId && this.#note({ ...file, album: { ...album, captionId } });
     await Promise.all(files.map(inAlbum));
-    let bytesLeft = KEPT_MESSAGE_BYTES_MAX;
+    let remainingBytes = KEPT_MESSAGE_BYTES_MAX;
     for (const [at, kept] of files.entries()) {
       const { key, file } = kept;
-      const fits = file instanceof File && file.size <= Math.min(KEPT_FILE_BYTES_MAX, bytesLeft);
+      const fits =
+        file instanceof File && file.size <= Math.min(KEPT_FILE_BYTES_MAX, remainingBytes);
       if (fits && this.#open.has(key)) {
-        bytesLeft -= file.size;
+        remainingBytes -= file.size;
         const copy = this.#copies.get(key) ?? this.#copy(kept, file);
         this.#copies.set(key, copy);
         if (!(await copy)) return this.#dropCopies([...files, ...this.#attached]);
@@ -193,8 +194,8 @@ export class KeptFiles {
   /** The file as it was at Send, if it has a copy. */
   async copyOf(poolId: Id, key: string): Promise<File | undefined> {
     const row = (await this.#list()).find((it) => it.poolId === poolId && it.key === key);
-    const left = row && (await this.#read(row));
-    return left?.lost ? undefined : left?.file;
+    const orphaned = row && (await this.#read(row));
+    return orphaned?.lost ? undefined : orphaned?.file;
   }
 
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {
@@ -213,11 +214,11 @@ export class KeptFiles {
   }
 
   /** Takes over what a page has left, in the order of sending. That page must have ended. */
-  async leftBy(pageId: string): Promise<readonly LeftFile[]> {
+  async orphanedBy(pageId: string): Promise<readonly OrphanedFile[]> {
     const pending = this.#pendingNotes.of(pageId);
     await Promise.all(pending.map((row) => this.#store(row)));
     this.#pendingNotes.forget(pageId);
-    const left: LeftFile[] = [];
+    const orphaned: OrphanedFile[] = [];
     // A full store may have refused the pending notes.
     const rows = new Map([...(await this.#list()), ...pending].map((it) => [it.key, it]));
     for (const row of rows.values()) {
@@ -227,12 +228,12 @@ export class KeptFiles {
       const file = row.note.isAttached ? undefined : await this.#read(row);
       // A recording has no content during its first second.
       if (file === undefined || (file.isDraft && file.lost)) this.forget(row);
-      else left.push(file);
+      else orphaned.push(file);
     }
-    return left.sort((a, b) => a.sentMs - b.sentMs || (a.index ?? 0) - (b.index ?? 0));
+    return orphaned.sort((a, b) => a.sentMs - b.sentMs || (a.index ?? 0) - (b.index ?? 0));
   }
 
-  async #read({ poolId, key, note }: Row): Promise<LeftFile> {
+  async #read({ poolId, key, note }: Row): Promise<OrphanedFile> {
     const { name, type, sentMs, index, options, album, isSmaller, isDraft } = note;
     const read = await this.#engine.readOutgoingContent(poolId, key);
     const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;

@@ -18,7 +18,7 @@ import { recordedVoices } from '../pictures/preview-kind.ts';
 import { albumPlaces } from './album-places.ts';
 import { type Audience, optionsOf } from './audience.ts';
 import { ChosenFolder } from './chosen-folder.ts';
-import type { KeptFiles, KeptRecording, LeftFile } from './kept-files.ts';
+import type { KeptFiles, KeptRecording, OrphanedFile } from './kept-files.ts';
 import {
   type Attachment,
   isShrinkableVideo,
@@ -36,7 +36,7 @@ const LOST = {
   folder: Object.assign(ownError(t, 'interrupted'), { isFinal: true } as const),
 };
 
-export const LEFT_RECORDING = ownError(t, 'leftRecording');
+export const ORPHANED_RECORDING = ownError(t, 'leftRecording');
 
 interface OutgoingItem {
   readonly id: number;
@@ -121,7 +121,7 @@ export function isLost(item: Outgoing): boolean {
 export function isLasting({ kind, error }: Outgoing): boolean {
   return (
     error !== undefined &&
-    (kind === 'text' || [LOST.file, LOST.folder, LEFT_RECORDING].includes(error))
+    (kind === 'text' || [LOST.file, LOST.folder, ORPHANED_RECORDING].includes(error))
   );
 }
 
@@ -146,7 +146,7 @@ export class SendQueue {
   #lastText: Promise<unknown> | undefined;
   /** A photo is drawn while the one before it is offered. Drawing further ahead would delay those that are ready. */
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
-  #lastLeft = Promise.resolve();
+  #lastOrphaned = Promise.resolve();
   #attachedChanges = 0;
 
   constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageNotes<UnsentText>) {
@@ -199,7 +199,7 @@ export class SendQueue {
         if (item.kind === 'text') return void this.#queueText(item);
         // The next page must know that the recording is sent now, and to whom.
         const kept =
-          error === LEFT_RECORDING
+          error === ORPHANED_RECORDING
             ? this.#kept?.keep([{ key: '', sentMs: 0, ...item }])
             : item.kept;
         void this.#send({ ...item, kept });
@@ -225,13 +225,13 @@ export class SendQueue {
   /** Sends what other pages have left, or names it. `ended` resolves once such a page has ended. */
   async resume(ended: (pageId: string) => Promise<void>): Promise<void> {
     await Promise.all([
-      this.#texts?.takeOver(ended, (left) => this.#sendLeftTexts(left)),
+      this.#texts?.takeOver(ended, (orphaned) => this.#sendOrphanedTexts(orphaned)),
       this.#resumeFiles(ended),
     ]);
   }
 
-  #sendLeftTexts(left: readonly UnsentText[]): void {
-    for (const { afterMs, ...text } of left) {
+  #sendOrphanedTexts(orphaned: readonly UnsentText[]): void {
+    for (const { afterMs, ...text } of orphaned) {
       if (afterMs !== undefined && this.#isSentSince(afterMs, text)) continue;
       const options = { sendId: crypto.randomUUID(), ...text.options };
       const item = { ...text, id: ++lastId, kind: 'text', options } as const;
@@ -252,18 +252,20 @@ export class SendQueue {
     if (kept === undefined) return;
     const resumeOne = async (pageId: string) => {
       await ended(pageId);
-      this.#lastLeft = this.#lastLeft.then(async () => this.#sendLeft(await kept.leftBy(pageId)));
-      await this.#lastLeft;
+      this.#lastOrphaned = this.#lastOrphaned.then(async () =>
+        this.#sendOrphanedFiles(await kept.orphanedBy(pageId)),
+      );
+      await this.#lastOrphaned;
     };
     await Promise.all((await kept.otherPages()).map(resumeOne));
   }
 
-  #sendLeft(left: readonly LeftFile[]): void {
-    for (const files of Map.groupBy(left, ({ sentMs }) => sentMs).values()) {
+  #sendOrphanedFiles(orphaned: readonly OrphanedFile[]): void {
+    for (const files of Map.groupBy(orphaned, ({ sentMs }) => sentMs).values()) {
       const batch = { count: files.length, isSmaller: files.some((it) => it.isSmaller) };
       for (const { lost, isDraft, ...file } of files) {
         const item = { ...file, id: ++lastId, kind: 'file', shareRead: 0, batch } as const;
-        const error = lost ? LOST[lost] : isDraft && LEFT_RECORDING;
+        const error = lost ? LOST[lost] : isDraft && ORPHANED_RECORDING;
         if (error) this.#list({ ...item, error });
         else void this.#send(item);
       }

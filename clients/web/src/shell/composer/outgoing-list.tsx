@@ -16,7 +16,7 @@ import { ChosenFolder } from './chosen-folder.ts';
 import {
   isLost,
   isRecorded,
-  LEFT_RECORDING,
+  ORPHANED_RECORDING,
   type Outbox,
   type Outgoing,
   type OutgoingFile,
@@ -119,7 +119,7 @@ function OutgoingItem(props: {
 }) {
   const { item, outbox, onSendNow } = props;
   const reader = props.members.find(({ userId }) => userId === item.options?.whisperTo);
-  const isLeft = item.error === LEFT_RECORDING;
+  const isLeft = item.error === ORPHANED_RECORDING;
   const given = item.kind === 'text' ? item.text : item.file.name;
   const name = isRecorded(item) ? ofMessages('voiceMessage') : given;
   return (

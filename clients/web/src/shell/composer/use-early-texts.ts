@@ -16,7 +16,8 @@ export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void 
   useObservable(earlyTexts);
   useObservable(earlyTarget);
   useEffect(() => {
-    const add = (left: readonly EarlyText[]) => earlyTexts.set([...left, ...earlyTexts.get()]);
+    const add = (orphaned: readonly EarlyText[]) =>
+      earlyTexts.set([...orphaned, ...earlyTexts.get()]);
     return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));
   }, []);
   // This runs before the next key, which the conversation's own field gets.

@@ -59,7 +59,7 @@ function sendDraft(
 }
 
 /** A recording that an ended page has left stays the whisper that it was. Any other is sent as a new one would be. */
-export function sendLeftRecording(
+export function sendOrphanedRecording(
   item: Outgoing,
   { pool, draft, outbox }: Omit<ComposerProps, 'disabled'>,
 ): void {

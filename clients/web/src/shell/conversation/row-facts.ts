@@ -116,7 +116,7 @@ const NOT_SENT: DeliveryMark = {
   reached: [],
   awaited: [],
   isWithAll: false,
-  isLeft: false,
+  isUploaded: false,
   copies: 0,
 };
 

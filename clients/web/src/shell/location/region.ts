@@ -46,18 +46,18 @@ export class Check {
   edits = 0;
   inflatedBytes = 0;
   listed = 0;
-  workBytesLeft: number;
+  remainingWorkBytes: number;
   readonly erasers: Erasers;
 
   constructor(photo: EditedBlob, erasers: Erasers) {
     this.photo = photo;
-    this.workBytesLeft = PASSES_MAX * photo.size + SPARE_WORK_BYTES;
+    this.remainingWorkBytes = PASSES_MAX * photo.size + SPARE_WORK_BYTES;
     this.erasers = erasers;
   }
 
   spend(bytes: number): void {
-    this.workBytesLeft -= READ_COST_BYTES + bytes;
-    if (this.workBytesLeft < 0) throw new Doubt('the file takes too much work');
+    this.remainingWorkBytes -= READ_COST_BYTES + bytes;
+    if (this.remainingWorkBytes < 0) throw new Doubt('the file takes too much work');
   }
 
   /** Called before something is added to a list. */
@@ -70,7 +70,7 @@ export class Check {
   addInflated(bytes: number): void {
     this.inflatedBytes += bytes;
     if (this.inflatedBytes > METADATA_BYTES_MAX) throw new Doubt('too much is compressed');
-    this.workBytesLeft += PASSES_MAX * bytes;
+    this.remainingWorkBytes += PASSES_MAX * bytes;
   }
 }
 

@@ -9,11 +9,11 @@ export function markInWords(
   upload: string | undefined,
   namesOf: (ids: readonly Id[]) => string,
 ): string {
-  const { state, reached, awaited, isLeft } = mark;
+  const { state, reached, awaited, isUploaded } = mark;
   if (mark.isUnpushed && state === 'left') return t('mark.notifying');
   const names = namesOf(awaited);
   if (state === 'left') return awaited.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
-  const rest = awaited.length > 0 && t(isLeft ? 'mark.restLeft' : 'mark.restWaits', { names });
+  const rest = awaited.length > 0 && t(isUploaded ? 'mark.restLeft' : 'mark.restWaits', { names });
   const first =
     state === 'here'
       ? hereInWords(entry, mark)

@@ -260,9 +260,9 @@ const SETTLE_FRAMES = 12;
 function keepInPlace(text: HTMLElement | null): void {
   if (text === null) return;
   const { top } = text.getBoundingClientRect();
-  const restore = (framesLeft: number) => {
+  const restore = (remainingFrames: number) => {
     text.closest('.entry-list')?.scrollBy(0, text.getBoundingClientRect().top - top);
-    if (framesLeft > 0) requestAnimationFrame(() => restore(framesLeft - 1));
+    if (remainingFrames > 0) requestAnimationFrame(() => restore(remainingFrames - 1));
   };
   requestAnimationFrame(() => restore(SETTLE_FRAMES));
 }

@@ -62,7 +62,7 @@ import type { Parcel } from '../parcels.ts';
 import { ChunkMissing, type GetChunk, hashed, readerOf } from './file-content.ts';
 import { GuestBackup, type GuestDeps } from './guest-backup.ts';
 import { GuestIndex } from './guest-index.ts';
-import { LeftParcels } from './left-parcels.ts';
+import { UploadedParcels } from './uploaded-parcels.ts';
 
 const REFUSALS = {
   invalid: 'FOLDER_NAME_INVALID',
@@ -76,7 +76,7 @@ type Carried = Pick<ParcelContent, 'files' | 'get'>;
 
 export class GuestFolder {
   readonly guest: GuestIndex;
-  readonly left: LeftParcels;
+  readonly uploaded: UploadedParcels;
   readonly backup: GuestBackup;
   readonly #deps: GuestDeps;
   /** Each change must see the one before, or two files could get one name. */
@@ -100,7 +100,7 @@ export class GuestFolder {
         ),
       onChanged: openPool.changed,
     });
-    this.left = new LeftParcels(this.guest, topic, deps.parcels);
+    this.uploaded = new UploadedParcels(this.guest, topic, deps.parcels);
     this.backup = new GuestBackup(deps, this.guest);
   }
 
@@ -174,26 +174,27 @@ export class GuestFolder {
     }
   }
 
-  async readLeft(): Promise<void> {
-    if (await this.left.read()) this.#deps.openPool.changed();
+  async readUploaded(): Promise<void> {
+    if (await this.uploaded.read()) this.#deps.openPool.changed();
   }
 
   list({ path = '', words = '', link, count }: GuestListing): GuestPage {
     const [{ index }, saved] = [this.guest, this.backup.state()];
     const isCurrent = this.isCurrent && !this.isOutlived;
     const isPartial =
-      this.guest.isPartial || (!isCurrent && (this.left.isPartial || saved?.reading === 'missing'));
+      this.guest.isPartial ||
+      (!isCurrent && (this.uploaded.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');
     const found = () =>
       words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
     const all = link === undefined ? found() : [linkedIn(index, link) ?? []].flat().map(listed);
     const isDirectory = path === '' || index.target(path)?.kind === 'folder';
-    const isFetching = this.left.isFetching || (!isCurrent && this.#isReadingBackup);
+    const isFetching = this.uploaded.isFetching || (!isCurrent && this.#isReadingBackup);
     const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];
     const isLacked = ({ size, data, batch }: Version) =>
       size > 0 && !there.has(data) && !waiting.has(batch);
     const isAlone = !isFetching && this.#deps.topic.computersOf(this.guest.id).length === 0;
-    const left = this.left.contents();
+    const uploaded = this.uploaded.contents();
     const marked = (plain: GuestRow): GuestRow => {
       const [version] = index.versions(plain.path);
       const row = version && plain.kind !== 'folder' ? { ...plain, ...factsOf(version) } : plain;
@@ -203,7 +204,7 @@ export class GuestFolder {
         row.kind === 'file' &&
         version &&
         isLacked(version) &&
-        !left.some(({ files }) => files.has(version.data));
+        !uploaded.some(({ files }) => files.has(version.data));
       return isAway ? { ...row, isAway } : row;
     };
     const rows = inListOrder(all).slice(0, count).map(marked);
@@ -415,7 +416,7 @@ export class GuestFolder {
   /** The parcels that are on this device. */
   async #contents(): Promise<readonly ParcelContent[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
-    return [...own.flatMap((it) => it ?? []), ...this.left.contents()];
+    return [...own.flatMap((it) => it ?? []), ...this.uploaded.contents()];
   }
 
   #change(
@@ -455,8 +456,8 @@ export class GuestFolder {
 
   async #parcelHolders(hash: string): Promise<readonly GetChunk[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
-    const find = () => [...own, ...this.left.contents()].find((it) => it?.files.has(hash));
-    const isComing = () => this.left.isFetching || this.#isReadingBackup;
+    const find = () => [...own, ...this.uploaded.contents()].find((it) => it?.files.has(hash));
+    const isComing = () => this.uploaded.isFetching || this.#isReadingBackup;
     const isFound = () => find() || this.backup.stored.items().has(hash) || this.guest.isCurrent;
     await this.#waitWhile(() => !isFound() && isComing(), FOR_GUESTS.waitMs);
     const content = find();

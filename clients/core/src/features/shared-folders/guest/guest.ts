@@ -102,7 +102,7 @@ export class Guest implements Plugin {
   onPublished(): void {
     this.#backup.check();
     for (const folder of this.#opened.values()) {
-      this.#topic.deps.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
+      this.#topic.deps.log.spawn(folder.readUploaded(), 'A parcel for guests was not read.');
       folder.backup.check();
       if (folder.isOutlived) this.#tidying.request();
     }
@@ -142,8 +142,8 @@ export class Guest implements Plugin {
     return [...this.#definitions()].map(([id, definition]) => {
       const [opened, online] = [topic.opened.get(id), topic.computersOf(id)];
       const folder = this.#opened.get(id);
-      const [left, saved, isBackedUp] = [
-        folder?.left,
+      const [uploaded, saved, isBackedUp] = [
+        folder?.uploaded,
         folder?.backup.state(),
         this.#records.isBackedUp(id),
       ];
@@ -174,10 +174,10 @@ export class Guest implements Plugin {
           this.#records.mayEnd(id, definition) && { mayEnd: true }),
         ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
-        waitsIn: waiting.every((it) => parcels.isLeft(it, pool)) ? 'mailbox' : elsewhere,
+        waitsIn: waiting.every((it) => parcels.isUploaded(it, pool)) ? 'mailbox' : elsewhere,
         revision: [
           ...listed,
-          left?.unreadCount,
+          uploaded?.unreadCount,
           saved?.reading,
           saved?.trouble,
           saved && folder?.backup.stored.listed().length,

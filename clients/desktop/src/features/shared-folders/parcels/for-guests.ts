@@ -32,7 +32,7 @@ export class GuestParcelSender {
     const { obstacle, files } = mail.mailbox();
     if (obstacle !== undefined || mail.fileBytesMax() === undefined) return false;
     const isOnItsWay = (it: Parcel) =>
-      !this.#retired.has(it) && !this.#isLeft(it) && files[it.id]?.state !== 'noRoom';
+      !this.#retired.has(it) && !this.#isUploaded(it) && files[it.id]?.state !== 'noRoom';
     return this.pace.isWaiting || mail.parcels.forGuests(folder.settings.id).some(isOnItsWay);
   }
 
@@ -49,24 +49,24 @@ export class GuestParcelSender {
     const usable = all.filter((it) =>
       own.includes(it) ? !this.#retired.has(it) : !this.#isOutdated(it) && parcels.canCome(it),
     );
-    const left = new Set(usable.flatMap(({ batches }) => batches));
+    const uploaded = new Set(usable.flatMap(({ batches }) => batches));
     // With 0 the mailbox is nearly full, or has not answered yet.
-    const due = bytesMax ? this.#ownShareOf([...current.difference(left)].reverse()) : [];
+    const due = bytesMax ? this.#ownShareOf([...current.difference(uploaded)].reverse()) : [];
     if (due.length === 0) this.pace.onNothingDue();
-    else if (bytesMax && this.pace.isTime()) return this.#leave(due, bytesMax);
+    else if (bytesMax && this.pace.isTime()) return this.#upload(due, bytesMax);
     // Until their successors are in the mailbox, guests are better off with an old list than with none.
     const isAwaited = (this.#backup.state()?.files ?? 0) > 0 && !isWanted;
     const isReplaced =
-      !isAwaited && bytesMax !== 0 && due.length === 0 && usable.every(this.#isLeft);
+      !isAwaited && bytesMax !== 0 && due.length === 0 && usable.every(this.#isUploaded);
     const isMuch = bytesOf(own) >= 2 * FOR_GUESTS.bytesMax || own.length >= 2 * FOR_GUESTS.countMax;
     const mayGo = (it: Parcel) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
     const gone = own.filter((it) => this.#retired.has(it) && mayGo(it));
     await Promise.all(gone.map((it) => parcels.withdraw(it)));
   }
 
-  readonly #isLeft = (parcel: Parcel) => {
+  readonly #isUploaded = (parcel: Parcel) => {
     const { parcels } = this.#deps.mail;
-    return !parcels.isOwn(parcel) || parcels.isLeft(parcel);
+    return !parcels.isOwn(parcel) || parcels.isUploaded(parcel);
   };
 
   #isOutdated(parcel: Parcel): boolean {
@@ -102,7 +102,7 @@ export class GuestParcelSender {
     });
   }
 
-  async #leave(ids: readonly string[], bytesMax: number): Promise<void> {
+  async #upload(ids: readonly string[], bytesMax: number): Promise<void> {
     const { folder, mail } = this.#deps;
     const { ledger, stop, wake } = folder.context;
     const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));

@@ -45,7 +45,7 @@ export class ParcelSender {
   }
 
   /** Whether the mailbox or the backup has all that this device owes to the computer. */
-  hasLeftAllFor(computer: Computer): boolean {
+  hasUploadedAllFor(computer: Computer): boolean {
     const deliveries = this.#deliveriesTo(computer);
     return deliveries.size > 0 && deliveries.values().every((it) => it === 'left');
   }
@@ -77,10 +77,10 @@ export class ParcelSender {
     const unpacked = packed === 'sending' && isOverBudget ? 'needsComputer' : packed;
     const all = new Map<string, Delivery>([...owed.to(number)].map((id) => [id, unpacked]));
     for (const parcel of this.#addressedTo(number)) {
-      const isLeft = mail.parcels.isLeft(parcel);
+      const isUploaded = mail.parcels.isUploaded(parcel);
       const isRefused = isByMail && files[parcel.id]?.state === 'noRoom';
       for (const id of parcel.batches.filter((it) => all.has(it) && all.get(it) !== 'left'))
-        all.set(id, isLeft ? 'left' : isRefused ? 'noRoom' : packed);
+        all.set(id, isUploaded ? 'left' : isRefused ? 'noRoom' : packed);
     }
     for (const [id, it] of all)
       if (it === 'left' && this.tooLargeFiles(id) > 0) all.set(id, 'tooLarge');
@@ -118,7 +118,7 @@ export class ParcelSender {
     if (due.size === 0) this.pace.onNothingDue();
     if (!fileBytesMax || due.size === 0 || !this.pace.isTime()) return;
     const budget = 2 * largestParcel(fileBytesMax);
-    const freeBytes = this.#current().reduce((left, { size }) => left - size, budget);
+    const freeBytes = this.#current().reduce((remaining, { size }) => remaining - size, budget);
     const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.context];
     const to = computers.map(({ number }) => number);
     const { revision } = ledger.owed;
@@ -229,9 +229,9 @@ export class ParcelSender {
     const current = this.#current();
     const outdated = this.#own().filter((it) => !current.includes(it));
     if (outdated.length === 0) return [];
-    const left = current.filter((it) => mail.parcels.isLeft(it));
+    const uploaded = current.filter((it) => mail.parcels.isUploaded(it));
     const waits = ({ number }: Computer) => {
-      const brought = new Set(this.#addressedTo(number, left).flatMap((it) => it.batches));
+      const brought = new Set(this.#addressedTo(number, uploaded).flatMap((it) => it.batches));
       const lacked = this.#backup.lacked();
       const owed = folder.context.ledger.owed.to(number);
       return !(lacked ? owed.intersection(lacked) : owed).isSubsetOf(brought);
@@ -241,7 +241,7 @@ export class ParcelSender {
       .map(({ number }) => number);
     // One that is old tells its recipients that they lack something, even if the mailbox has dropped its file.
     const isOfUse = (it: Parcel) =>
-      (mail.parcels.isLeft(it) || mail.parcels.isOld(it)) &&
+      (mail.parcels.isUploaded(it) || mail.parcels.isOld(it)) &&
       waiting.some((copy) => it.to?.includes(copy) && !mail.parcels.receiptsOf(it).has(copy));
     let freeBytes = 2 * largestParcel(mail.mailbox().limitBytes ?? Infinity);
     const kept = outdated

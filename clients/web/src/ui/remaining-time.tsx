@@ -5,7 +5,7 @@ import { countdownInWords, countdownMilestone } from './words.ts';
 const SECOND_MS = 1000;
 
 /** A countdown that is updated every second, but announced by screen readers only occasionally. */
-export function TimeLeft({ expiryMs }: { readonly expiryMs: number }) {
+export function RemainingTime({ expiryMs }: { readonly expiryMs: number }) {
   const [nowMs, setNowMs] = useState(() => Date.now());
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), SECOND_MS);

@@ -6,7 +6,7 @@ import type { Parcel, Parcels } from '../parcels.ts';
 import type { GuestIndex } from './guest-index.ts';
 import type { GuestTopic } from './guest-topic.ts';
 
-export class LeftParcels {
+export class UploadedParcels {
   /** A parcel had a batch that could not be taken in. */
   isPartial = false;
   readonly #index: GuestIndex;
